@@ -52,7 +52,7 @@ def run(size: Size) -> dict[str, Any]:
         write(path, size.events)
         for _ in range(size.repetitions):
             with resting_collector():
-                rows.add(IN_MEMORY, _facts(size.events, State().transient()))
+                rows.add(IN_MEMORY, _facts(size.events, State().to_transient()))
             rows.add(PERSISTENT, _facts(size.events, State()))
             rows.add(BARE, _bare(size.events))
             _scan(path)  # brings the file into the system's cache, where the peer's is
@@ -89,7 +89,9 @@ def write(path: Path, events: int, story: Story = history.payloads) -> None:
             entry = Entry(
                 Index(index), Term(1), proposal.kind, key, proposal.payload, Instant(now + index)
             )
-            clockwork.state = evolve.fold(clockwork.state, Committed(entry, True), payload)
+            clockwork.state = evolve.fold_decoded_entry(
+                clockwork.state, Committed(entry, True), payload
+            )
         ledger.write(Change(vote, slots=slots, commit_to=Index(index)))
         vote = None
     ledger.close()
@@ -106,7 +108,7 @@ def _facts(events: int, branch: State) -> Measures:
         found = [history.fact(nth) for nth in range(first, min(first + CHUNK, events))]
         start = time.process_time()
         for nth, fact in enumerate(found, first + 1):
-            facts.fold(branch, fact, Index(nth), history.START)
+            facts.apply_fact(branch, fact, Index(nth), history.START)
         spent += time.process_time() - start
     return {"events_per_s": events / spent, "seconds": spent}
 
@@ -133,7 +135,7 @@ def _entries(path: Path, turn: Callable[[int], None]) -> Measures:
         end = ledger.head().index
         start = time.process_time()
         with resting_collector():
-            state = evolve.fold_to(chain.from_iterable(chunks(ledger.rows(), end)), end)
+            state = evolve.fold_entries_up_to(chain.from_iterable(chunks(ledger.rows(), end)), end)
         spent = time.process_time() - start
     assert state.applied == end
     return {

@@ -20,7 +20,7 @@ from bot.record.fact import Fact, RepositoryObserved
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Payload, Received
 from bot.state.feature_tables.claims import CLAIMS, Holder
-from bot.state.fold.evolve import fold_to
+from bot.state.fold.evolve import fold_entries_up_to
 from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import HOUR
 
@@ -41,7 +41,7 @@ def run(size: Size) -> dict[str, Any]:
                     rows.add(name, {"seconds": seconds, "claims": claims})
                     del samples
                     start = process_time()
-                    fold_to(ledger.rows(), ledger.head().index)
+                    fold_entries_up_to(ledger.rows(), ledger.head().index)
                     floor.add(f"folding {name}", {"seconds": process_time() - start})
     tables = {"ecos": rows.table(rows.samples), "floor": floor.table(floor.samples)}
     return {"name": "performance", "peers": {}, "ratios": {}, "notes": {}, **tables}

@@ -32,9 +32,9 @@ from bot.record.observed import SCANNER, STAND_IN
 from bot.record.payload import PolicyAdopted, Received, Reconciled, cause_of
 from bot.record.policy import Policy
 from bot.record.text import Place
-from bot.state.backlog import WaitKind, backlog
-from bot.state.feature_tables.agents import bot_works_in
-from bot.state.imports import is_made_up
+from bot.state.backlog import BacklogKind, list_backlogs
+from bot.state.feature_tables.agents import is_registered_bot
+from bot.state.imports import is_synthetic_installation
 from bot.state.model import State
 from bot.vocabulary import Duration, InstallationId, TextId
 from bot.webhooks.endpoint import Lag, WebhookEndpoint, WebhookSettings
@@ -146,10 +146,10 @@ class Replica:
         planned = [work for work, one in self._context.delays.at(now).items() if one.planned]
         groups = [
             one
-            for one in backlog(state, partial(recorded_at, self._ports.history), planned)
-            if one.what is WaitKind.PARKED or not state.suspended(one.home)
+            for one in list_backlogs(state, partial(recorded_at, self._ports.history), planned)
+            if one.what is BacklogKind.PARKED or not state.is_suspended(one.home)
         ]
-        for what in WaitKind:
+        for what in BacklogKind:
             mine = [one for one in groups if one.what is what]
             age = max(0, now - min((one.since for one in mine), default=now))
             yield Waiting(what, sum(len(one.works) for one in mine), age / 1000)
@@ -196,7 +196,7 @@ class Replica:
         """Restore the state and the waiting causes from the log. Raises Misconfigured."""
         history = self._ports.history
         state = recover(history)
-        if self._ports.as_user and not all(map(is_made_up, state.installations)):
+        if self._ports.as_user and not all(map(is_synthetic_installation, state.installations)):
             raise Misconfigured(
                 "This is the data folder of an App, and a token cannot take it over: "
                 "set ECOS_APP_ID and the App's key, or name another folder in ECOS_DATA_DIR"
@@ -255,7 +255,7 @@ class Replica:
             hook,
             self._propose,
             admits,
-            Texts(self._salt, standing, lambda bot, repo: bot_works_in(bot, repo, self.state)),
+            Texts(self._salt, standing, lambda bot, repo: is_registered_bot(bot, repo, self.state)),
             lambda *_: None,
             encode=self._context.own.encode,
             attributed=self._ports.attributed,

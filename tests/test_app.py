@@ -18,7 +18,7 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.model import State
-from bot.state.snapshot import state_hash
+from bot.state.snapshot import compute_state_hash
 from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, lived_in, sandbox, settled
 
@@ -40,7 +40,7 @@ async def test_a_log_that_grew_is_saved_while_the_bot_runs(
             folded = recover(history, history.head().index)
 
     assert kept.index >= 3
-    assert state_hash(folded) == state_hash(replica.bot.state)
+    assert compute_state_hash(folded) == compute_state_hash(replica.bot.state)
 
 
 @pytest.mark.long

@@ -22,7 +22,7 @@ from bot.record.payload import Attempting, Decided, Done, Payload, Received
 from bot.record.text import Span
 from bot.state import keys
 from bot.state.model import State
-from bot.state.slice import ALWAYS, reads
+from bot.state.slice import ALWAYS_READ_KEYS, list_key_versions
 from bot.vocabulary import (
     CommentId,
     DeliveryId,
@@ -90,7 +90,7 @@ def _decided(nth: int, cause: str, state: State) -> Decided:
     actions = (Refresh(item, ROLL_UP),) if nth % 5 == 0 else ()
     seen = (PermissionSeen(item.repo, _ANNA.id, Permission.WRITE),)
     observed = Observed(Instant(START + nth), _APP, seen)
-    based_on = reads(state, (*ALWAYS, keys.item_key(item)))
+    based_on = list_key_versions(state, (*ALWAYS_READ_KEYS, keys.make_item_key(item)))
     return Decided(cause, based_on, observed, state.policy_hash, 1, facts, actions)
 
 

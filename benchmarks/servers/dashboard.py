@@ -25,7 +25,7 @@ from bot.record.payload import Received
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Place, Text, salted
 from bot.running import running
-from bot.state.repo_settings import masters_in_order
+from bot.state.repo_settings import list_masters_in_order
 from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, ItemState
 
@@ -46,7 +46,7 @@ async def _change(bot: Bot) -> None:
 async def _retitle(bot: Bot) -> None:
     asked = asyncio.Event()
     asyncio.get_running_loop().add_signal_handler(signal.SIGUSR2, asked.set)
-    at = next(masters_in_order(bot.state))
+    at = next(list_masters_in_order(bot.state))
     for nth in count(1):
         await asked.wait()
         asked.clear()

@@ -117,17 +117,17 @@ def event(nth: int) -> Fact:
 
 
 def lived(events: int) -> State:
-    state = State().transient()
+    state = State().to_transient()
     state.policy = Policy(("gerivdb",), masters=(IssueRef(RepoName("gerivdb", "R1"), 1),))
     state.app = APP
-    facts.fold(state, InstallationObserved(HERE, OWNER, "gerivdb"), Index(1), START)
+    facts.apply_fact(state, InstallationObserved(HERE, OWNER, "gerivdb"), Index(1), START)
     for number in range(1, REPOSITORIES + 1):
-        facts.fold(state, RepositoryObserved(repository(number), HERE), Index(1), START)
-        facts.fold(state, Imported(RepoId(number), Index(1)), Index(1), START)
+        facts.apply_fact(state, RepositoryObserved(repository(number), HERE), Index(1), START)
+        facts.apply_fact(state, Imported(RepoId(number), Index(1)), Index(1), START)
     for nth in range(events):
-        facts.fold(state, event(nth), Index(nth + 2), START)
+        facts.apply_fact(state, event(nth), Index(nth + 2), START)
     state.applied = Index(events + 2)
-    return state.persistent()
+    return state.to_persistent()
 
 
 class Texts(Memory):
@@ -213,20 +213,20 @@ async def webhooks(events: int) -> Measures:
 
 
 async def rolled_up(children: int) -> Measures:
-    state, plan = State().transient(), IssueId(RepoId(1), 1)
-    facts.fold(state, RepositoryObserved(repository(1), HERE), Index(1), START)
-    facts.fold(state, ItemObserved(item(0, plan)), Index(1), START)
+    state, plan = State().to_transient(), IssueId(RepoId(1), 1)
+    facts.apply_fact(state, RepositoryObserved(repository(1), HERE), Index(1), START)
+    facts.apply_fact(state, ItemObserved(item(0, plan)), Index(1), START)
     for number in range(2, children + 2):
         child = IssueId(RepoId(1), number)
         closed = ItemState.CLOSED if number % 3 == 0 else ItemState.OPEN
-        facts.fold(state, ItemObserved(item(number, child, closed)), Index(1), START)
+        facts.apply_fact(state, ItemObserved(item(number, child, closed)), Index(1), START)
         link = Link(child, Relation.PART_OF, plan)
-        facts.fold(state, LinkDeclared(link, None, BY_ANNA, START), Index(1), START)
+        facts.apply_fact(state, LinkDeclared(link, None, BY_ANNA, START), Index(1), START)
         if number % 5 == 0:
             waits = Link(child, Relation.DEPENDS_ON, IssueId(RepoId(1), number - 1))
-            facts.fold(state, LinkDeclared(waits, None, BY_ANNA, START), Index(1), START)
+            facts.apply_fact(state, LinkDeclared(waits, None, BY_ANNA, START), Index(1), START)
     words = {TextId("title"): "A title of about forty code points, no more"}
-    state, spent = state.persistent(), []
+    state, spent = state.to_persistent(), []
     for _ in range(5):
         start = time.process_time_ns()
         text = roll_up(plan, Audience(state, words.get, PAGES, repository(1))) or ""

@@ -16,10 +16,16 @@ from bot.orchestrator.runtime.ports import Ports
 from bot.record.clients import Grant
 from bot.record.link import Origin, Provenance
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.approvals import DESCRIPTION, bot_editors
-from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Claim, Holder, taken
+from bot.state.feature_tables.approvals import DESCRIPTION_PLACEHOLDER_TIME, list_bot_editors
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    TERMINAL_HOLDER,
+    Claim,
+    Holder,
+    find_taken_reason,
+)
 from bot.state.model import State
-from bot.state.views import ref_of
+from bot.state.views import get_issue_ref
 from bot.text.mentions import read_reference
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId, TextId, UserId
@@ -55,7 +61,7 @@ class Caller(Passages):
 
     def item(self, words: str) -> IssueId:
         """Raises UserMistake, the same for a hidden item as for one that does not exist."""
-        state = self.state.branch()
+        state = self.state.create_branch()
         state.names, state.former = (
             Map({name: repo for name, repo in table.items() if repo in self.sees})
             if not self.sees.issuperset(table.values())
@@ -88,7 +94,7 @@ class Caller(Passages):
         return item
 
     def name(self, item: IssueId) -> Markdown:
-        return Markdown(ref_of(self.state, item))
+        return Markdown(get_issue_ref(self.state, item))
 
     def words(self, text: TextId | None) -> str | None:
         return self.ports.history.text(text) if text else None
@@ -119,7 +125,7 @@ class Caller(Passages):
 
     def status(self, item: IssueId, work: Work | None = None) -> ItemRow:
         """Who has ``item``, without the token."""
-        held = taken(item, self.state)
+        held = find_taken_reason(item, self.state)
         claim = CLAIMS.of(self.state).get(item)
         row: ItemRow = {
             "item": str(self.name(item)),
@@ -128,10 +134,10 @@ class Caller(Passages):
         }
         if claim:
             row["last_seen"] = timestamp(claim.seen)
-        if claim and claim.holder.instance and claim.holder.has_name_of(self.holder):
+        if claim and claim.holder.instance and claim.holder.is_same_agent_or_person(self.holder):
             row["instance"] = claim.holder.instance
-        if claim and claim.until:
-            row["until"] = timestamp(claim.until)
+        if claim and claim.expires_at:
+            row["until"] = timestamp(claim.expires_at)
         if held and held.pull and held.pull.repo in self.sees:
             row["pull_request"] = str(self.name(held.pull))
         standing = (work or self.work()).explain_status(item)
@@ -156,7 +162,7 @@ class Caller(Passages):
             and statement is not None
             and statement.provenance.by == issue.author.id
             and statement.provenance.right.covers(Permission.TRIAGE)
-            and not bot_editors(written_in, DESCRIPTION, self.state)
+            and not list_bot_editors(written_in, DESCRIPTION_PLACEHOLDER_TIME, self.state)
         )
         return reason if is_by_maintainer else replace(reason, quotes=())
 
@@ -189,11 +195,11 @@ async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:
             ports=ports,
         )
     state = access.state()
-    repos = [repo for repo, one in state.repositories.items() if not state.is_cut_off(one)]
+    repos = [repo for repo, one in state.repositories.items() if not state.is_inaccessible(one)]
     if grant == OPERATOR:
         return Caller(
             grant=grant,
-            holder=TERMINAL,
+            holder=TERMINAL_HOLDER,
             sees=frozenset(repos),
             works=frozenset(repos),
             access=access,

@@ -49,8 +49,8 @@ async def status(caller: Caller, asked: types.Status) -> types.StatusReport:
     counts = compute_progress(item, work)
     links = sorted(
         link
-        for link in state.links_at(item)
-        if state.links[link].confirmed and other_end(link, item).repo in caller.sees
+        for link in state.list_links_in_effect(item)
+        if state.links[link].is_confirmed and other_end(link, item).repo in caller.sees
     )
     return {
         "ok": True,

@@ -15,7 +15,7 @@ def check_statement(caller: Caller, link: Link, by: Provenance) -> None:
         return
     state = caller.state
     now = caller.ports.now()
-    if (stated := state.links.get(link)) and (stated.taken_back or stated.declined):
+    if (stated := state.links.get(link)) and (stated.was_undone_on_github or stated.declined):
         words = f"{caller.name(link.source)} {link.relation} {caller.name(link.target)}"
         raise UserMistake(f"a person removed the link {words}: ask them to link it again")
     declarations = filter(None, (record.declaration for record in state.links.values()))

@@ -7,7 +7,12 @@ from typing import Literal, TypedDict
 from bot.errors import Outage
 from bot.github.own.agent_mark import has_agent_mark
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.approvals import DESCRIPTION, approval_of, bot_editors, is_agent
+from bot.state.feature_tables.approvals import (
+    DESCRIPTION_PLACEHOLDER_TIME,
+    find_current_approval,
+    is_agent_account,
+    list_bot_editors,
+)
 from bot.state.feature_tables.claims import Holder
 from bot.state.model import State
 from bot.text.hidden import with_quotes_marked, without_hidden, without_invisible
@@ -101,7 +106,7 @@ class Passages(ABC):
         It has the origin of its least trusted writer. An editor makes it unreadable only with ``skip_unreadable``.
         """
         passage = await self.passage(words, author, item.repo)
-        others = (*bot_editors(item, at, self.state), *editors)
+        others = (*list_bot_editors(item, at, self.state), *editors)
         origins = [await self._origin(editor, item.repo) for editor in others]
         if has_agent_mark(words or ""):
             origins.append("agent")
@@ -113,9 +118,9 @@ class Passages(ABC):
         """The title and the body of a known item."""
         # Both are from one state, so that an edit during the wait for GitHub is not taken for approved.
         snapshot = self.state.items[item]
-        approval = approval_of(item, self.state)
+        approval = find_current_approval(item, self.state)
         body = await self.comment(
-            item, self.words(snapshot.body) or "", snapshot.author, DESCRIPTION
+            item, self.words(snapshot.body) or "", snapshot.author, DESCRIPTION_PLACEHOLDER_TIME
         )
         if approval is not None and body.origin != "maintainer":
             body = replace(body, readable=True, approved_by=approval.by.login)
@@ -123,7 +128,7 @@ class Passages(ABC):
 
     async def _origin(self, author: Actor, repo: RepoId) -> TextOrigin:
         if author.bot or not author.login:
-            return "agent" if is_agent(author, repo, self.state) else "outsider"
+            return "agent" if is_agent_account(author, repo, self.state) else "outsider"
         try:
             role = await self.role(author, repo)
         except Outage:

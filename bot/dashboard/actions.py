@@ -31,9 +31,13 @@ from bot.record.inbound import CommandSubmitted, FeatureInbound
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.policy import Agent
 from bot.record.text import Span, Text
-from bot.state.feature_tables.agents import agent_named, repositories_of, user_of
-from bot.state.feature_tables.holds import open_question
-from bot.state.feature_tables.joint_runs import runs_together
+from bot.state.feature_tables.agents import (
+    find_agent_by_name,
+    find_agent_repositories,
+    find_consenting_user,
+)
+from bot.state.feature_tables.holds import find_open_question
+from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
 from bot.text.markdown.strip import without_markup
@@ -69,7 +73,7 @@ def target(viewer: Viewer, item: IssueId) -> str:
 
 async def question(viewer: Viewer, item: IssueId) -> Data | None:
     """The open question of ``item``, for the macro ``answer``."""
-    if (asked := open_question(item, viewer.audience.state)) is None:
+    if (asked := find_open_question(item, viewer.audience.state)) is None:
         return None
     may = await viewer.may(Permission.TRIAGE, item.repo)
     return {
@@ -88,7 +92,9 @@ def homes_of(agent: Agent, parts: Parts) -> list[RepoId]:
     """The repositories in which the profile may work."""
     known = parts.state.repositories
     return sorted(
-        one for one in repositories_of(agent, parts.state) if known[one].installation is not None
+        one
+        for one in find_agent_repositories(agent, parts.state)
+        if known[one].installation is not None
     )
 
 
@@ -100,7 +106,7 @@ def sees_profile(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
 
 def owns_profile(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
     """An operator, or the person for whom the agent acts."""
-    owner = user_of(agent, parts.state)
+    owner = find_consenting_user(agent, parts.state)
     return bool(viewer.user and (viewer.operates or (owner and owner.id == viewer.user.id)))
 
 
@@ -164,7 +170,7 @@ async def _answer(viewer: Viewer, request: Request) -> None:
     words = request.form.get("text", "").replace("\r\n", "\n").strip()
     if not 0 < len(words) <= LONGEST_ANSWER:
         raise UserMistake(message("An answer needs 1 to 4,000 characters. Go back and change it."))
-    asked = open_question(item, request.parts.state)
+    asked = find_open_question(item, request.parts.state)
     if asked is None or asked.text != version:
         raise UserMistake(_CHANGED)
     text = request.parts.calls.text(words, item)
@@ -250,7 +256,7 @@ async def _run(viewer: Viewer, request: Request) -> str | None:
 async def _choose_together(plan: IssueId, viewer: Viewer, parts: Parts, *, together: bool) -> None:
     """Record a new choice, before any issue is requested. Raises Outage."""
     assert viewer.user is not None
-    if together == runs_together(plan, parts.state):
+    if together == has_active_joint_run(plan, parts.state):
         return
     if not await may_run(viewer, plan.repo):
         raise Forbidden(message("Only the operator may start agents."))
@@ -295,7 +301,7 @@ async def _request_run(item: IssueId, wanted: RunRequest, parts: Parts, approved
 async def _pause(viewer: Viewer, request: Request, *, paused: bool) -> None:
     """Who may write wherever a profile works can pause it. To resume spends money, which is for its owner."""
     parts = request.parts
-    agent = agent_named(request.form.get("profile", ""), parts.state)
+    agent = find_agent_by_name(request.form.get("profile", ""), parts.state)
     if agent is None or not sees_profile(viewer, agent, parts):
         raise NotFound
     if not owns_profile(viewer, agent, parts) and not (

@@ -77,7 +77,11 @@ class Cache:
         """
         state = viewer.audience.state
         slots = self._slots[kind]
-        key = name, frozenset(state.repositories), frozenset(state.with_out_of_reach().repositories)
+        key = (
+            name,
+            frozenset(state.repositories),
+            frozenset(state.include_unreachable_repos().repositories),
+        )
         slots[key] = slot = slots.pop(key, None) or _Slot()
         if len(slots) > KEPT:
             slots.pop(next(iter(slots))).due = None

@@ -10,7 +10,13 @@ from bot.errors import UserMistake
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import ItemSnapshot
 from bot.state.feature_tables.approvals import has_label
-from bot.state.feature_tables.claims import CLAIMS, MARKS, closed_by, marked, taken
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    MARKS,
+    find_taken_reason,
+    get_stored_marks,
+    list_issues_closed_by,
+)
 from bot.state.model import State
 from bot.text.relations import unaccented
 from bot.text.skills import label_digest
@@ -163,8 +169,8 @@ def items_named(word: str, state: State) -> frozenset[IssueId]:
 def _workers(item: IssueId, state: State) -> set[str]:
     """Whoever has taken it, its assignees, and the author of a pull request."""
     known = state.items[item]
-    held = taken(item, state)
-    names = [*marked(item, state).marks.assignees]
+    held = find_taken_reason(item, state)
+    names = [*get_stored_marks(item, state).marks.assignees]
     names += [held.by] if held and held.by else []
     names += [known.author.login] if known.kind is ItemKind.PULL_REQUEST else []
     return {*map(_login, names)}
@@ -176,7 +182,7 @@ def _touched_by(worker: str, state: State) -> set[IssueId]:
     found = {one for one, its in marks if worker in map(_login, its.marks.assignees)}
     for one in state.items.values():
         if one.kind is ItemKind.PULL_REQUEST and _login(one.author.login) == worker:
-            found.update((one.id, *closed_by(one.id, state)))
+            found.update((one.id, *list_issues_closed_by(one.id, state)))
     return found.union(CLAIMS.of(state))
 
 

@@ -17,7 +17,7 @@ from bot.errors import Outage, UserMistake
 from bot.log.reader import LedgerReader
 from bot.orchestrator.scan_view import counting_unknown
 from bot.state import snapshot
-from bot.state.imports import scanned
+from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.system.child_process import ChildProcess
 from bot.vocabulary import Index, Instant, IssueId
@@ -64,7 +64,7 @@ class Past:
 
     async def _keep(self, master: IssueId, upto: Index) -> State:
         state = await self._replay(master, upto)
-        state = counting_unknown(state) if scanned(self._parts.state) else state
+        state = counting_unknown(state) if is_filled_by_scan(self._parts.state) else state
         self._kept[master, upto] = state
         if len(self._kept) > KEPT:
             del self._kept[next(iter(self._kept))]
@@ -85,7 +85,7 @@ class Past:
             await process.stop()
         if process.returncode:
             raise Outage("a replay failed: run `ecos log verify`")
-        return await in_thread(snapshot.load, saved)
+        return await in_thread(snapshot.deserialize_state, saved)
 
 
 async def _start(ledger: LedgerReader) -> ChildProcess:

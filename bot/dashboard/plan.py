@@ -11,9 +11,9 @@ from bot.features.awareness.ranking import silenced_in
 from bot.features.checks.verdict import report
 from bot.features.rollup.data import PlanSummary
 from bot.orchestrator.say.findings import findings
-from bot.state.feature_tables.claims import taken
-from bot.state.feature_tables.runs import RUNS, failing
-from bot.state.repo_settings import level_of
+from bot.state.feature_tables.claims import find_taken_reason
+from bot.state.feature_tables.runs import CI_RUNS, list_latest_failed_runs
+from bot.state.repo_settings import get_check_level
 from bot.vocabulary import FOREVER, IssueId, Language
 from bot.work.endings import get_end_reason
 from bot.work.plan import find_contained_work
@@ -82,7 +82,7 @@ class Plan:
         """It names the first blockers, and all that are ``drawn``."""
         state = self.audience.state
         blockers = self.blockers.get(item, ())
-        held = taken(item, state) if self.audience.open(item) else None
+        held = find_taken_reason(item, state) if self.audience.open(item) else None
         end = self.audience.work.get_final_status(item) if item in self.contained else None
         status = self._open.get(item) or (end.value if end else INDIRECT)
         return {
@@ -101,7 +101,7 @@ class Plan:
             "by": held.by if held else None,
             "pull": self.viewer.item(held.pull) if held and held.pull else None,
             "waits_for": some(blockers, self.viewer, drawn),
-            "failing": len(failing(state, item)),
+            "failing": len(list_latest_failed_runs(state, item)),
             "since": iso(self._since.get(item)),
             "awaited_by": self.rollup.awaited[item],
         }
@@ -114,7 +114,9 @@ class Plan:
 
     def working(self) -> Data:
         """What somebody has taken, of the work and of all that it waits for."""
-        return self.rows(sorted(one for one in self.rollup.open if taken(one, self.audience.state)))
+        return self.rows(
+            sorted(one for one in self.rollup.open if find_taken_reason(one, self.audience.state))
+        )
 
     def silences(self) -> Data:
         found = silenced_in(self.master, self.audience)
@@ -142,28 +144,28 @@ class Plan:
                 model.is_blocked_by(pull, one) for one, _ in model.find_merge_dependencies(pull)
             )
 
-        pulls.sort(key=lambda one: (not failing(state, one), not waits(one), one))
+        pulls.sort(key=lambda one: (not list_latest_failed_runs(state, one), not waits(one), one))
         return {"rows": [*map(self._check, pulls[:ROWS])], "more": len(pulls[ROWS:])}
 
     def _check(self, pull: IssueId) -> Data:
         state = self.audience.state
         home = state.repositories[pull.repo].snapshot
-        level = level_of(state, pull.repo)
+        level = get_check_level(state, pull.repo)
         found = findings(pull, replace(self.audience, where=home))
         return {
             "item": self.viewer.item(pull),
             "free": found.free,
-            "fine": found.free and not failing(state, pull),
+            "fine": found.free and not list_latest_failed_runs(state, pull),
             "waits_for": some([one.item for one in found.open], self.viewer, most=2),
             "dependencies": report([found], "", level, self.audience).title,
             "level": level.value,
-            "passed": sum(not run.failed for run in RUNS.of(state).get(pull, ())),
+            "passed": sum(not run.failed for run in CI_RUNS.of(state).get(pull, ())),
             "failed": [
                 {
                     "name": (run.name and self.audience.words(run.name)) or "workflow",
                     "url": f"{self.audience.pages}/{home.name}/{run.page}",
                 }
-                for run in failing(state, pull)
+                for run in list_latest_failed_runs(state, pull)
             ],
         }
 

@@ -20,10 +20,10 @@ from bot.orchestrator.say.audience import Audience, other_end
 from bot.orchestrator.scan_view import counting_unknown
 from bot.orchestrator.sync.earlier_entries import with_entries
 from bot.state import snapshot
-from bot.state.feature_tables.plans import TRACKED
-from bot.state.feature_tables.runs import RUNS
-from bot.state.fold.evolve import fold_to
-from bot.state.imports import scanned
+from bot.state.feature_tables.plans import TRACKED_MASTERS
+from bot.state.feature_tables.runs import CI_RUNS
+from bot.state.fold.evolve import fold_entries_up_to
+from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId, RepoId
 from bot.work.changes import WORK_MODEL_TABLES
@@ -38,17 +38,22 @@ def replayed(ledger: Reading, upto: Index, master: IssueId) -> State:
 
 def _folded(ledger: Reading, upto: Index) -> State:
     start = from_snapshot(ledger, upto) or State()
-    return with_entries(fold_to(ledger.rows(start.applied), upto, start, _LARGEST), ledger)
+    return with_entries(
+        fold_entries_up_to(ledger.rows(start.applied), upto, start, _LARGEST), ledger
+    )
 
 
 def _around(master: IssueId, state: State) -> State:
-    view = counting_unknown(state) if scanned(state) else state.branch()
-    TRACKED.put(view, master, True, None)
+    view = counting_unknown(state) if is_filled_by_scan(state) else state.create_branch()
+    TRACKED_MASTERS.put(view, master, True, None)
     audience = Audience(view, lambda _: None, "")
     PlanSummary(master, audience)
     read = {master, *audience.work.consulted_items}
     return only(
-        state, read.union(other_end(link, one) for one in read for link in state.links_at(one))
+        state,
+        read.union(
+            other_end(link, one) for one in read for link in state.list_links_in_effect(one)
+        ),
     )
 
 
@@ -62,13 +67,18 @@ def only(state: State, items: Collection[IssueId]) -> State:
     part.own = Map({key: own for key, own in state.own.items() if key[0] in items})
     part.moved = Map({one: to for one, to in state.moved.items() if to in items})
     part.links_of = Map(
-        (one, tuple(link for link in state.links_at(one) if other_end(link, one) in items))
+        (
+            one,
+            tuple(
+                link for link in state.list_links_in_effect(one) if other_end(link, one) in items
+            ),
+        )
         for one in items
     )
     part.links = Map(
         {link: state.links[link] for links in part.links_of.values() for link in links}
     )
-    for table in (*WORK_MODEL_TABLES, TRACKED, RUNS):
+    for table in (*WORK_MODEL_TABLES, TRACKED_MASTERS, CI_RUNS):
         rows = table.of(state)
         kept = Map({one: rows[one] for one in items if one in rows})
         part.tables = part.tables.set(table.name, kept)
@@ -83,7 +93,7 @@ def main(path: str) -> None:
         with LedgerReader(Path(path)) as ledger:
             whole = _folded(ledger, Index(upto))  # kept, since freeing it takes long
         state = _around(IssueId(RepoId(repo), number), whole)
-        sys.stdout.buffer.write(snapshot.save(state))
+        sys.stdout.buffer.write(snapshot.serialize_state(state))
         sys.stdout.flush()
     os._exit(0)  # Python would take long to clean up
 

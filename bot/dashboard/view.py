@@ -8,7 +8,7 @@ from immutables import Map
 
 from bot.record.link import Link
 from bot.state.model import State
-from bot.state.table import Key, Value, Window
+from bot.state.table import Key, TableView, Value
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import IssueId, RepoId
 
@@ -51,7 +51,9 @@ def seen_by(
         return link.source.repo in repos and link.target.repo in repos
 
     seen = (
-        _Beside(state, seen_by(state, {*sees, *out_of_reach})) if out_of_reach else state.branch()
+        _Beside(state, seen_by(state, {*sees, *out_of_reach}))
+        if out_of_reach
+        else state.create_branch()
     )
     seen.repositories = Map({repo: state.repositories[repo] for repo in repos})
     seen.names = _Rows(state.names, lambda name: state.names.get(name) in repos)
@@ -80,7 +82,7 @@ class _Beside(State):
         self.__dict__.update(state.__dict__)
         self._wider = wider
 
-    def with_out_of_reach(self) -> State:
+    def include_unreachable_repos(self) -> State:
         return self._wider
 
 
@@ -90,10 +92,10 @@ def _of_feature(table: FeatureTable[Any, Any], state: State, repos: Collection[R
         return rows
     if table.item is None:
         return _Rows(rows, lambda item: item.repo in repos)
-    return _Rows(rows, lambda key: key in rows and table.item_of(key, rows[key]).repo in repos)
+    return _Rows(rows, lambda key: key in rows and table.get_row_item(key, rows[key]).repo in repos)
 
 
-class _Rows(Window[Key, Value]):
+class _Rows(TableView[Key, Value]):
     """A window that nobody writes to, which makes reading faster."""
 
     __slots__ = ()

@@ -14,8 +14,8 @@ from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.state.model import State
-from bot.state.reach import list_deadlines
-from bot.state.visibility import may_know_in_reach
+from bot.state.reach import list_retention_deadlines
+from bot.state.visibility import may_readers_know_if_reachable
 from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId, UserId, Visibility
 
 TRUSTED = Duration(300_000)
@@ -83,8 +83,9 @@ class Viewers:
         if len(sees) < len(state.repositories):
             lost = [
                 repo
-                for repo in list_deadlines(state)
-                if everything or any(may_know_in_reach(state, repo, seen) for seen in sees)
+                for repo in list_retention_deadlines(state)
+                if everything
+                or any(may_readers_know_if_reachable(state, repo, seen) for seen in sees)
             ]
             state = seen_by(state, sees, self._upstream(state, sees), lost)
             sees = frozenset(state.repositories)

@@ -17,7 +17,7 @@ from bot.github.port import REFUSED, Answer, Call, GitHub, NoAnswer, Outcome
 from bot.github.reader import NotOffered, installation_repositories_call, read_repositories, segment
 from bot.record.observed import STAND_IN
 from bot.record.policy import is_left_out_by_name
-from bot.state.imports import token_installation
+from bot.state.imports import make_token_installation_id
 from bot.state.model import State
 from bot.vocabulary import InstallationId, RepoName, UserId
 
@@ -94,8 +94,8 @@ class AsUser:
                 accounts.append(account)
             elif not isinstance(outcome, Answer) or outcome.status != 404:
                 return outcome
-        known = {token_installation(UserId(account["id"])): account for account in accounts}
-        if (renamed := token_installation(UserId(user["id"]))) in self._accounts:
+        known = {make_token_installation_id(UserId(account["id"])): account for account in accounts}
+        if (renamed := make_token_installation_id(UserId(user["id"]))) in self._accounts:
             known[renamed] = user
         self._user = user
         self._accounts = known
@@ -183,7 +183,7 @@ class AsUser:
         """The owner of a repository that is served."""
         match repository:
             case {"owner": {"id": int(owner)}} if not is_read_only(repository):
-                return self._accounts.get(token_installation(UserId(owner)))
+                return self._accounts.get(make_token_installation_id(UserId(owner)))
             case _:
                 return None
 
@@ -211,4 +211,4 @@ def _object(outcome: Outcome) -> Json | None:
 
 
 def _installation(account: Json) -> Json:
-    return {"id": token_installation(UserId(account["id"])), "account": account}
+    return {"id": make_token_installation_id(UserId(account["id"])), "account": account}

@@ -13,9 +13,13 @@ from bot.messaging.label_names import LabelNames
 from bot.record.clients import Grant
 from bot.record.policy import Agent
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.agents import agent_named, repositories_of, user_of
+from bot.state.feature_tables.agents import (
+    find_agent_by_name,
+    find_agent_repositories,
+    find_consenting_user,
+)
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Instant, Permission, RepoId, UserId, Visibility
 
 TRUSTED = Duration(60_000)
@@ -64,10 +68,10 @@ class Access:
         """The agent with this token, and its user. Raises UserMistake if it may do nothing."""
         name = grant.name
         state = self.state()
-        agent = agent_named(name, state)
+        agent = find_agent_by_name(name, state)
         if agent is None:
             raise UserMistake(f"the agent {name} is not registered any more: see `ecos agent list`")
-        user = user_of(agent, state)
+        user = find_consenting_user(agent, state)
         if agent.user and user is None:
             raise UserMistake(
                 f"{agent.user} has to comment `/ecos agent {name}` on any issue first"
@@ -81,8 +85,12 @@ class Access:
         homes = {repo: home for repo in repos if (home := state.repositories.get(repo))}
         homes = {repo: home for repo, home in homes.items() if not home.is_out_of_reach}
         if grant.only:  # What the agent reads may end up in a pull request for its issue.
-            homes = {repo: homes[repo] for repo in homes if may_know(state, repo, grant.only.repo)}
-        own = [*repositories_of(agent, state).intersection(homes)]
+            homes = {
+                repo: homes[repo]
+                for repo in homes
+                if may_readers_know(state, repo, grant.only.repo)
+            }
+        own = [*find_agent_repositories(agent, state).intersection(homes)]
         roles = dict.fromkeys(own, Permission.TRIAGE)
         if user is not None:
             await asyncio.gather(
@@ -113,7 +121,9 @@ class Access:
     async def user(self, login: str) -> Actor:
         """Raises UserMistake if GitHub has none of this name."""
         state = self.state()
-        installation = next((one for one in state.installations if not state.suspended(one)), None)
+        installation = next(
+            (one for one in state.installations if not state.is_suspended(one)), None
+        )
         if installation is None:
             raise UserMistake("ecos cannot look up users before the App is installed")
         user = reader.read_user(await self.github.send(reader.user_call(installation, login)))
@@ -147,7 +157,7 @@ class Access:
         if grant.everything:
             return True
         if grant.repository is not None:
-            return may_know(state, repo, grant.repository)
+            return may_readers_know(state, repo, grant.repository)
         if known.snapshot.visibility is Visibility.PUBLIC:
             return True
         return grant.user is not None and await self.role(grant.user, repo) is not Permission.NONE

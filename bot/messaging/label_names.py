@@ -8,7 +8,7 @@ from bot.errors import Outage
 from bot.github import listing, reader
 from bot.github.objects import Shape
 from bot.github.port import Call, GitHub
-from bot.state.feature_tables.claims import marked
+from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.text.hidden import without_invisible
 from bot.text.skills import label_digest
@@ -47,7 +47,7 @@ class LabelNames:
 
     async def of(self, item: IssueId) -> list[str] | None:
         """Sorted, without ecos's own ``claimed``. ``None`` if GitHub does not say at present."""
-        marks = marked(item, self._state()).marks
+        marks = get_stored_marks(item, self._state()).marks
         if not (digests := (*marks.labels, *marks.skills)):
             return []
         async with self._asking[item.repo]:

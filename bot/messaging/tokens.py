@@ -18,7 +18,7 @@ from bot.messaging.group import Group, commit
 from bot.record import codec
 from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal
-from bot.state.feature_tables.attempts import ACCOUNTS
+from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
 from bot.system.notifier import Notifier
 from bot.vocabulary import Index
@@ -123,7 +123,7 @@ class Tokens(Grants):
     def _of_run(self, token: str) -> Grant | None:
         """That of an agent which a runner started. It is always its slot, whatever instance it names."""
         digest = digest_of(token.partition(".")[0])
-        for profile, account in ACCOUNTS.of(self._state()).items():
+        for profile, account in PROFILE_ACCOUNTS.of(self._state()).items():
             for booking in account.running:
                 if booking.digest == digest:
                     return Grant(profile, agent=True, instance=booking.slot, only=booking.item)

@@ -27,11 +27,11 @@ from bot.orchestrator.sync.follow_up import FOLLOW_UPS, FollowUp
 from bot.orchestrator.why.descriptions import SENTENCES
 from bot.record.kind import ALL_KINDS, NOUNS
 from bot.state.events import EVENT_SOURCES, EventSource
-from bot.state.feature_tables.silence import SILENCES
+from bot.state.feature_tables.silence import SILENCE_TABLES
 from bot.state.fold.facts import FOLDS, Fold
-from bot.state.fold.receipts import RECEIPTS, Receipt
-from bot.state.kept import KEPT, Kept
-from bot.state.model import TABLE_NAMES
+from bot.state.fold.receipts import RECEIPT_HANDLERS, ReceiptHandler
+from bot.state.kept import MAINTAINED_ASPECTS, MaintainedAspect
+from bot.state.model import FEATURE_TABLE_NAMES
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import Index, InstallationId, Instant, IssueId
 
@@ -68,9 +68,9 @@ class Feature:
     """Its acts at an item that `/ecos undo` can revert."""
     writes: tuple[WriteKind[Any], ...] = ()
     """Its writes on GitHub: a row for each of its actions, and for each aspect of items that it keeps up to date."""
-    kept: tuple[Kept, ...] = ()
+    kept: tuple[MaintainedAspect, ...] = ()
     """The aspects of items that it keeps up to date."""
-    receipts: tuple[Receipt[Any], ...] = ()
+    receipts: tuple[ReceiptHandler[Any], ...] = ()
     """Further effects of finished actions on the state."""
     rules: tuple[Rule, ...] = ()
     """Its rules for inbounds other than commands."""
@@ -90,13 +90,13 @@ class Feature:
 def register(features: Sequence[Feature]) -> None:
     """Give the core the rows of ``features``, in place of those that it has."""
     ALL_KINDS.fill(NOUNS)
-    TABLE_NAMES.fill(table.name for feature in features for table in feature.tables)
+    FEATURE_TABLE_NAMES.fill(table.name for feature in features for table in feature.tables)
     ROWS.fill(row for feature in features for row in feature.rows)
     MEANINGS.fill(row for feature in features for row in feature.meanings)
     LINK_GUARDS.fill(row for feature in features for row in feature.link_guards)
     FOLDS.fill(row for feature in features for row in feature.folds)
     FEATURE_TABLES.fill(row for feature in features for row in feature.tables)
-    SILENCES.fill(row for feature in features for row in feature.silences)
+    SILENCE_TABLES.fill(row for feature in features for row in feature.silences)
     ALLOWED.fill(row for feature in features for row in feature.allowed)
     WORDINGS.fill(row for feature in features for row in feature.wordings)
     SENTENCES.fill(row for feature in features for row in feature.sentences)
@@ -105,8 +105,8 @@ def register(features: Sequence[Feature]) -> None:
     PREVIEWS.fill(row for feature in features for row in feature.previews)
     REVERSALS.fill(row for feature in features for row in feature.reversals)
     WRITES.fill(row for feature in features for row in feature.writes)
-    KEPT.fill(row for feature in features for row in feature.kept)
-    RECEIPTS.fill(row for feature in features for row in feature.receipts)
+    MAINTAINED_ASPECTS.fill(row for feature in features for row in feature.kept)
+    RECEIPT_HANDLERS.fill(row for feature in features for row in feature.receipts)
     RULES.fill(row for feature in features for row in feature.rules)
     NEEDS.fill(row for feature in features for row in feature.needs)
     WORKERS.fill(row for feature in features for row in feature.works)

@@ -41,7 +41,7 @@ from bot.record.payload import (
     TermStarted,
     Unparked,
 )
-from bot.state.imports import outgrown, with_unknown_rights
+from bot.state.imports import find_repos_with_unknown_rights, list_obsolete_installations
 
 Worker = TypeVar("Worker", bound=FeatureWorker)
 
@@ -109,7 +109,7 @@ class Leader:
         context.scheduler.start(self._deciding.run())
         if self._taking_over:
             return
-        context.unknown_rights = with_unknown_rights(context.state)
+        context.unknown_rights = find_repos_with_unknown_rights(context.state)
         context.upgrading = lacks_entries(context.history, context.state)
         reconciling = (self._reconciling,) if context.limits.has_webhooks else ()
         for work in (self._importing, self._acting, *reconciling, EraseWorker(context)):
@@ -171,7 +171,7 @@ class Leader:
                 park(self._context, error, f"{hook.__qualname__} ran")
 
     def _is_outgrown(self) -> bool:
-        return bool(outgrown(self._context.state, as_user=self._context.as_user))
+        return bool(list_obsolete_installations(self._context.state, as_user=self._context.as_user))
 
     def _begin_again(self) -> None:
         if self._context.fence is not None:

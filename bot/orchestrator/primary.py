@@ -44,7 +44,7 @@ class _AwaitedSurvey:
     def blocks(self, installation: InstallationId | None) -> bool:
         state = self._context.state
         if self.found or installation is None or installation in state.installations:
-            return bool(self.found) or state.suspended(installation)
+            return bool(self.found) or state.is_suspended(installation)
         if installation not in self._awaited:
             self._awaited[installation] = True
             self._context.scheduler.start(self._give_up(installation))

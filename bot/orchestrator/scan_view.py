@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from dataclasses import fields
 
 from bot.frozen import replace
-from bot.state.feature_tables.plans import ENTRIES
-from bot.state.imports import SCANS, scanned
+from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.imports import SCANS, is_filled_by_scan
 from bot.state.model import LinkRecord, Proof, State
-from bot.state.repo_settings import masters
-from bot.state.views import ref_of
+from bot.state.repo_settings import find_master_issues
+from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, ItemKind, Permission, Relation
 from bot.work.no_work import has_epic_label, is_bot_maintained_list, is_discussion
 from bot.work.status import Work, build_work_for_readers
@@ -22,24 +22,24 @@ LISTED = 3
 
 
 class _Counted(LinkRecord):
-    def _has_weight(self, proof: Proof) -> bool:
-        return proof.provenance.right is Permission.UNKNOWN or super()._has_weight(proof)
+    def _is_confirming_proof(self, proof: Proof) -> bool:
+        return proof.provenance.right is Permission.UNKNOWN or super()._is_confirming_proof(proof)
 
 
 def scan_view(state: State) -> State:
     """``state`` itself, unless a scan filled it."""
-    if not scanned(state):
+    if not is_filled_by_scan(state):
         return state
     view = counting_unknown(state)
-    found = sorted({*_plans(build_work_for_readers(view, None))} - masters(view))
-    refs = filter(None, (ref_of(view, one) for one in found))
+    found = sorted({*_plans(build_work_for_readers(view, None))} - find_master_issues(view))
+    refs = filter(None, (get_issue_ref(view, one) for one in found))
     view.policy = replace(view.policy, masters=(*view.policy.masters, *refs))
     return view
 
 
 def counting_unknown(state: State) -> State:
     """A copy in which a text counts if the rights of its writer are unknown."""
-    view = state.branch()
+    view = state.create_branch()
     for link, record in state.links.items():
         if any(one.provenance.right is Permission.UNKNOWN for one in record.proofs):
             values = (getattr(record, one.name) for one in fields(record))
@@ -61,7 +61,7 @@ def _plans(work: Work) -> Iterator[IssueId]:
             for one in alone
             if work.find_work_items(one)
             or work.find_stated_dependencies(one)
-            or one in ENTRIES.of(state)
+            or one in PLAN_ENTRIES.of(state)
         )
     for item, known in state.items.items():
         if known.kind is ItemKind.ISSUE and (
@@ -76,12 +76,15 @@ def _has_parts(item: IssueId, state: State) -> bool:
     parts = [
         state.links[one] for one in links if one.relation is Relation.PART_OF and one.target == item
     ]
-    return any(one.native.theirs for one in parts) or sum(one.confirmed for one in parts) >= LISTED
+    return (
+        any(one.native.is_made_by_others for one in parts)
+        or sum(one.is_confirmed for one in parts) >= LISTED
+    )
 
 
 def _has_list(item: IssueId, work: Work) -> bool:
     """Whether ``item`` lists enough: checkboxes count all that they name, other entries only their issues."""
-    known = ENTRIES.of(work.state).get(item)
+    known = PLAN_ENTRIES.of(work.state).get(item)
     listed = set[IssueId]()
     if known is None or is_discussion(item, work.state) or is_bot_maintained_list(item, work):
         return False

@@ -34,7 +34,7 @@ from bot.record.inbound import InstallationChanged
 from bot.record.payload import Decided, Parked
 from bot.record.text import SALT_BYTES
 from bot.state.fold import evolve
-from bot.state.pending import CLOCKS_DIFFER
+from bot.state.pending import MAX_CLOCK_SKEW
 from bot.vocabulary import Instant
 
 OUTDATED = "it is based on a state that has changed"
@@ -66,7 +66,7 @@ class Recheck:
         if self._is_outdated(payload):
             return OUTDATED
         at = payload.observed.at if isinstance(payload, Decided) else now
-        if abs(at - now) > CLOCKS_DIFFER:
+        if abs(at - now) > MAX_CLOCK_SKEW:
             return "its time differs from this replica's clock by more than a minute"
         if self._overtakes(payload.cause):
             return "an earlier event of the same item is not decided yet"
@@ -128,7 +128,7 @@ class Recheck:
             try:
                 if (decided := decision_on(cause, inbound, gathered, state, at)) is None:
                     return None
-                evolve.writes(state, decided)
+                evolve.predict_written_keys(state, decided)
                 own = codec.encode(decided, cause, gathered.texts)
             except Exception as error:  # noqa: BLE001 as in DecisionWorker
                 return codec.encode(Parked(cause, broken(error, DECIDING)), cause)
@@ -157,4 +157,4 @@ class Recheck:
         waiting = state.waiting.get(payload.cause)
         if waiting is None or waiting.parked is not None:
             return True
-        return isinstance(payload, Decided) and not evolve.holds(state, payload)
+        return isinstance(payload, Decided) and not evolve.is_decision_current(state, payload)

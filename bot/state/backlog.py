@@ -1,4 +1,4 @@
-"""Pending work and its age: for ``ecos status``, ``ecos doctor`` and ``/metrics``.
+"""Reports the work that ecos still has to do, and its age, for ``ecos status``, ``ecos doctor`` and ``/metrics``.
 
 Writes that are held back in a muted thread do not count.
 """
@@ -9,90 +9,100 @@ from enum import StrEnum
 
 from bot.frozen import dataclass
 from bot.record.action import Action, Desired
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
-from bot.state.reach import awaits_return, is_set_aside
+from bot.state.reach import is_action_out_of_reach, is_cause_out_of_reach
 from bot.vocabulary import Index, InstallationId, Instant, RepoId
 
 
-class WaitKind(StrEnum):
+class BacklogKind(StrEnum):
+    """The kinds of work that can be waiting for ecos."""
+
     EVENTS = "events"
-    """Received, and not decided yet."""
+    """Events that were received and are not decided yet."""
     IMPORTS = "imports"
     """Repositories that are not fully read yet."""
     UPDATES = "updates"
-    """To be written on GitHub."""
+    """Updates that are still to be written on GitHub."""
     PARKED = "parked"
     """Causes that wait for a person's decision."""
 
 
 @dataclass(frozen=True, slots=True)
 class Backlog:
-    """Pending work of one installation, oldest first. ``works``: causes, actions, or names from :func:`import_work`.
+    """The pending work of one kind for one installation."""
 
-    ``since``: when the oldest arrived or, if some are failing, the time of their first failure.
-    """
-
-    what: WaitKind
+    what: BacklogKind
     home: InstallationId | None
+    """The installation that the work belongs to, or None if it belongs to none."""
     works: tuple[str, ...]
+    """The pending causes, action ids, or names from :func:`format_import_name`, oldest first."""
     since: Instant
+    """When the oldest work arrived or, if some of the work is failing, the time of its first failure."""
 
 
-def import_work(repo: RepoId) -> str:
+def format_import_name(repo: RepoId) -> str:
+    """Return the name under which the import of ``repo`` appears in a backlog."""
     return f"import:{repo}"
 
 
-def backlog(
-    state: State, recorded_at: Callable[[Index], Instant], but: Collection[str] = ()
+def list_backlogs(
+    state: State, get_entry_time: Callable[[Index], Instant], excluded: Collection[str] = ()
 ) -> tuple[Backlog, ...]:
-    """``recorded_at`` returns the time of a log entry. ``but``: the work to leave out.
-    What waits for a repository that is out of reach is left out too.
+    """Return the pending work, with one ``Backlog`` for each kind of work and installation.
+
+    ``get_entry_time`` returns the time of a log entry. ``excluded`` names the imports to leave out. Work that
+    waits for a repository that is out of reach is left out too.
 
     A newer update replaces a failing one, so the time of the first failure is tracked separately.
     """
-    groups: dict[tuple[WaitKind, InstallationId | None], list[tuple[Index, str]]] = defaultdict(
+    groups: dict[tuple[BacklogKind, InstallationId | None], list[tuple[Index, str]]] = defaultdict(
         list
     )
-    failing: dict[tuple[WaitKind, InstallationId | None], Instant] = {}
-    for cause, one in state.waiting.items():
-        if one.parked is None and awaits_return(one, state):
+    first_failures: dict[tuple[BacklogKind, InstallationId | None], Instant] = {}
+    for cause, waiting in state.waiting.items():
+        if waiting.parked is None and is_cause_out_of_reach(waiting, state):
             continue
-        what = WaitKind.EVENTS if one.parked is None else WaitKind.PARKED
-        groups[what, _home(state, one.repo)].append((one.received, cause))
+        kind = BacklogKind.EVENTS if waiting.parked is None else BacklogKind.PARKED
+        groups[kind, _get_installation(state, waiting.repo)].append((waiting.received, cause))
     for repo, since in state.imports.items():
-        if import_work(repo) not in but and not state.is_out_of_reach(repo):
-            groups[WaitKind.IMPORTS, _home(state, repo)].append((since, import_work(repo)))
+        if format_import_name(repo) not in excluded and not state.is_out_of_reach(repo):
+            groups[BacklogKind.IMPORTS, _get_installation(state, repo)].append(
+                (since, format_import_name(repo))
+            )
     for action, pending in state.outbox.items():
         if (
             pending.settle_at is not None
-            or _muted(pending.action, state)
-            or is_set_aside(pending, state)
+            or _is_in_muted_thread(pending.action, state)
+            or is_action_out_of_reach(pending, state)
         ):
             continue  # The action is done and only awaits its last check, or it is held back.
-        key = WaitKind.UPDATES, _home(state, pending.action.item.repo)
+        key = BacklogKind.UPDATES, _get_installation(state, pending.action.item.repo)
         groups[key].append((pending.place[0], action))
         if pending.since is not None:
-            failing[key] = min(pending.since, failing.get(key, pending.since))
-    order = list(WaitKind)
+            first_failures[key] = min(pending.since, first_failures.get(key, pending.since))
+    kind_order = list(BacklogKind)
     return tuple(
         Backlog(
-            what,
-            home,
-            tuple(work for _, work in sorted(works)),
-            min(recorded_at(min(works)[0]), failing.get((what, home), state.recorded_at)),
+            kind,
+            installation,
+            tuple(work for _, work in sorted(pending_work)),
+            min(
+                get_entry_time(min(pending_work)[0]),
+                first_failures.get((kind, installation), state.recorded_at),
+            ),
         )
-        for (what, home), works in sorted(
-            groups.items(), key=lambda group: (order.index(group[0][0]), min(group[1]))
+        for (kind, installation), pending_work in sorted(
+            groups.items(), key=lambda group: (kind_order.index(group[0][0]), min(group[1]))
         )
     )
 
 
-def _muted(action: Action, state: State) -> bool:
-    silent = action.threads if isinstance(action, Desired) else ()
-    return any(silent_until(item, state) > state.recorded_at for item in silent)
+def _is_in_muted_thread(action: Action, state: State) -> bool:
+    threads = action.threads if isinstance(action, Desired) else ()
+    return any(get_silence_end(item, state) > state.recorded_at for item in threads)
 
 
-def _home(state: State, repo: RepoId | None) -> InstallationId | None:
-    known = state.repositories.get(repo) if repo is not None else None
-    return known.installation if known is not None else None
+def _get_installation(state: State, repo: RepoId | None) -> InstallationId | None:
+    repository = state.repositories.get(repo) if repo is not None else None
+    return repository.installation if repository is not None else None

@@ -1,7 +1,7 @@
-"""Cycles: items that depend on one another, or are parts of one another, in a cycle. ecos reports them and never
-breaks them.
+"""Finds items that depend on one another, or are parts of one another, in a cycle.
 
-Pure. A cycle is a path of confirmed links of one relation that ends where it began.
+ecos reports cycles and never breaks them. A cycle is a path of confirmed links of one relation that ends
+where it began. The module is pure.
 """
 
 from bisect import bisect_left
@@ -13,151 +13,172 @@ from bot.record.link import Link
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId
 
-RELATIONS = (Relation.DEPENDS_ON, Relation.PART_OF)
-"""The relations that make no sense in a cycle."""
+ACYCLIC_RELATIONS = (Relation.DEPENDS_ON, Relation.PART_OF)
+"""The relations in which a cycle is a mistake."""
 
-_BEFORE_ALL = IssueId(RepoId(0), 0)
-Path = tuple[IssueId, ...]
-Onward = Callable[[IssueId], Iterable[IssueId]]
+_SMALLEST_ITEM_ID = IssueId(RepoId(0), 0)
+ItemPath = tuple[IssueId, ...]
+SuccessorFunction = Callable[[IssueId], Iterable[IssueId]]
+"""A function that returns the items to which the edges of a graph lead from a given item."""
 
 
-def onward(state: State, relation: Relation) -> Onward:
-    """A function that returns the items to which an item has a confirmed ``relation``."""
+def make_successor_function(state: State, relation: Relation) -> SuccessorFunction:
+    """Return a function that gives the items to which an item has a confirmed link of ``relation``."""
 
-    def steps(item: IssueId) -> Iterator[IssueId]:
+    def find_successors(item: IssueId) -> Iterator[IssueId]:
         links = state.links_of.get(item, ())
         # the links are sorted, and an item may be the target of far more links than it is the source of
-        for link in islice(links, bisect_left(links, Link(item, relation, _BEFORE_ALL)), None):
+        for link in islice(
+            links, bisect_left(links, Link(item, relation, _SMALLEST_ITEM_ID)), None
+        ):
             if (link.source, link.relation) != (item, relation):
                 return
-            if state.links[link].confirmed:
+            if state.links[link].is_confirmed:
                 yield link.target
 
-    return steps
+    return find_successors
 
 
-def closes_cycle(link: Link, steps: Onward) -> bool:
-    """Whether ``steps`` lead from the target of ``link`` back to its source."""
-    return cycle_through(link, steps) is not None
+def closes_cycle(link: Link, get_successors: SuccessorFunction) -> bool:
+    """Return whether ``link`` completes a cycle, because a path leads from its target back to its source."""
+    return find_cycle_through_link(link, get_successors) is not None
 
 
-def cycle_through(link: Link, steps: Onward) -> Path | None:
-    """The shortest cycle that ``link`` closes, from its source on."""
-    back = _back(link.target, link.source, steps)
-    return None if back is None else (link.source, *back)
+def find_cycle_through_link(link: Link, get_successors: SuccessorFunction) -> ItemPath | None:
+    """Return the shortest cycle that ``link`` completes, beginning at its source, or None if there is none."""
+    path_back = _find_shortest_path(link.target, link.source, get_successors)
+    return None if path_back is None else (link.source, *path_back)
 
 
-def all_cycles(state: State) -> Iterator[tuple[Relation, Path]]:
-    """The cycles of each relation, as paths that end where they began."""
-    for relation in RELATIONS:
+def find_all_cycles(state: State) -> Iterator[tuple[Relation, ItemPath]]:
+    """Yield the cycles of dependencies and of parts, each as its relation and a path that ends where it began."""
+    for relation in ACYCLIC_RELATIONS:
         starts = {link.source for link in state.links if link.relation is relation}
-        for path in find_cycles(starts, onward(state, relation)):
+        for path in find_cycles(starts, make_successor_function(state, relation)):
             yield relation, path
 
 
-def find_cycles(starts: Iterable[IssueId], steps: Onward) -> Iterator[Path]:
-    """The cycles within reach of ``starts``: for each item that is in no earlier one, the shortest through it."""
-    edges = _knots(_reached(starts, steps))
+def find_cycles(starts: Iterable[IssueId], get_successors: SuccessorFunction) -> Iterator[ItemPath]:
+    """Yield the cycles that can be reached from ``starts``.
+
+    For each item that is in no cycle yielded earlier, the shortest cycle through that item is yielded.
+    """
+    edges = _prune_dead_ends(_collect_reachable_edges(starts, get_successors))
     seen: set[IssueId] = set()
     for item in sorted(edges):
         if item in seen:
             continue
-        for path in _first(item, edges):
+        for path in _find_shortest_cycle(item, edges):
             seen.update(path)
             yield path
 
 
-def _first(item: IssueId, edges: dict[IssueId, tuple[IssueId, ...]]) -> Iterator[Path]:
-    found = [
-        back
+def _find_shortest_cycle(
+    item: IssueId, edges: dict[IssueId, tuple[IssueId, ...]]
+) -> Iterator[ItemPath]:
+    """Yield the shortest cycle through ``item``, or nothing if the item is in no cycle."""
+    paths_back = [
+        path_back
         for target in edges[item]
-        if (back := _back(target, item, lambda one: edges.get(one, ()))) is not None
+        if (path_back := _find_shortest_path(target, item, lambda current: edges.get(current, ())))
+        is not None
     ]
-    if found:
-        yield (item, *min(found, key=lambda path: (len(path), path)))
+    if paths_back:
+        yield (item, *min(paths_back, key=lambda path: (len(path), path)))
 
 
-def _reached(starts: Iterable[IssueId], steps: Onward) -> dict[IssueId, tuple[IssueId, ...]]:
+def _collect_reachable_edges(
+    starts: Iterable[IssueId], get_successors: SuccessorFunction
+) -> dict[IssueId, tuple[IssueId, ...]]:
+    """Map each item that can be reached from ``starts`` to its sorted successors."""
     edges: dict[IssueId, tuple[IssueId, ...]] = {}
-    ahead = list(starts)
-    while ahead:
-        item = ahead.pop()
+    to_visit = list(starts)
+    while to_visit:
+        item = to_visit.pop()
         if item not in edges:
-            edges[item] = tuple(sorted(set(steps(item))))
-            ahead += edges[item]
+            edges[item] = tuple(sorted(set(get_successors(item))))
+            to_visit += edges[item]
     return edges
 
 
-def _knots(edges: dict[IssueId, tuple[IssueId, ...]]) -> dict[IssueId, tuple[IssueId, ...]]:
-    """``edges`` without the items that lead into no cycle."""
-    behind: dict[IssueId, list[IssueId]] = {item: [] for item in edges}
-    left = {item: len(targets) for item, targets in edges.items()}
+def _prune_dead_ends(
+    edges: dict[IssueId, tuple[IssueId, ...]],
+) -> dict[IssueId, tuple[IssueId, ...]]:
+    """Return ``edges`` without the items that lead into no cycle."""
+    predecessors: dict[IssueId, list[IssueId]] = {item: [] for item in edges}
+    remaining_edge_counts = {item: len(targets) for item, targets in edges.items()}
     for item, targets in edges.items():
         for target in targets:
-            behind[target].append(item)
-    ends = [item for item, count in left.items() if not count]
-    while ends:
-        gone = ends.pop()
-        del left[gone]
-        for item in behind[gone]:
-            left[item] -= 1
-            if not left[item]:
-                ends.append(item)
+            predecessors[target].append(item)
+    dead_ends = [item for item, count in remaining_edge_counts.items() if not count]
+    while dead_ends:
+        dead_end = dead_ends.pop()
+        del remaining_edge_counts[dead_end]
+        for item in predecessors[dead_end]:
+            remaining_edge_counts[item] -= 1
+            if not remaining_edge_counts[item]:
+                dead_ends.append(item)
     return {
-        item: tuple(one for one in targets if one in left)
+        item: tuple(successor for successor in targets if successor in remaining_edge_counts)
         for item, targets in edges.items()
-        if item in left
+        if item in remaining_edge_counts
     }
 
 
-def _back(start: IssueId, goal: IssueId, steps: Onward) -> Path | None:
-    """The shortest path from ``start`` to ``goal``."""
-    came: dict[IssueId, IssueId | None] = {start: None}
-    ahead = deque([start])
-    while ahead:
-        item = ahead.popleft()
+def _find_shortest_path(
+    start: IssueId, goal: IssueId, get_successors: SuccessorFunction
+) -> ItemPath | None:
+    """Return the shortest path from ``start`` to ``goal``, or None if there is none."""
+    came_from: dict[IssueId, IssueId | None] = {start: None}
+    queue = deque([start])
+    while queue:
+        item = queue.popleft()
         if item == goal:
-            return _way(item, came)
-        for one in steps(item):
-            if one not in came:
-                came[one] = item
-                ahead.append(one)
+            return _reconstruct_path(item, came_from)
+        for successor in get_successors(item):
+            if successor not in came_from:
+                came_from[successor] = item
+                queue.append(successor)
     return None
 
 
-def _way(end: IssueId, came: dict[IssueId, IssueId | None]) -> Path:
+def _reconstruct_path(end: IssueId, came_from: dict[IssueId, IssueId | None]) -> ItemPath:
+    """Return the path from the start of a search to ``end``, by following ``came_from`` backwards."""
     path = [end]
-    while (before := came[path[-1]]) is not None:
-        path.append(before)
+    while (previous := came_from[path[-1]]) is not None:
+        path.append(previous)
     return tuple(reversed(path))
 
 
-def components(
-    starts: Iterable[IssueId], steps: Onward, low: dict[IssueId, int]
+def find_strongly_connected_components(
+    starts: Iterable[IssueId], get_successors: SuccessorFunction, low_links: dict[IssueId, int]
 ) -> Iterator[list[IssueId]]:
-    """Tarjan's strongly connected components, in reverse topological order. ``low`` has the visited items."""
-    done = 2**62
+    """Yield the strongly connected components in reverse topological order, using Tarjan's algorithm.
+
+    ``low_links`` holds the items that were visited already, and is updated in place.
+    """
+    finished_marker = 2**62
     for start in starts:
-        if start in low:
+        if start in low_links:
             continue
-        low[start] = 0
+        low_links[start] = 0
         stack = [start]
-        path = [(start, 0, iter(steps(start)))]
+        path = [(start, 0, iter(get_successors(start)))]
         while path:
-            item, place, onward = path[-1]
-            for one in onward:
-                if one not in low:
-                    low[one] = len(stack)
-                    path.append((one, len(stack), iter(steps(one))))
-                    stack.append(one)
+            item, stack_position, successors = path[-1]
+            for successor in successors:
+                if successor not in low_links:
+                    low_links[successor] = len(stack)
+                    path.append((successor, len(stack), iter(get_successors(successor))))
+                    stack.append(successor)
                     break
-                low[item] = min(low[item], low[one])
+                low_links[item] = min(low_links[item], low_links[successor])
             else:
                 path.pop()
-                if low[item] < place:
-                    low[path[-1][0]] = min(low[path[-1][0]], low[item])
+                if low_links[item] < stack_position:
+                    low_links[path[-1][0]] = min(low_links[path[-1][0]], low_links[item])
                     continue
-                group = stack[place:]
-                stack[place:] = []
-                low.update(dict.fromkeys(group, done))
-                yield group
+                component = stack[stack_position:]
+                stack[stack_position:] = []
+                low_links.update(dict.fromkeys(component, finished_marker))
+                yield component

@@ -7,80 +7,101 @@ from bot.record.payload import DeliveryMissed, Reconciled
 from bot.state.model import State
 from bot.vocabulary import DAY, HOUR, Duration, Index, InstallationId, Instant, RepoId
 
-GITHUB = "github.com"
+GITHUB_HOST = "github.com"
 
-KEPT = Duration(3 * DAY)
-"""How long github.com can send a delivery again; older ones never arrive."""
-KEPT_BY_SERVERS = Duration(7 * DAY)
-"""The same for a GitHub Enterprise Server."""
-LATE = HOUR
+REDELIVERY_WINDOW = Duration(3 * DAY)
+"""How long github.com can send a delivery again. Older deliveries never arrive."""
+ENTERPRISE_SERVER_REDELIVERY_WINDOW = Duration(7 * DAY)
+"""How long a GitHub Enterprise Server can send a delivery again."""
+MAX_WEBHOOK_DELAY = HOUR
 """How long after a change GitHub may send its webhook."""
 
 
-def kept(state: State) -> Duration:
-    """How long the GitHub of this log can send a delivery again."""
-    host = state.app.host if state.app is not None else GITHUB
-    hosted = host == GITHUB or host.endswith(".ghe.com")
-    return KEPT if hosted else KEPT_BY_SERVERS
+def get_redelivery_window(state: State) -> Duration:
+    """Return how long the GitHub instance that this log belongs to can send a delivery again."""
+    host = state.app.host if state.app is not None else GITHUB_HOST
+    is_hosted_by_github = host == GITHUB_HOST or host.endswith(".ghe.com")
+    return REDELIVERY_WINDOW if is_hosted_by_github else ENTERPRISE_SERVER_REDELIVERY_WINDOW
 
 
-def begin(branch: State) -> None:
-    """What GitHub sent before the log began does not count as missed."""
+def start_tracking_deliveries(branch: State) -> None:
+    """Set the time from which deliveries are tracked, unless it is set already.
+
+    What GitHub sent before the log began does not count as missed.
+    """
     branch.reconciled = branch.reconciled or branch.recorded_at
 
 
-def miss(branch: State, cause: str, missed: DeliveryMissed) -> None:
+def record_missed_delivery(branch: State, cause: str, missed: DeliveryMissed) -> None:
     branch.missed = branch.missed.set(cause, missed)
 
 
-def come(branch: State, cause: str) -> None:
-    """Note that a delivery arrived, even again: a late one may be noted as missed after it arrived."""
+def record_delivery_arrival(branch: State, cause: str) -> None:
+    """Remove the delivery ``cause`` from the missed ones, since it has arrived.
+
+    This applies to a repeated arrival too, because a late delivery may be recorded as missed after it first
+    arrived.
+    """
     if cause in branch.missed:
         branch.missed = branch.missed.delete(cause)
 
 
-def lost(state: State, now: Instant) -> Instant | None:
-    """The time since which webhooks are missing that GitHub cannot redeliver; ``None`` if there are none.
+def find_start_of_lost_deliveries(state: State, now: Instant) -> Instant | None:
+    """Return the time since which webhooks are missing that GitHub can no longer redeliver, or None if none are.
 
-    A webhook that never gets through counts a day later, so that many of them lead to one import a day.
+    A webhook that never gets through counts only a day later, so that many of them lead to one import a day.
     """
-    oldest = now - kept(state)
-    checked = state.reconciled or now
-    late = [missed.at for missed in state.missed.values() if missed.at < oldest]
-    if checked >= oldest and min(late, default=oldest) >= oldest - DAY:
+    oldest_redeliverable = now - get_redelivery_window(state)
+    reconciled_until = state.reconciled or now
+    expired_times = [
+        missed.at for missed in state.missed.values() if missed.at < oldest_redeliverable
+    ]
+    if (
+        reconciled_until >= oldest_redeliverable
+        and min(expired_times, default=oldest_redeliverable) >= oldest_redeliverable - DAY
+    ):
         return None
-    return Instant(min((checked, *late)) - LATE)
+    return Instant(min((reconciled_until, *expired_times)) - MAX_WEBHOOK_DELAY)
 
 
-def reconcile(branch: State, reconciled: Reconciled, key: str, index: Index) -> None:
-    """All deliveries before ``upto`` arrived or are noted as missed. Drop those that GitHub cannot send again."""
+def apply_reconciliation(branch: State, reconciled: Reconciled, key: str, index: Index) -> None:
+    """Record that all deliveries before ``reconciled.upto`` have arrived or are noted as missed.
+
+    If some are lost for good, drop those that GitHub cannot send again, and import the changes since then.
+    """
     if reconciled.ignored:
-        come(branch, key)
+        record_delivery_arrival(branch, key)
     upto = reconciled.upto
     branch.reconciled = max(branch.reconciled, upto)
     if reconciled.lost is None:
         return
-    oldest = upto - kept(branch)
-    for cause in [cause for cause, missed in branch.missed.items() if missed.at < oldest]:
+    oldest_redeliverable = upto - get_redelivery_window(branch)
+    for cause in [
+        cause for cause, missed in branch.missed.items() if missed.at < oldest_redeliverable
+    ]:
         branch.missed = branch.missed.delete(cause)
-    read_again(branch, reconciled.lost, index)
+    schedule_reimports(branch, reconciled.lost, index)
 
 
-def read_again(
+def schedule_reimports(
     branch: State, since: Instant, index: Index, installation: InstallationId | None = None
 ) -> None:
-    """Import what changed ``since`` then, in the repositories of one installation or of all.
+    """Schedule an import of what changed after ``since``, in the repositories of ``installation`` or in all of them.
 
     An import that has not read everything yet begins again.
     """
-    for repo, known in branch.repositories.items():
-        if installation in (None, known.installation):
-            read_again_in(branch, repo, since, index)
+    for repo, repository in branch.repositories.items():
+        if installation in (None, repository.installation):
+            schedule_repository_reimport(branch, repo, since, index)
 
 
-def read_again_in(branch: State, repo: RepoId, since: Instant, index: Index) -> None:
-    known = branch.repositories.get(repo)
-    if known is None or known.installation is None:
+def schedule_repository_reimport(branch: State, repo: RepoId, since: Instant, index: Index) -> None:
+    """Schedule an import of what changed in ``repo`` after ``since``, if ecos is installed there.
+
+    A first import that has not finished begins again in full.
+    """
+    repository = branch.repositories.get(repo)
+    if repository is None or repository.installation is None:
         return
     if repo not in branch.imports or repo in branch.changed:
         branch.changed = branch.changed.set(repo, min(since, branch.changed.get(repo, since)))

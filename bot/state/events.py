@@ -1,6 +1,6 @@
-"""The events that other programs get for one log entry. Features define them.
+"""Defines the types for the events that other programs get for one log entry. Features define the events themselves.
 
-Events contain no texts of people, so the log always leads to the same ones, also after texts were erased.
+Events contain no texts of people, so the log always leads to the same events, even after texts were erased.
 """
 
 from collections.abc import Callable, Iterable, Mapping
@@ -19,12 +19,11 @@ Scalar = str | int | bool | None
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """An event at ``item``, for readers who may see its repository, that of ``other``, and ``through``.
+    """An event at ``item``, with the conditions under which a reader gets it.
 
-    Whether the event occurs, and its ``data``, must depend on these repositories alone. Other repositories act through
-    further fields: a reader must see all of ``also``, none of ``unless``, and no whole group of ``unless_all``.
-    ``sums`` are added up over the repositories that the reader sees. ``inbox``: the holder of a claim, if the event
-    also goes to its inbox.
+    It is for readers who may see the repository of ``item``, that of ``other``, and ``through``. Whether the
+    event occurs, and its ``data``, must depend on these repositories alone. Other repositories have an effect
+    only through ``also``, ``unless``, ``unless_all`` and ``sums``.
     """
 
     type: str
@@ -32,78 +31,92 @@ class Change:
     other: IssueId | None = None
     data: Mapping[str, Scalar] = field(default_factory=dict)
     through: RepoId | None = None
+    """A third repository that the event depends on, and that a reader must see."""
     unless: frozenset[RepoId] = frozenset()
+    """A reader who sees any of these repositories does not get the event."""
     sums: Mapping[str, Mapping[RepoId, int]] = field(default_factory=dict)
+    """Named numbers by repository. Each is added up over the repositories that the reader sees."""
     inbox: str | None = None
+    """The holder of a claim, if the event also goes to that holder's inbox."""
     also: frozenset[RepoId] = frozenset()
+    """Further repositories, all of which a reader must see."""
     unless_all: tuple[frozenset[RepoId], ...] = ()
+    """A reader who sees all repositories of one of these groups does not get the event."""
 
     @property
-    def needs(self) -> set[RepoId]:
-        ends = self.item.repo, (self.other or self.item).repo
-        return {*ends, self.through or self.item.repo, *self.also}
+    def required_repos(self) -> set[RepoId]:
+        """The repositories that a reader must all see to get the event."""
+        item_repos = self.item.repo, (self.other or self.item).repo
+        return {*item_repos, self.through or self.item.repo, *self.also}
 
 
 @dataclass(frozen=True, slots=True)
 class Transition:
-    """An entry that took effect. ``links``: the links that it began or ended, sorted."""
+    """A log entry that took effect, with the states before and after it."""
 
     before: State
     after: State
     payload: Decided | Done
     links: tuple[Link, ...] = ()
+    """The links that became confirmed, or stopped being confirmed, through the entry, sorted."""
 
 
 @dataclass(frozen=True, slots=True)
 class EventSource:
-    """``changes`` finds the events of these ``types``."""
+    """A feature's declaration of the event types that it publishes, with the function that finds those events."""
 
     types: tuple[str, ...]
     changes: Callable[[Transition], Iterable[Change]]
+    """The function that returns the events of ``types`` that a transition leads to."""
 
 
 EVENT_SOURCES = Registry[EventSource]()
 
 
 def is_uneventful(payload: Payload | None) -> bool:
-    """True for the most frequent entries that lead to no event: ``Received``, and decisions that change nothing."""
+    """Return whether ``payload`` is one of the most frequent kinds of entry that lead to no event.
+
+    These are ``Received`` entries, and decisions that change nothing.
+    """
     if type(payload) is Decided:
         return not (payload.facts or payload.actions)
     return type(payload) is Received
 
 
-def transition(before: State, after: State, payload: Payload | None) -> Transition | None:
-    """``None`` for an entry that cannot lead to events."""
+def build_transition(before: State, after: State, payload: Payload | None) -> Transition | None:
+    """Return the ``Transition`` for a log entry, or None if the entry cannot lead to events."""
     if isinstance(payload, Done) and payload.action in before.outbox:
-        return Transition(before, after, payload, _links(before, after, payload))
+        return Transition(before, after, payload, _find_changed_links(before, after, payload))
     if not isinstance(payload, Decided) or not (payload.facts or payload.actions):
         return None
     if payload.cause not in before.waiting or payload.cause in after.waiting:
         return None
-    return Transition(before, after, payload, _links(before, after, payload))
+    return Transition(before, after, payload, _find_changed_links(before, after, payload))
 
 
-def confirmed(state: State, link: Link) -> bool:
+def is_link_confirmed(state: State, link: Link) -> bool:
     record = state.links.get(link)
-    return record is not None and record.confirmed
+    return record is not None and record.is_confirmed
 
 
-def state_of(state: State, item: IssueId) -> ItemState | None:
-    known = state.items.get(item)
-    return known.state if known else None
+def get_item_state(state: State, item: IssueId) -> ItemState | None:
+    """Return whether ``item`` is open, closed or merged, or None if the item is unknown."""
+    snapshot = state.items.get(item)
+    return snapshot.state if snapshot else None
 
 
-def _links(before: State, after: State, payload: Decided | Done) -> tuple[Link, ...]:
-    found: set[Link] = set()
+def _find_changed_links(before: State, after: State, payload: Decided | Done) -> tuple[Link, ...]:
+    """Return the links that are confirmed in only one of the two states, sorted."""
+    changed_links: set[Link] = set()
     if before.links is not after.links:
-        written = map(keys.parse_item_key, evolve.writes(before, payload))
-        touched = {item for item in written if item is not None}
-        found.update(
+        written_items = map(keys.parse_item_key, evolve.predict_written_keys(before, payload))
+        touched_items = {item for item in written_items if item is not None}
+        changed_links.update(
             link
-            for item in touched
+            for item in touched_items
             for state in (before, after)
             for link in state.links_of.get(item, ())
-            if link.source == item and link.target in touched
-            if confirmed(before, link) is not confirmed(after, link)
+            if link.source == item and link.target in touched_items
+            if is_link_confirmed(before, link) is not is_link_confirmed(after, link)
         )
-    return tuple(sorted(found))
+    return tuple(sorted(changed_links))

@@ -1,7 +1,7 @@
-"""The progress of each repository's import, and what ``ecos scan`` has read.
+"""Tracks the progress of each repository's import, and what ``ecos scan`` has read.
 
-A scan has no App, so it makes up an installation for each owner. Their ids are negative, unlike GitHub's. A server
-with a user's token does the same, with ids far above GitHub's.
+A scan has no App, so it makes up a synthetic installation for each owner. The ids of these are negative,
+unlike GitHub's. A server with a user's token does the same, with ids far above GitHub's.
 """
 
 from collections.abc import Iterator
@@ -13,150 +13,178 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, Index, InstallationId, Instant, Permission, RepoId, UserId
 
-TOKENS = 2**52
-ITEMS = "issues"
-"""The name of the list of issues and pull requests."""
+TOKEN_INSTALLATION_ID_BASE = 2**52
+"""The number that is added to an owner's id to give the id of the synthetic installation for a user's token."""
+ITEM_LIST_NAME = "issues"
+"""The name under which an import tracks GitHub's list of issues and pull requests."""
 
 
 @dataclass(frozen=True, slots=True)
-class Progress:
-    """The import that entry ``since`` began. ``began``, ``at``: when it read its first and its last page.
-
-    ``pages``: each started list, with the query of its next page. The other fields accumulate those of ``ImportStep``.
-    """
+class ImportProgress:
+    """How far the running import of one repository has got."""
 
     since: Index
+    """The index of the log entry that began the import."""
     began: Instant
+    """When the import read its first page."""
     at: Instant
+    """When the import read its latest page."""
     pages: tuple[tuple[str, Query | None], ...] = ()
+    """Each list that the import has started to read, with the query of its next page, or None after the last page."""
     bodies: tuple[int, ...] = ()
+    """The numbers of the items whose text may mention others, accumulated from each ``ImportStep``."""
     relatives: tuple[Relatives, ...] = ()
+    """What the lists said about the relations of issues, accumulated from each ``ImportStep``."""
 
     @property
-    def read(self) -> set[str]:
-        """The lists that were read to their end."""
-        return {what for what, onward in self.pages if onward is None}
+    def finished_lists(self) -> set[str]:
+        """The names of the lists that were read to their end."""
+        return {list_name for list_name, next_page in self.pages if next_page is None}
 
 
 @dataclass(frozen=True, slots=True)
 class Scan:
-    """All that changed before ``complete`` is known; 0 if only single issues were read.
-
-    ``trusted``: the people who were found to have triage rights. ``plans``: the issues that were scanned alone since.
-    """
+    """What ``ecos scan`` has read of one repository."""
 
     complete: Instant
+    """All changes before this time are known. It is 0 if only single issues were read."""
     trusted: tuple[UserId, ...] = ()
+    """The people who were found to have triage rights."""
     plans: tuple[int, ...] = ()
+    """The numbers of the issues that were scanned on their own since ``complete``."""
 
 
-PROGRESS = FeatureTable("import-progress", RepoId, Progress, whole=True)
+IMPORT_PROGRESS = FeatureTable("import-progress", RepoId, ImportProgress, whole=True)
+"""The progress of each running import. No rule reads this table, so changing it supersedes no decision."""
 SCANS = FeatureTable("scans", RepoId, Scan, whole=True)
-"""No rule reads ``SCANS`` or ``PROGRESS``, so changing them supersedes no decision."""
+"""What a scan has read of each repository. No rule reads this table, so changing it supersedes no decision."""
 
 
-def scan_installation(owner: UserId) -> InstallationId:
+def make_scan_installation_id(owner: UserId) -> InstallationId:
+    """Return the id of the synthetic installation that a scan uses for ``owner``."""
     return InstallationId(-owner)
 
 
-def token_installation(owner: UserId) -> InstallationId:
-    return InstallationId(TOKENS + owner)
+def make_token_installation_id(owner: UserId) -> InstallationId:
+    """Return the id of the synthetic installation that a server with a user's token uses for ``owner``."""
+    return InstallationId(TOKEN_INSTALLATION_ID_BASE + owner)
 
 
-def is_of_token(installation: InstallationId) -> bool:
-    return installation >= TOKENS
+def is_token_installation(installation: InstallationId) -> bool:
+    return installation >= TOKEN_INSTALLATION_ID_BASE
 
 
-def is_scan(installation: InstallationId | None) -> bool:
+def is_scan_installation(installation: InstallationId | None) -> bool:
     return installation is not None and installation < 0
 
 
-def is_made_up(installation: InstallationId) -> bool:
-    return is_scan(installation) or is_of_token(installation)
+def is_synthetic_installation(installation: InstallationId) -> bool:
+    """Return whether ecos made up ``installation`` for a scan or a user's token, rather than getting it from GitHub."""
+    return is_scan_installation(installation) or is_token_installation(installation)
 
 
-def outgrown(state: State, *, as_user: bool) -> list[InstallationId]:
-    """The made-up installations that a server replaces: those of a scan and, with an App, those of a token."""
-    return sorted(filter(is_scan if as_user else is_made_up, state.installations))
+def list_obsolete_installations(state: State, *, as_user: bool) -> list[InstallationId]:
+    """List the synthetic installations that a server replaces.
+
+    These are the installations of a scan and, if the server runs as an App and not ``as_user``, those of a
+    token.
+    """
+    return sorted(
+        filter(is_scan_installation if as_user else is_synthetic_installation, state.installations)
+    )
 
 
-def scanned(state: State) -> bool:
-    """Whether a scan filled this state, and no server has taken it over."""
-    return any(map(is_scan, state.installations))
+def is_filled_by_scan(state: State) -> bool:
+    """Return whether a scan filled this state, and no server has taken it over."""
+    return any(map(is_scan_installation, state.installations))
 
 
-def with_unknown_rights(state: State) -> set[RepoId]:
-    """The repositories with texts whose writers' rights a scan could not fetch."""
+def find_repos_with_unknown_rights(state: State) -> set[RepoId]:
+    """Return the repositories that have texts whose writers' rights a scan could not fetch."""
     statements = state.statements.items() if SCANS.of(state) else ()
-    return {at.item.repo for at, one in statements if one.provenance.right is Permission.UNKNOWN}
+    return {
+        origin.item.repo
+        for origin, statement in statements
+        if statement.provenance.right is Permission.UNKNOWN
+    }
 
 
-def first_imports(state: State) -> Iterator[RepoId]:
-    """The repositories that are being read for the first time."""
+def find_repos_in_first_import(state: State) -> Iterator[RepoId]:
+    """Yield the repositories that are being imported for the first time, except those that GitHub denies access to."""
     for repo in state.imports:
-        if repo not in state.changed and not state.is_cut_off(state.repositories[repo]):
+        if repo not in state.changed and not state.is_inaccessible(state.repositories[repo]):
             yield repo
 
 
-def progress(state: State, repo: RepoId) -> Progress | None:
-    """The progress of the running import of ``repo``, once it has read a page."""
-    known = PROGRESS.of(state).get(repo)
-    return known if known is not None and known.since == state.imports.get(repo) else None
+def get_import_progress(state: State, repo: RepoId) -> ImportProgress | None:
+    """Return the progress of the running import of ``repo``, or None if there is none or it has read no page yet."""
+    import_progress = IMPORT_PROGRESS.of(state).get(repo)
+    return (
+        import_progress
+        if import_progress is not None and import_progress.since == state.imports.get(repo)
+        else None
+    )
 
 
-def listed_until(state: State, repo: RepoId) -> Instant:
-    """Ecos knows every item that ``repo`` had before this time."""
-    home = state.repositories.get(repo)
-    known = progress(state, repo)
-    if home is None or home.installation is None:
+def get_items_known_until(state: State, repo: RepoId) -> Instant:
+    """Return a time such that ecos knows every item that ``repo`` had before it."""
+    repository = state.repositories.get(repo)
+    import_progress = get_import_progress(state, repo)
+    if repository is None or repository.installation is None:
         return Instant(0)
-    if known is not None and ITEMS in known.read:
-        return Instant(known.began - deliveries.LATE)
+    if import_progress is not None and ITEM_LIST_NAME in import_progress.finished_lists:
+        return Instant(import_progress.began - deliveries.MAX_WEBHOOK_DELAY)
     if repo in state.imports:
         return state.changed.get(repo, Instant(0))
-    if is_scan(home.installation):
+    if is_scan_installation(repository.installation):
         return SCANS.of(state)[repo].complete if repo in SCANS.of(state) else Instant(0)
     return FOREVER
 
 
-def advance(branch: State, fact: ImportAdvanced, index: Index, now: Instant) -> None:
+def record_import_step(branch: State, fact: ImportAdvanced, index: Index, now: Instant) -> None:
+    """Add a page that was read to the progress of its import, unless that import has ended or begun again."""
     if branch.imports.get(fact.repo) != fact.since:
         return
-    known = progress(branch, fact.repo) or Progress(fact.since, now, now)
+    previous = get_import_progress(branch, fact.repo) or ImportProgress(fact.since, now, now)
     step = fact.step
-    pages = {**dict(known.pages), step.what: step.onward}
+    pages = {**dict(previous.pages), step.what: step.onward}
     advanced = replace(
-        known,
+        previous,
         at=now,
         pages=tuple(pages.items()),
-        bodies=known.bodies + step.bodies,
-        relatives=known.relatives + step.relatives,
+        bodies=previous.bodies + step.bodies,
+        relatives=previous.relatives + step.relatives,
     )
-    PROGRESS.put(branch, fact.repo, advanced, None)
+    IMPORT_PROGRESS.put(branch, fact.repo, advanced, None)
 
 
-def begin(branch: State, fact: ImportBegun, index: Index, now: Instant) -> None:
-    deliveries.read_again_in(branch, fact.repo, fact.changed, index)
+def begin_reimport(branch: State, fact: ImportBegun, index: Index, now: Instant) -> None:
+    """Apply an ``ImportBegun`` fact by scheduling an import of the repository's recent changes."""
+    deliveries.schedule_repository_reimport(branch, fact.repo, fact.changed, index)
 
 
-def start(branch: State, repo: RepoId, index: Index) -> None:
-    """Begin the import of ``repo``, which has a new installation. After a scan, only what changed since is read."""
-    known = branch.repositories.get(repo)
+def start_first_import(branch: State, repo: RepoId, index: Index) -> None:
+    """Begin the import of ``repo``, which has a new installation.
+
+    After a scan, only what has changed since the scan is read.
+    """
+    repository = branch.repositories.get(repo)
     scan = SCANS.of(branch).get(repo)
-    after_scan = known is not None and is_scan(known.installation)
-    complete = repo not in branch.imports or repo in branch.changed
-    earlier = branch.changed.get(repo, FOREVER)
-    end(branch, repo)
+    was_scanned = repository is not None and is_scan_installation(repository.installation)
+    was_fully_read = repo not in branch.imports or repo in branch.changed
+    pending_since = branch.changed.get(repo, FOREVER)
+    end_import(branch, repo)
     branch.imports = branch.imports.set(repo, index)
-    if after_scan and scan is None:  # The scan was interrupted, so its texts must be read again.
+    if was_scanned and scan is None:  # The scan was interrupted, so its texts must be read again.
         SCANS.put(branch, repo, Scan(Instant(0)), None)
-    elif after_scan and complete and scan is not None:
-        branch.changed = branch.changed.set(repo, min(scan.complete, earlier))
+    elif was_scanned and was_fully_read and scan is not None:
+        branch.changed = branch.changed.set(repo, min(scan.complete, pending_since))
 
 
-def end(branch: State, repo: RepoId) -> None:
+def end_import(branch: State, repo: RepoId) -> None:
+    """Remove the running import of ``repo`` and its progress from the state, if there is one."""
     if repo in branch.imports:
         branch.imports = branch.imports.delete(repo)
     if repo in branch.changed:
         branch.changed = branch.changed.delete(repo)
-    PROGRESS.discard(branch, repo)
+    IMPORT_PROGRESS.discard(branch, repo)

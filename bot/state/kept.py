@@ -1,4 +1,7 @@
-"""The aspects that ecos keeps up to date on items, such as a label. Each feature declares a row for its own."""
+"""The registry of the aspects that ecos keeps up to date on items, such as a label or a comment.
+
+Each feature declares a row for its own aspect.
+"""
 
 from collections.abc import Callable
 from typing import Any
@@ -13,37 +16,40 @@ from bot.vocabulary import CommentId, IssueId
 
 
 @dataclass(frozen=True, slots=True)
-class Kept:
-    """``stands``: whether the aspect exists on GitHub after a receipt; ``None`` for unchanged.
-
-    ``comment``: the aspect is a comment; an edit that a later one includes is counted as saved. ``body``: the aspect
-    is, or will be, in the bodies of the items in this table.
-    """
+class MaintainedAspect:
+    """A feature's declaration of something that ecos keeps up to date on items, such as a label or a comment."""
 
     aspect: Aspect
     stands: Callable[[Done], bool | None]
+    """A function that tells from a receipt whether the aspect now exists on GitHub. It returns None for no change."""
     comment: bool = False
+    """Whether the aspect is a comment. An edit of it that a later edit includes is then counted as saved."""
     body: FeatureTable[IssueId, Any] | None = None
+    """The table of the items in whose bodies the aspect is or will be, if it is written into bodies."""
 
 
-KEPT = Registry[Kept]()
+MAINTAINED_ASPECTS = Registry[MaintainedAspect]()
 
 
 @derived
-def kept() -> dict[Aspect, Kept]:
-    return {row.aspect: row for row in KEPT.rows}
+def get_maintained_aspects() -> dict[Aspect, MaintainedAspect]:
+    """Return the declaration of each aspect that ecos keeps up to date."""
+    return {row.aspect: row for row in MAINTAINED_ASPECTS.rows}
 
 
-def writes_body(item: IssueId, state: State) -> bool:
-    """Whether something that ecos keeps up to date is in the body of ``item``, or will be."""
+def maintains_part_of_body(item: IssueId, state: State) -> bool:
+    """Return whether something that ecos keeps up to date is in the body of ``item``, or will be."""
     return any(
         item in row.body.of(state) or (item, row.aspect) in state.own
-        for row in kept().values()
+        for row in get_maintained_aspects().values()
         if row.body is not None
     )
 
 
-def own_comment(item: IssueId, state: State) -> CommentId | None:
-    """The comment that ecos keeps up to date at ``item``."""
-    every = (state.own.get((item, aspect)) for aspect in kept())
-    return next((one.comment for one in every if one and one.comment is not None), None)
+def find_maintained_comment(item: IssueId, state: State) -> CommentId | None:
+    """Return the id of the comment that ecos keeps up to date at ``item``, or None if there is none."""
+    written_aspects = (state.own.get((item, aspect)) for aspect in get_maintained_aspects())
+    return next(
+        (written.comment for written in written_aspects if written and written.comment is not None),
+        None,
+    )

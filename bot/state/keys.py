@@ -1,6 +1,7 @@
-"""The keys by which parts of the state are read and versioned, so that a decision can say what it is based on.
+"""Defines the keys by which parts of the state are read and versioned, so that a decision can say what it is based on.
 
-Two decisions conflict iff one changes a key that the other read. A decision may read nothing else.
+Two decisions conflict if and only if one changes a key that the other read. A decision may read nothing but
+what its keys name.
 """
 
 from functools import lru_cache
@@ -8,6 +9,7 @@ from functools import lru_cache
 from bot.vocabulary import IssueId, RepoId
 
 POLICY = "policy"
+"""The key of the policy and of the configuration files."""
 REPOSITORIES = "repositories"
 """The key of all repositories and installations: names, visibilities, rights, and features' data without an item.
 
@@ -15,14 +17,14 @@ They change rarely, and every decision depends on them.
 """
 
 
-def item_key(item: IssueId) -> str:
-    """The key of an item with its statements, links, replies, kept aspects, and the data of features."""
+def make_item_key(item: IssueId) -> str:
+    """Return the key that covers an item with its statements, links, replies, maintained aspects and feature data."""
     return f"item:{item.repo}/{item.number}"
 
 
 @lru_cache(maxsize=1024)
 def parse_item_key(key: str) -> IssueId | None:
-    """The item of an ``item:`` key, ``None`` for keys of another kind."""
+    """Return the item that an ``item:`` key names, or None for a key of another kind."""
     if not key.startswith("item:"):
         return None
     repo, _, number = key.removeprefix("item:").partition("/")

@@ -1,7 +1,7 @@
-"""The types of the state: frozen records in persistent maps, so that a copy costs nothing and an old state never
-changes.
+"""Defines the types of the state, which consists of frozen records in persistent maps.
 
-The docstrings give the invariants. Only ``evolve`` and its folds make a new state from an old one.
+So a copy costs nothing, and an old state never changes. The docstrings give the invariants. Only ``evolve``
+and its folds make a new state from an old one.
 """
 
 import dataclasses
@@ -21,8 +21,16 @@ from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
 from bot.record.text import Place, Span
 from bot.registry import Registry
-from bot.state.native import NOT_NATIVE, Native
-from bot.state.pending import DueErasure, Mistaken, Own, Pending, PostedReply, Refusal, Waiting
+from bot.state.native import NO_NATIVE_RELATION, Native
+from bot.state.pending import (
+    DueErasure,
+    MistakenCommands,
+    PendingAction,
+    PostedReply,
+    Refusal,
+    WaitingCause,
+    WrittenAspect,
+)
 from bot.state.table import Table, Transient
 from bot.vocabulary import (
     Index,
@@ -40,7 +48,7 @@ from bot.vocabulary import (
 
 @dataclass(frozen=True, slots=True)
 class Declaration:
-    """A link that was made by command."""
+    """The record that a link was made by a command: by whom, where and when."""
 
     provenance: Provenance
     origin: Origin | None
@@ -49,7 +57,7 @@ class Declaration:
 
 @dataclass(frozen=True, slots=True)
 class Vouch:
-    """Who confirms a mention, and for which texts."""
+    """The record that somebody confirms an unconfirmed mention of a link: who did, and for which texts."""
 
     provenance: Provenance
     texts: tuple[TextId, ...]
@@ -57,42 +65,48 @@ class Vouch:
 
 @dataclass(frozen=True, slots=True)
 class Account:
-    """``suspended``: no access, as of GitHub's time ``at``. ``former``: earlier logins, case-folded."""
+    """The GitHub user or organization that an installation belongs to."""
 
     id: UserId
     login: str
     suspended: bool = False
+    """Whether the installation is suspended, so that ecos has no access."""
     at: Instant = Instant(0)
+    """GitHub's time as of which ``suspended`` holds."""
     former: tuple[str, ...] = ()
+    """The account's earlier logins, case-folded."""
 
-    def called(self, login: str) -> bool:
-        """Whether ``login`` is the account's current or former name."""
+    def has_or_had_login(self, login: str) -> bool:
+        """Return whether ``login`` is the account's current login or a former one."""
         return login.casefold() in (self.login.casefold(), *self.former)
 
 
-NEVER = Index(0)
-"""The version of a key that no entry has changed."""
+INITIAL_VERSION = Index(0)
+"""The version of a key that no log entry has changed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Absence:
-    """A time in which a user's token did not reach a repository. Its changes before ``read_until`` were in the log."""
+    """A period during which a user's token could not reach a repository."""
 
     began: Instant
     read_until: Instant
+    """The repository's changes before this time were in the log when the period began."""
     ended: Instant | None = None
+    """When the token reached the repository again, or None while it does not."""
 
 
 @dataclass(frozen=True, slots=True)
 class Repository:
-    """``installation``: the installation that ecos writes with; ``None`` where ecos is not installed."""
+    """What ecos knows about one repository."""
 
     snapshot: RepositorySnapshot
     installation: InstallationId | None
+    """The installation that ecos writes with, or None if ecos is not installed in the repository."""
     readers: tuple[UserId, ...] = ()
-    """All who can read a private repository of a personal account, sorted; empty if they are unknown."""
+    """Everybody who can read a private repository of a personal account, sorted. It is empty if they are unknown."""
     absence: Absence | None = None
-    """The present or last time in which it was out of reach."""
+    """The current or most recent period in which the repository was out of reach, if any."""
 
     @property
     def is_out_of_reach(self) -> bool:
@@ -101,9 +115,10 @@ class Repository:
 
 @dataclass(frozen=True, slots=True)
 class Statement:
-    """What the text at an origin proves, who wrote its current version, and when; the rest as in ``EvidenceStated``.
-    An edited or deleted text keeps its statement even without evidence, so that an older webhook does not bring it
-    back.
+    """What one text, a description or a comment, says about links, and who wrote its current version and when.
+
+    The fields are those of ``EvidenceStated``. An edited or deleted text keeps its statement even without
+    evidence, so that an older webhook does not bring the evidence back.
     """
 
     text: TextId | None
@@ -111,50 +126,61 @@ class Statement:
     at: Instant
     evidence: tuple[Evidence, ...]
     partly: bool = False
+    """Whether the text is too long, or names too many items, to count in full."""
     missing: tuple[IssueId, ...] = ()
+    """The items that the text names and that do not exist yet."""
     waits: bool = False
+    """Whether the text says that its item depends on something, whether or not that was found."""
     blockers: tuple[StatedBlocker, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class Proof:
-    """One piece of evidence for a link. ``at``: when its text first said so. ``either``: see ``Evidence``."""
+    """One piece of evidence for a link: the words in one text that state it, and who wrote them."""
 
     origin: Origin
     words: Span
     provenance: Provenance
     at: Instant
+    """When the text first stated the link."""
     either: int = 0
+    """Of the dependencies that share this number in one text, one is enough. It is 0 for all others; see
+    ``Evidence``.
+    """
     clue: Clue | None = None
-    """What the link is inferred from; ``None`` if the words state it."""
+    """What the link is inferred from, or None if the words state it."""
 
     @property
-    def by_right(self) -> bool:
-        """Whether the writer has the right to confirm a link."""
+    def has_triage_rights(self) -> bool:
+        """Whether the writer has triage rights, and so may confirm a link."""
         return self.provenance.right.covers(Permission.TRIAGE)
 
 
 @dataclass(frozen=True, slots=True)
 class LinkRecord:
-    """Why a link exists. ``proofs`` are sorted; ``declined`` are the texts that a person overruled.
+    """Everything that supports or overrules one link: texts, commands, and GitHub's own relation.
 
-    ``unlabelled``: the texts that proved the link when a person undid the "blocked" label; ``None`` if nobody did.
-
-    Invariants: kept iff the link is proved, declared or known from GitHub itself; declined and vouched texts are among
-    the proofs.
+    Invariants: a record is kept if and only if the link is proved, declared or known from GitHub itself. The
+    declined and the vouched texts are among those of the proofs.
     """
 
     proofs: tuple[Proof, ...] = ()
+    """The passages of text that state the link, sorted."""
     declaration: Declaration | None = None
     declined: tuple[TextId, ...] = ()
+    """The texts that prove the link and that a person overruled."""
     vouched: Vouch | None = None
-    native: Native = NOT_NATIVE
+    native: Native = NO_NATIVE_RELATION
     unlabelled: tuple[TextId, ...] | None = None
+    """The texts that proved the link when a person undid the "blocked" label, or None if nobody did."""
 
     @property
-    def since(self) -> Instant:
-        """When the link began, according to its current evidence: unconfirmed mentions make no confirmed link older."""
-        proofs = self.weighty if self.confirmed else self.live
+    def began_at(self) -> Instant:
+        """When the link began, according to its current evidence.
+
+        An unconfirmed mention does not make a confirmed link older.
+        """
+        proofs = self.confirming_proofs if self.is_confirmed else self.active_proofs
         times = [proof.at for proof in proofs]
         if self.declaration:
             times.append(self.declaration.at)
@@ -163,226 +189,290 @@ class LinkRecord:
         return min(times, default=Instant(0))
 
     @property
-    def stands(self) -> bool:
-        """Whether the link is in effect: declared, native, or proved by a text that is not overruled."""
-        return self.by_deed or bool(self.live)
+    def is_in_effect(self) -> bool:
+        """Whether the link is in effect: made by a command or on GitHub, or proved by a text that is not overruled."""
+        return self.is_declared_or_native or bool(self.active_proofs)
 
     @property
-    def live(self) -> tuple[Proof, ...]:
+    def active_proofs(self) -> tuple[Proof, ...]:
         """The proofs that nobody overruled."""
         if not self.declined:
             return self.proofs
         return tuple(proof for proof in self.proofs if proof.words.text not in self.declined)
 
     @property
-    def confirmed(self) -> bool:
+    def is_confirmed(self) -> bool:
         """Whether somebody with triage rights confirms the link. Unconfirmed mentions are shown to nobody."""
-        return self.by_deed or any(map(self._has_weight, self.live))
+        return self.is_declared_or_native or any(map(self._is_confirming_proof, self.active_proofs))
 
-    def confirmed_at(self, origin: Origin) -> bool:
-        """Whether the text at ``origin`` confirms the link."""
-        return any(one.origin == origin and self._has_weight(one) for one in self.live)
-
-    @property
-    def explicit(self) -> bool:
-        """Whether a text or command confirms the link. Once a person removed its relation, only a new text counts."""
-        overruled = self.native.declined
-        if overruled is None:
-            return self.declaration is not None or any(map(self._has_weight, self.live))
-        return self._stated_beside(overruled)
+    def is_confirmed_by_text(self, origin: Origin) -> bool:
+        """Return whether the text at ``origin`` confirms the link."""
+        return any(
+            proof.origin == origin and self._is_confirming_proof(proof)
+            for proof in self.active_proofs
+        )
 
     @property
-    def weighty(self) -> tuple[Proof, ...]:
-        """The proofs that confirm the link."""
-        return tuple(filter(self._has_weight, self.live))
+    def is_confirmed_by_text_or_command(self) -> bool:
+        """Whether a text or a command confirms the link.
+
+        Once a person has removed the link's relation on GitHub, only a new text counts.
+        """
+        overruled_texts = self.native.declined
+        if overruled_texts is None:
+            return self.declaration is not None or any(
+                map(self._is_confirming_proof, self.active_proofs)
+            )
+        return self._is_confirmed_by_other_text(overruled_texts)
+
+    @property
+    def confirming_proofs(self) -> tuple[Proof, ...]:
+        """The active proofs that confirm the link, because their writer has triage rights or somebody vouched
+        for them.
+        """
+        return tuple(filter(self._is_confirming_proof, self.active_proofs))
 
     @property
     def is_inferred(self) -> bool:
         """Whether only the title or the branch of a pull request supports the link."""
-        proofs = self.weighty or self.live
-        return not self.by_deed and bool(proofs) and all(proof.clue for proof in proofs)
+        proofs = self.confirming_proofs or self.active_proofs
+        return (
+            not self.is_declared_or_native and bool(proofs) and all(proof.clue for proof in proofs)
+        )
 
     @property
     def is_alternative(self) -> bool:
         """Whether the link is only stated as one of several alternatives."""
-        proofs = self.weighty or self.live
-        return not self.by_deed and bool(proofs) and all(one.either for one in proofs)
+        proofs = self.confirming_proofs or self.active_proofs
+        return (
+            not self.is_declared_or_native
+            and bool(proofs)
+            and all(proof.either for proof in proofs)
+        )
 
     @property
-    def labelled(self) -> bool:
-        """Whether the link may cause the "blocked" label. Once a person undid that, a new text must confirm it."""
-        return self.confirmed if self.unlabelled is None else self._stated_beside(self.unlabelled)
+    def may_cause_blocked_label(self) -> bool:
+        """Whether the link may cause the "blocked" label. Once a person has undone the label, a new text must
+        confirm it.
+        """
+        return (
+            self.is_confirmed
+            if self.unlabelled is None
+            else self._is_confirmed_by_other_text(self.unlabelled)
+        )
 
     @property
-    def taken_back(self) -> bool:
+    def was_undone_on_github(self) -> bool:
         """Whether a person removed the relation or the label that showed the link on GitHub."""
         return self.native.declined is not None or self.unlabelled is not None
 
     @property
-    def by_deed(self) -> bool:
+    def is_declared_or_native(self) -> bool:
         """Whether a command, or a relation that a person made on GitHub, states the link."""
         return self.declaration is not None or self.native.by is not None
 
-    def _stated_beside(self, texts: tuple[TextId, ...]) -> bool:
-        """Whether a text other than ``texts`` confirms the link."""
-        return any(self._has_weight(one) and one.words.text not in texts for one in self.live)
+    def _is_confirmed_by_other_text(self, excluded_texts: tuple[TextId, ...]) -> bool:
+        """Return whether a text other than ``excluded_texts`` confirms the link."""
+        return any(
+            self._is_confirming_proof(proof) and proof.words.text not in excluded_texts
+            for proof in self.active_proofs
+        )
 
-    def _has_weight(self, proof: Proof) -> bool:
-        vouched = self.vouched.texts if self.vouched else ()
-        return proof.by_right or proof.words.text in vouched
+    def _is_confirming_proof(self, proof: Proof) -> bool:
+        """Return whether the writer of ``proof`` has triage rights, or somebody vouched for its text."""
+        vouched_texts = self.vouched.texts if self.vouched else ()
+        return proof.has_triage_rights or proof.words.text in vouched_texts
 
 
-TABLE_NAMES = Registry[str]()
+FEATURE_TABLE_NAMES = Registry[str]()
 
 
-def _tables() -> Map[str, Table[Any, Any]]:
-    return Map({name: Map() for name in TABLE_NAMES.rows})
+def _create_empty_feature_tables() -> Map[str, Table[Any, Any]]:
+    return Map({name: Map() for name in FEATURE_TABLE_NAMES.rows})
 
 
 @dataclasses.dataclass
 class State:
-    """Everything that ecos knows, as of entry ``applied``. Treat it as frozen: a fold writes only on its own branch.
+    """Everything that ecos knows, as of the log entry ``applied``.
 
-    - ``files``: the configuration files that repositories have
-    - ``saved``: how many edits of comments were not needed, since a later one included them
-    - ``missed``: cause → a delivery that did not arrive; complete for all that GitHub sent before ``reconciled``
-    - ``left``, ``uninstalled``: a repository that left the App and has not returned, or a deleted installation
-      → the entry that said so. Their late webhooks are ignored
-    - ``imports``: repository whose earlier items are not all read → the entry that brought it
-    - ``changed``: for an import that reads only what changed: since when
-    - ``names``, ``former``: current names, and former ones that nobody else has, case-folded
-    - ``moved``: where a transferred item is now
-    - ``since``: when an item got its state; missing for one that was closed before ecos knew it
-    - ``turned``: the newest such time that GitHub told, and that was not inferred from a later event
-    - ``heads``: open pull request → its newest commit, as far as GitHub said
-    - ``headed``: the same → when GitHub said so
-    - ``origins_of``: item → its texts with a statement, sorted
-    - ``links_of``: item → the links that have it at either end, sorted
-    - ``away``: links of repositories that were removed, and may return
-    - ``mistaken``: at each item, the comments with commands that are mistakes
-    - ``restores``: the last edits that were put back
-    - ``bodies``: the last edits of a body, by people, then by ecos
-    - ``desired``: (item, what to bring up to date) → the one action of the outbox for it that nobody has begun
-    - ``erasing``: places that are gone, with texts that may still be in the side table
-    - ``briefed``: item → the others whose texts crews were given for it, while the side table may hold them at ``CREW``
-    - ``spent``: the day (UTC, from 1970) when a model was last used, and what it used
-    - ``tables``: those of features, by name; see ``FeatureTable``
-    - ``written``: when ecos last wrote content, oldest first, for a new leader; see ``outbox.WRITTEN``
-    - ``versions``: key → index of the last entry that changed it; see ``keys``
+    Treat a state as frozen: a fold writes only on its own branch, which is a copy of the state.
     """
 
     applied: Index = Index(0)
+    """The index of the last log entry that was folded into this state."""
     recorded_at: Instant = Instant(0)
     term: Term = Term(0)
     policy: Policy = field(default_factory=Policy)
     policy_hash: str = ""
     files: Table[FilePlace, ConfigFile] = field(default_factory=Map)
+    """The configuration files that repositories have."""
     app: AppSeen | None = None
     first_owner: str | None = None
     saved: int = 0
+    """How many edits of comments were not needed, since a later edit included them."""
     reconciled: Instant = Instant(0)
+    """Every delivery that GitHub sent before this time has arrived or is in ``missed``."""
     installations: Table[InstallationId, Account] = field(default_factory=Map)
     repositories: Table[RepoId, Repository] = field(default_factory=Map)
     left: Table[RepoId, Index] = field(default_factory=Map)
+    """The repositories that left the App and have not returned, each with the log entry that said so.
+
+    Their late webhooks are ignored.
+    """
     uninstalled: Table[InstallationId, Index] = field(default_factory=Map)
+    """The deleted installations, each with the log entry that said so. Their late webhooks are ignored."""
     imports: Table[RepoId, Index] = field(default_factory=Map)
+    """The repositories whose earlier items are not all read yet, each with the log entry that began the import."""
     changed: Table[RepoId, Instant] = field(default_factory=Map)
+    """For each import that reads only what has changed, the time since which it reads changes."""
     names: Table[RepoName, RepoId] = field(default_factory=Map)
+    """The current names of repositories, case-folded."""
     former: Table[RepoName, RepoId] = field(default_factory=Map)
+    """The former names of repositories that no other repository has now, case-folded."""
     items: Table[IssueId, ItemSnapshot] = field(default_factory=Map)
     moved: Table[IssueId, IssueId] = field(default_factory=Map)
+    """For each transferred item, where it is now."""
     since: Table[IssueId, Instant] = field(default_factory=Map)
+    """When each item got its present state. It is missing for an item that was closed before ecos knew it."""
     turned: Table[IssueId, Instant] = field(default_factory=Map)
+    """The newest time of each item's change of state that GitHub reported, rather than one inferred from a
+    later event.
+    """
     heads: Table[IssueId, str] = field(default_factory=Map)
+    """The newest commit of each open pull request, as far as GitHub has reported it."""
     headed: Table[IssueId, Instant] = field(default_factory=Map)
+    """For each pull request in ``heads``, when GitHub reported that commit."""
     statements: Table[Origin, Statement] = field(default_factory=Map)
     origins_of: Table[IssueId, tuple[Origin, ...]] = field(default_factory=Map)
+    """For each item, the places of its texts that have a statement, sorted."""
     links: Table[Link, LinkRecord] = field(default_factory=Map)
     links_of: Table[IssueId, tuple[Link, ...]] = field(default_factory=Map)
+    """For each item, the links that have it at either end, sorted."""
     away: Table[Link, LinkRecord] = field(default_factory=Map)
+    """The links of repositories that were removed and may return."""
     replies: Table[IssueId, tuple[Instant, ...]] = field(default_factory=Map)
+    """For each item, the times of the recent replies that count against its thread's budget."""
     limited: Table[IssueId, Instant] = field(default_factory=Map)
+    """For each item, when ecos last decided to post the notice that the limit of replies is reached."""
     spoken: Table[IssueId, tuple[PostedReply, ...]] = field(default_factory=Map)
-    mistaken: Table[IssueId, tuple[Mistaken, ...]] = field(default_factory=Map)
+    """For each item, the replies of ecos that it may have to withdraw."""
+    mistaken: Table[IssueId, tuple[MistakenCommands, ...]] = field(default_factory=Map)
+    """For each item, the comments with commands that are mistakes."""
     refused: Table[IssueId, tuple[Refusal, ...]] = field(default_factory=Map)
-    own: Table[tuple[IssueId, Aspect], Own] = field(default_factory=Map)
+    own: Table[tuple[IssueId, Aspect], WrittenAspect] = field(default_factory=Map)
+    """What ecos has written for each aspect that it keeps up to date at an item."""
     restores: Table[IssueId, tuple[Restore, ...]] = field(default_factory=Map)
+    """For each item, the last edits of its body that ecos put back."""
     bodies: Table[IssueId, tuple[BodySeen, ...]] = field(default_factory=Map)
-    waiting: Table[str, Waiting] = field(default_factory=Map)
+    """For each item, the last edits of its body: first those by people, then those by ecos."""
+    waiting: Table[str, WaitingCause] = field(default_factory=Map)
+    """The causes that have no decision yet."""
     missed: Table[str, DeliveryMissed] = field(default_factory=Map)
-    outbox: Table[ActionId, Pending] = field(default_factory=Map)
+    """The deliveries that did not arrive, by cause. It is complete for all that GitHub sent before ``reconciled``."""
+    outbox: Table[ActionId, PendingAction] = field(default_factory=Map)
     desired: Table[tuple[IssueId, str], ActionId] = field(default_factory=Map)
+    """For an item and what to bring up to date there, the one action of the outbox for it that nobody has begun."""
     erasing: Table[Place, DueErasure] = field(default_factory=Map)
+    """The places that are gone, and whose texts may still be in the side table."""
     briefed: Table[IssueId, tuple[IssueId, ...]] = field(default_factory=Map)
-    spent: tuple[int, Spent] = (0, Spent())
-    written: Table[InstallationId, tuple[Instant, ...]] = field(default_factory=Map)
-    tables: Map[str, Table[Any, Any]] = field(default_factory=_tables)
-    versions: Table[str, Index] = field(default_factory=Map)
+    """For each item, the other items whose texts crews were given for it.
 
-    def branch(self) -> "State":
-        """A copy to write on; it shares each table until that is replaced."""
+    A row stays for as long as the side table may hold those texts at ``CREW``.
+    """
+    spent: tuple[int, Spent] = (0, Spent())
+    """The day (UTC, counted from 1970) on which a language model was last used, and what models used on that day."""
+    written: Table[InstallationId, tuple[Instant, ...]] = field(default_factory=Map)
+    """For each installation, when ecos last wrote content, oldest first.
+
+    A new leader needs these times. :mod:`bot.state.fold.outbox` limits how many are kept.
+    """
+    tables: Map[str, Table[Any, Any]] = field(default_factory=_create_empty_feature_tables)
+    """The tables of features, by name; see ``FeatureTable``."""
+    versions: Table[str, Index] = field(default_factory=Map)
+    """For each key, the index of the last log entry that changed it; see ``keys``."""
+
+    def create_branch(self) -> "State":
+        """Return a copy of the state to write on. It shares each table with this state until that table is replaced."""
         state = object.__new__(State)
         state.__dict__ = self.__dict__.copy()  # faster than ``__init__``
         return state
 
-    def transient(self) -> "State":
-        """A copy for many entries in a row: its tables are changed in place, until it is :meth:`persistent`."""
-        state = self.branch()
-        for name in TABLES:
+    def to_transient(self) -> "State":
+        """Return a copy whose tables are changed in place, for folding many entries in a row.
+
+        Call :meth:`to_persistent` on the copy afterwards.
+        """
+        state = self.create_branch()
+        for name in STATE_TABLE_NAMES:
             setattr(state, name, Transient(getattr(self, name)))
         state.tables = Map({name: Transient(table) for name, table in self.tables.items()})
         return state
 
-    def persistent(self, but: tuple[str, ...] = ()) -> "State":
-        """A copy of a transient state that no longer changes, except in the tables ``but``."""
-        state = self.branch()
-        for name in TABLES:
-            if name not in but:
+    def to_persistent(self, skipped_tables: tuple[str, ...] = ()) -> "State":
+        """Return an immutable copy of a transient state. The ``skipped_tables`` are not converted, and can
+        still change.
+        """
+        state = self.create_branch()
+        for name in STATE_TABLE_NAMES:
+            if name not in skipped_tables:
                 setattr(state, name, Map(getattr(self, name)))
         state.tables = Map({name: Map(table) for name, table in self.tables.items()})
         return state
 
-    def version(self, key: str) -> Index:
-        return self.versions.get(key, NEVER)
+    def get_version(self, key: str) -> Index:
+        """Return the index of the last log entry that changed ``key``, or 0 if none has."""
+        return self.versions.get(key, INITIAL_VERSION)
 
-    def suspended(self, installation: InstallationId | None) -> bool:
-        """Whether GitHub refuses all requests for this installation, as far as ecos knows."""
+    def is_suspended(self, installation: InstallationId | None) -> bool:
+        """Return whether GitHub refuses all requests for ``installation``, as far as ecos knows."""
         account = self.installations.get(installation) if installation is not None else None
         return account is not None and account.suspended
 
     def is_out_of_reach(self, repo: RepoId) -> bool:
-        """Whether the user's token does not reach ``repo`` at present; see ``bot.state.reach``."""
-        home = self.repositories.get(repo)
-        return home is not None and home.is_out_of_reach
+        """Return whether the user's token cannot reach ``repo`` at present; see ``bot.state.reachability``."""
+        repository = self.repositories.get(repo)
+        return repository is not None and repository.is_out_of_reach
 
-    def is_cut_off(self, home: Repository) -> bool:
-        """Whether GitHub refuses all requests about ``home``: it is out of reach, or its installation is suspended."""
-        return home.is_out_of_reach or self.suspended(home.installation)
+    def is_inaccessible(self, repository: Repository) -> bool:
+        """Return whether GitHub refuses all requests about ``repository``.
 
-    def with_out_of_reach(self) -> "State":
-        """The state in which to look for what is out of reach. Only a viewer's part of a state returns another."""
+        That is so if the repository is out of reach, or its installation is suspended.
+        """
+        return repository.is_out_of_reach or self.is_suspended(repository.installation)
+
+    def include_unreachable_repos(self) -> "State":
+        """Return the state that also contains the repositories that are out of reach.
+
+        That is this state itself. Only a subclass that holds one viewer's part of a state returns another.
+        """
         return self
 
-    def let_in(self, installation: InstallationId | None) -> Instant:
-        """Since when the installation is not suspended. Failures before that do not count as an outage."""
+    def get_access_start_time(self, installation: InstallationId | None) -> Instant:
+        """Return the time since which ``installation`` is not suspended. Failures before it do not count as
+        an outage.
+        """
         account = self.installations.get(installation) if installation is not None else None
         return account.at if account is not None else Instant(0)
 
-    def links_at(self, item: IssueId) -> tuple[Link, ...]:
-        """The links in effect that have ``item`` at either end, sorted."""
-        return tuple(link for link in self.links_of.get(item, ()) if self.links[link].stands)
+    def list_links_in_effect(self, item: IssueId) -> tuple[Link, ...]:
+        """Return the links in effect that have ``item`` at either end, sorted."""
+        return tuple(link for link in self.links_of.get(item, ()) if self.links[link].is_in_effect)
 
-    def named(self, name: RepoName) -> Repository | None:
-        """The repository with this ``name``, in any case."""
+    def find_repository_by_name(self, name: RepoName) -> Repository | None:
+        """Return the repository that is now called ``name``, ignoring case, or None if there is none."""
         repo = self.names.get(name.folded())
         return None if repo is None else self.repositories.get(repo)
 
-    def meant(self, name: RepoName) -> Repository | None:
-        """The repository with this ``name`` or, if there is none, the one that had it before."""
-        former = self.former.get(name.folded())
-        return self.named(name) or (None if former is None else self.repositories.get(former))
+    def resolve_repository_name(self, name: RepoName) -> Repository | None:
+        """Return the repository that is called ``name`` or, if there is none, the one that had that name before."""
+        former_repo = self.former.get(name.folded())
+        return self.find_repository_by_name(name) or (
+            None if former_repo is None else self.repositories.get(former_repo)
+        )
 
 
-FIELDS = tuple(one.name for one in fields(State))
-TABLES = tuple(one.name for one in fields(State) if one.default_factory is Map)
-"""The names of the fields that are tables."""
+STATE_FIELD_NAMES = tuple(state_field.name for state_field in fields(State))
+STATE_TABLE_NAMES = tuple(
+    state_field.name for state_field in fields(State) if state_field.default_factory is Map
+)
+"""The names of the fields of ``State`` that are tables."""

@@ -1,4 +1,4 @@
-"""The state of GitHub's own relation for a link: who made it, and how ecos's attempt to make it ended.
+"""Defines the state of GitHub's own relation for a link: who made it, and how ecos's attempt to make it ended.
 
 A relation that a person made is evidence for the link. A relation that ecos made only displays the link.
 """
@@ -7,42 +7,48 @@ from bot.frozen import dataclass
 from bot.record.link import MirrorEnd, Provenance
 from bot.vocabulary import Instant, Relation, TextId
 
-MIRRORED = frozenset({Relation.PART_OF, Relation.DEPENDS_ON})
-"""The relations that GitHub has too."""
+MIRRORED_RELATIONS = frozenset({Relation.PART_OF, Relation.DEPENDS_ON})
+"""The relations that GitHub has too, as sub-issues and issue dependencies."""
 
 
 @dataclass(frozen=True, slots=True)
 class Native:
-    """``by``: the person who made the relation, while it exists. ``heard_at``: GitHub's time of its last known change.
-
-    ``end``: how ecos's last attempt to make or remove it ended. ``declined``: the texts that proved the link when a
-    person removed the relation, ``None`` if nobody did: ecos makes it again only after another text, or a command, says
-    so. ``made_at``: when ecos made it, as long as it exists only for that reason. ``refusal``: GitHub's status and
-    message, if it refused the last attempt.
-    """
+    """What ecos knows about GitHub's own sub-issue or dependency relation for one link."""
 
     by: Provenance | None = None
+    """The person who made the relation, for as long as the relation exists."""
     heard_at: Instant = Instant(0)
+    """GitHub's time of the last known change to the relation."""
     end: MirrorEnd | None = None
+    """How ecos's last attempt to make or remove the relation ended."""
     declined: tuple[TextId, ...] | None = None
+    """The texts that proved the link when a person removed the relation, or None if nobody did.
+
+    ecos makes the relation again only after another text, or a command, states the link.
+    """
     made_at: Instant = Instant(0)
+    """When ecos made the relation, for as long as it exists only for that reason."""
     refusal: str = ""
+    """GitHub's status and message, if it refused the last attempt."""
 
     @property
-    def ours(self) -> bool:
+    def is_made_by_ecos(self) -> bool:
         """Whether the relation exists only because ecos made it."""
         return self.end is MirrorEnd.MADE and self.by is None
 
     @property
-    def theirs(self) -> bool:
-        """Whether somebody else made the relation, as far as ecos knows."""
+    def is_made_by_others(self) -> bool:
+        """Whether somebody other than ecos made the relation, as far as ecos knows."""
         return self.by is not None or self.end is MirrorEnd.THEIRS
 
     @property
-    def unmirrored(self) -> MirrorEnd | None:
-        """Why GitHub does not show the link although it should."""
-        return self.end if self.end in REASONS else None
+    def mirror_failure(self) -> MirrorEnd | None:
+        """The reason why GitHub does not show the link although it should, or None if there is no such reason."""
+        return self.end if self.end in MIRROR_FAILURES else None
 
 
-NOT_NATIVE = Native()
-REASONS = frozenset({MirrorEnd.OTHER_PARENT, MirrorEnd.REFUSED, MirrorEnd.CIRCLE, MirrorEnd.FULL})
+NO_NATIVE_RELATION = Native()
+MIRROR_FAILURES = frozenset(
+    {MirrorEnd.OTHER_PARENT, MirrorEnd.REFUSED, MirrorEnd.CIRCLE, MirrorEnd.FULL}
+)
+"""The outcomes of an attempt which mean that ecos could not make the relation on GitHub."""

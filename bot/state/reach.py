@@ -1,7 +1,8 @@
-"""Repositories that a user's token does not reach any more.
+"""Tracks the repositories that a user's token can no longer reach.
 
-GitHub answers alike for a deleted repository and for one that a token lacks. So such a repository stays in the state
-as it is, but no reader sees it, and nothing is read or written there, until it returns or its time is over.
+GitHub gives the same answer for a deleted repository and for one that a token lacks access to. So such a
+repository stays in the state as it is, until it returns or its retention time is over. Meanwhile no reader
+sees it, and nothing is read or written there.
 """
 
 from immutables import Map
@@ -10,55 +11,63 @@ from bot.frozen import replace
 from bot.record.fact import ReachChanged
 from bot.state import graph, keys
 from bot.state.model import Absence, State
-from bot.state.pending import Pending, Waiting
+from bot.state.pending import PendingAction, WaitingCause
 from bot.vocabulary import DAY, Duration, Index, Instant, RepoId
 
-KEPT = Duration(30 * DAY)
-"""How long a repository may be out of reach. The first survey after that which does not find it either erases it."""
+UNREACHABLE_RETENTION = Duration(30 * DAY)
+"""How long a repository is kept while it is out of reach.
+
+After that time, the first survey that does not find the repository either erases it.
+"""
 
 
-_last_found: tuple[object, frozenset[RepoId]] = None, frozenset()
-"""The table of repositories that was searched last, and the result. Nearly every decision asks."""
+_unreachable_cache: tuple[object, frozenset[RepoId]] = None, frozenset()
+"""The table of repositories that was searched last, and the unreachable ones in it. Nearly every decision
+needs them.
+"""
 
 
-def find_out_of_reach(state: State) -> frozenset[RepoId]:
+def find_unreachable_repos(state: State) -> frozenset[RepoId]:
     """Return the repositories that are out of reach."""
-    global _last_found  # noqa: PLW0603 a cache
-    table, found = _last_found
+    global _unreachable_cache  # noqa: PLW0603 a cache
+    table, unreachable = _unreachable_cache
     # Only a Map can be cached by identity, since other tables change in place.
     if table is not state.repositories or not isinstance(table, Map):
-        found = frozenset(list_deadlines(state))
-        _last_found = state.repositories, found
-    return found
+        unreachable = frozenset(list_retention_deadlines(state))
+        _unreachable_cache = state.repositories, unreachable
+    return unreachable
 
 
-def list_deadlines(state: State) -> dict[RepoId, Instant]:
+def list_retention_deadlines(state: State) -> dict[RepoId, Instant]:
     """Return the repositories that are out of reach, each with the time until which it is kept."""
     return {
-        repo: Instant(home.absence.began + KEPT)
-        for repo, home in state.repositories.items()
-        if home.absence is not None and home.is_out_of_reach
+        repo: Instant(repository.absence.began + UNREACHABLE_RETENTION)
+        for repo, repository in state.repositories.items()
+        if repository.absence is not None and repository.is_out_of_reach
     }
 
 
-def is_set_aside(pending: Pending, state: State) -> bool:
-    """Whether the action writes in a repository that is out of reach, or on a relation with one."""
+def is_action_out_of_reach(pending: PendingAction, state: State) -> bool:
+    """Return whether the action writes in a repository that is out of reach, or changes a relation with one."""
     return any(map(state.is_out_of_reach, pending.action.repositories))
 
 
-def awaits_return(waiting: Waiting, state: State) -> bool:
-    """Whether the cause comes from a repository that is out of reach."""
+def is_cause_out_of_reach(waiting: WaitingCause, state: State) -> bool:
+    """Return whether the waiting cause comes from a repository that is out of reach."""
     return waiting.repo is not None and state.is_out_of_reach(waiting.repo)
 
 
-def change_reach(branch: State, fact: ReachChanged, index: Index, now: Instant) -> None:
-    """Begin or end the absence of a repository. After it, polling must go back to where it had stopped there."""
-    home = branch.repositories[fact.repo]
+def apply_reach_change(branch: State, fact: ReachChanged, index: Index, now: Instant) -> None:
+    """Record that a repository has gone out of reach, or has returned.
+
+    After its return, polling must go back to the time at which it had stopped there.
+    """
+    repository = branch.repositories[fact.repo]
     if not fact.reached:
         absence = Absence(now, read_until=branch.reconciled)
     else:
-        assert home.absence is not None, "only a repository that was out of reach returns"
-        absence = replace(home.absence, ended=now)
+        assert repository.absence is not None, "only a repository that was out of reach returns"
+        absence = replace(repository.absence, ended=now)
         branch.reconciled = min(branch.reconciled, absence.read_until)
-    branch.repositories = branch.repositories.set(fact.repo, replace(home, absence=absence))
-    graph.bump(branch, keys.REPOSITORIES, index)
+    branch.repositories = branch.repositories.set(fact.repo, replace(repository, absence=absence))
+    graph.bump_version(branch, keys.REPOSITORIES, index)

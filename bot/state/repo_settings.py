@@ -1,8 +1,8 @@
-"""The settings that apply to a repository, from its own file, its owner's file, and the policy of the server.
+"""Resolves the settings that apply to a repository, from its own file, its owner's file, and the server's policy.
 
-Pure. For language, label and level, the file closest to the repository wins. Aliases and words are merged; in a
-conflict the server's file wins, then the owner's. A file has no effect on repositories of other owners, and none once
-ecos is uninstalled from its repository.
+For the language, the label and the check level, the file closest to the repository wins. Aliases and words
+are merged, and in a conflict the server's file wins, then the owner's. A file has no effect on repositories
+of other owners, and none once ecos is uninstalled from its repository. The module is pure.
 """
 
 from collections.abc import Iterator
@@ -20,129 +20,160 @@ from bot.record.policy import (
     Policy,
     RelationWords,
 )
-from bot.state.feature_tables.plans import TRACKED
+from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
 from bot.vocabulary import CheckLevel, IssueId, Language, RepoId, RepoName
 
-HOLD_LABELS = ("blocked", "wontfix", "on hold", "question")
+DEFAULT_HOLD_LABELS = ("blocked", "wontfix", "on hold", "question")
 
 
 @dataclass(frozen=True, slots=True)
 class RepoSettings:
+    """The merged settings that apply in the threads of one repository."""
+
     aliases: tuple[Alias, ...]
     words: tuple[RelationWords, ...]
     blocked_label: str | None
     language: Language
 
 
-def settings_for(state: State, where: RepositorySnapshot | None) -> RepoSettings:
-    """The settings in threads of ``where``; on the terminal, those of the first owner."""
-    files = [file.settings for _, file in _files(state, where)]
+def resolve_settings(state: State, repository: RepositorySnapshot | None) -> RepoSettings:
+    """Return the settings that apply in the threads of ``repository``.
+
+    None stands for the terminal, where the settings of the first owner apply.
+    """
+    files = [file.settings for _, file in _list_config_files(state, repository)]
     layers: list[FileSettings | Policy] = [*files, state.policy]
     return RepoSettings(
         tuple(row for layer in reversed(layers) for row in layer.aliases),
         tuple(row for layer in reversed(layers) for row in layer.words),
-        next((one.blocked_label for one in layers if one.blocked_label is not None), None),
-        next((one.language for one in files if one.language is not None), state.policy.language),
+        next((layer.blocked_label for layer in layers if layer.blocked_label is not None), None),
+        next(
+            (
+                file_settings.language
+                for file_settings in files
+                if file_settings.language is not None
+            ),
+            state.policy.language,
+        ),
     )
 
 
-def label_of(state: State, repo: RepoId) -> str | None:
-    """The label in ``repo`` for items that wait for an open one."""
-    known = state.repositories.get(repo)
-    return None if known is None else settings_for(state, known.snapshot).blocked_label
+def get_blocked_label(state: State, repo: RepoId) -> str | None:
+    """Return the label that marks items in ``repo`` that wait for an open item, or None if no label is configured."""
+    repository = state.repositories.get(repo)
+    return (
+        None if repository is None else resolve_settings(state, repository.snapshot).blocked_label
+    )
 
 
-def level_of(state: State, repo: RepoId) -> CheckLevel:
-    """The level of the dependency check in ``repo``."""
-    known = state.repositories.get(repo)
-    if known is None:
+def get_check_level(state: State, repo: RepoId) -> CheckLevel:
+    """Return the level at which the dependency check of pull requests runs in ``repo``."""
+    repository = state.repositories.get(repo)
+    if repository is None:
         return CheckLevel.OBSERVE
-    levels = [file.settings.checks for _, file in _files(state, known.snapshot)]
-    found = (_level(one, repo, state) for one in (*levels, state.policy.checks))
-    return next((level for level in found if level is not None), CheckLevel.OBSERVE)
+    levels = [file.settings.checks for _, file in _list_config_files(state, repository.snapshot)]
+    candidates = (_pick_check_level(layer, repo, state) for layer in (*levels, state.policy.checks))
+    return next((level for level in candidates if level is not None), CheckLevel.OBSERVE)
 
 
-def proposes_updates(state: State, where: RepositorySnapshot) -> bool:
-    """Whether master issues in ``where`` get a proposal when a linked master issue changes."""
-    values = (file.settings.propose_updates for _, file in _files(state, where))
-    return next((one for one in values if one is not None), state.policy.propose_updates)
+def should_propose_updates(state: State, repository: RepositorySnapshot) -> bool:
+    """Return whether master issues in ``repository`` get a proposal when a linked master issue changes."""
+    values = (file.settings.propose_updates for _, file in _list_config_files(state, repository))
+    return next((value for value in values if value is not None), state.policy.propose_updates)
 
 
-def notifies_when_free(state: State, where: RepositorySnapshot) -> bool:
-    """Whether an item in ``where`` gets a comment when nothing blocks it any more."""
-    values = (file.settings.notify_when_free for _, file in _files(state, where))
-    return next((one for one in values if one is not None), state.policy.notify_when_free)
+def should_notify_when_unblocked(state: State, repository: RepositorySnapshot) -> bool:
+    """Return whether an item in ``repository`` gets a comment when nothing blocks it any more."""
+    values = (file.settings.notify_when_free for _, file in _list_config_files(state, repository))
+    return next((value for value in values if value is not None), state.policy.notify_when_free)
 
 
-def closes_issues(state: State, where: RepositorySnapshot) -> bool:
-    """Whether ecos closes issues in ``where`` that a merged pull request names in words which GitHub does not know."""
-    values = (file.settings.close_issues for _, file in _files(state, where))
-    return next((one for one in values if one is not None), state.policy.close_issues)
+def should_close_issues(state: State, repository: RepositorySnapshot) -> bool:
+    """Return whether ecos closes issues in ``repository`` that a merged pull request closes in words unknown
+    to GitHub.
+    """
+    values = (file.settings.close_issues for _, file in _list_config_files(state, repository))
+    return next((value for value in values if value is not None), state.policy.close_issues)
 
 
-def hold_labels(state: State, where: RepositorySnapshot) -> tuple[str, ...]:
-    """The labels with which people put an issue in ``where`` on hold, besides the one for blocked items."""
+def get_hold_labels(state: State, repository: RepositorySnapshot) -> tuple[str, ...]:
+    """Return the labels with which people put an issue in ``repository`` on hold, besides the label for
+    blocked items.
+    """
     values = (
-        *(file.settings.hold_labels for _, file in _files(state, where)),
+        *(file.settings.hold_labels for _, file in _list_config_files(state, repository)),
         state.policy.hold_labels,
     )
-    return next((one for one in values if one is not None), HOLD_LABELS)
+    return next((value for value in values if value is not None), DEFAULT_HOLD_LABELS)
 
 
-def masters(state: State) -> frozenset[IssueId]:
-    """The master issues whose repositories are known."""
-    return frozenset(masters_in_order(state))
+def find_master_issues(state: State) -> frozenset[IssueId]:
+    """Return the master issues whose repositories are known."""
+    return frozenset(list_masters_in_order(state))
 
 
-def masters_in_order(state: State) -> Iterator[IssueId]:
-    """The master issues whose repositories are known: those of the policy first."""
-    yield from masters_in_files(state)
-    yield from sorted(TRACKED.of(state))
+def list_masters_in_order(state: State) -> Iterator[IssueId]:
+    """Yield the master issues whose repositories are known: first those of the policy, then of files, then
+    tracked ones.
+    """
+    yield from list_configured_masters(state)
+    yield from sorted(TRACKED_MASTERS.of(state))
 
 
-def masters_in_files(state: State) -> Iterator[IssueId]:
+def list_configured_masters(state: State) -> Iterator[IssueId]:
+    """Yield the master issues that the policy names, then those of configuration files that apply to their
+    repository.
+    """
     for ref in state.policy.masters:
-        if (home := state.meant(ref.repo)) is not None:
-            yield IssueId(home.snapshot.id, ref.number)
+        if (repository := state.resolve_repository_name(ref.repo)) is not None:
+            yield IssueId(repository.snapshot.id, ref.number)
     for place in sorted(place for place, file in state.files.items() if file.settings.masters):
         for ref in state.files[place].settings.masters:
-            home = state.meant(ref.repo)
-            if home is not None and place in dict(_files(state, home.snapshot)):
-                yield IssueId(home.snapshot.id, ref.number)
+            repository = state.resolve_repository_name(ref.repo)
+            if repository is not None and place in dict(
+                _list_config_files(state, repository.snapshot)
+            ):
+                yield IssueId(repository.snapshot.id, ref.number)
 
 
-def all_aliases(state: State) -> Iterator[Alias]:
-    """The short names that any file gives."""
+def list_all_aliases(state: State) -> Iterator[Alias]:
+    """Yield the short names for repositories that the policy or any configuration file defines."""
     yield from state.policy.aliases
     for file in state.files.values():
         yield from file.settings.aliases
 
 
-def aliases_before(state: State, where: RepositorySnapshot, kind: FileKind) -> Iterator[Alias]:
-    """The aliases in ``where`` that take precedence over those in its file of ``kind``."""
+def list_overriding_aliases(
+    state: State, repository: RepositorySnapshot, kind: FileKind
+) -> Iterator[Alias]:
+    """Yield the aliases that take precedence in ``repository`` over those in its configuration file of ``kind``."""
     yield from state.policy.aliases
-    for place, file in _files(state, where):
+    for place, file in _list_config_files(state, repository):
         if place.kind is FileKind.OWNER and kind is FileKind.REPOSITORY:
             yield from file.settings.aliases
 
 
-def faulty(state: State, where: RepositorySnapshot) -> Iterator[tuple[FilePlace, ConfigFile]]:
-    """The files that apply in ``where`` and whose newest version has mistakes."""
-    return ((place, file) for place, file in _files(state, where) if file.wrong)
+def find_faulty_config_files(
+    state: State, repository: RepositorySnapshot
+) -> Iterator[tuple[FilePlace, ConfigFile]]:
+    """Yield the configuration files that apply to ``repository`` and whose newest version has mistakes."""
+    return ((place, file) for place, file in _list_config_files(state, repository) if file.wrong)
 
 
-def _files(
-    state: State, where: RepositorySnapshot | None
+def _list_config_files(
+    state: State, repository: RepositorySnapshot | None
 ) -> tuple[tuple[FilePlace, ConfigFile], ...]:
-    """The files that apply in ``where``, the closest first."""
+    """Return the configuration files that apply to ``repository``, the closest first."""
     if not state.files:
         return ()
-    places = [] if where is None else [FilePlace(where.id, FileKind.REPOSITORY)]
-    first = next(iter(state.policy.owners), None) or state.first_owner or ""
-    home = state.named(RepoName(where.name.owner if where else first, OWNERS_HOME))
-    if home is not None:
-        places.append(FilePlace(home.snapshot.id, FileKind.OWNER))
+    places = [] if repository is None else [FilePlace(repository.id, FileKind.REPOSITORY)]
+    first_owner = next(iter(state.policy.owners), None) or state.first_owner or ""
+    owner_repository = state.find_repository_by_name(
+        RepoName(repository.name.owner if repository else first_owner, OWNERS_HOME)
+    )
+    if owner_repository is not None:
+        places.append(FilePlace(owner_repository.snapshot.id, FileKind.OWNER))
     return tuple(
         (place, state.files[place])
         for place in places
@@ -150,9 +181,10 @@ def _files(
     )
 
 
-def _level(levels: Levels, repo: RepoId, state: State) -> CheckLevel | None:
+def _pick_check_level(levels: Levels, repo: RepoId, state: State) -> CheckLevel | None:
+    """Return the check level that ``levels`` sets for ``repo`` by name, or else its default level."""
     for name, level in levels.named:
-        known = state.meant(name)
-        if known is not None and known.snapshot.id == repo:
+        repository = state.resolve_repository_name(name)
+        if repository is not None and repository.snapshot.id == repo:
             return level
     return levels.default

@@ -1,7 +1,7 @@
-"""The part of a state that one decision may read: only what its keys name.
+"""Builds the slice of a state: the part that one decision may read, which is only what its keys name.
 
-So ``based_on`` is always complete. The leader, a replay and a replica that checks the leader all build the slice from
-these keys.
+So the ``based_on`` of a decision is always complete. The leader, a replay and a replica that checks the
+leader all build the slice from these keys.
 """
 
 from collections.abc import Callable, Iterable, Mapping
@@ -14,141 +14,169 @@ from bot.record.action import Aspect
 from bot.record.link import Link, Origin
 from bot.record.payload import Read
 from bot.state import keys, tables
-from bot.state.kept import kept
-from bot.state.model import FIELDS, NEVER, LinkRecord, State
-from bot.state.pending import Own
-from bot.state.table import Table, Value, Window, part_of
+from bot.state.kept import get_maintained_aspects
+from bot.state.model import INITIAL_VERSION, STATE_FIELD_NAMES, LinkRecord, State
+from bot.state.pending import WrittenAspect
+from bot.state.table import Table, TableView, Value, build_table_subset
 from bot.vocabulary import Index, IssueId
 
-Items = Mapping[IssueId, None]
-Narrow = Callable[[State, Items], object]
-ALWAYS = (keys.POLICY, keys.REPOSITORIES)
-_WHOLE = (
+ItemSet = Mapping[IssueId, None]
+"""An ordered set of items, held as the keys of a mapping."""
+FieldNarrower = Callable[[State, ItemSet], object]
+"""A function that returns one field of a state, restricted to the given items."""
+ALWAYS_READ_KEYS = (keys.POLICY, keys.REPOSITORIES)
+"""The keys that every decision is based on."""
+_UNRESTRICTED_FIELDS = (
     *("applied", "policy", "policy_hash", "files", "first_owner"),
     *("installations", "repositories", "left", "uninstalled", "names", "former"),
 )
-"""The fields that a slice contains in full."""
-_whole = attrgetter(*_WHOLE)
+"""The fields of the state that a slice contains in full."""
+_get_unrestricted_fields = attrgetter(*_UNRESTRICTED_FIELDS)
 
 
-def reads(state: State, wanted: Iterable[str]) -> tuple[Read, ...]:
-    """The ``wanted`` keys with their versions, sorted: what a decision is based on."""
+def list_key_versions(state: State, read_keys: Iterable[str]) -> tuple[Read, ...]:
+    """Return ``read_keys`` with their current versions, sorted. A decision stores this as what it is based on."""
     versions = state.versions
-    return tuple([Read(key, versions.get(key, NEVER)) for key in sorted(set(wanted))])
+    return tuple([Read(key, versions.get(key, INITIAL_VERSION)) for key in sorted(set(read_keys))])
 
 
-def slice_of(state: State, wanted: Iterable[str]) -> State:
-    """The part of ``state`` that ``wanted`` names.
+def build_slice(state: State, read_keys: Iterable[str]) -> State:
+    """Return the part of ``state`` that ``read_keys`` name.
 
-    The policy and the repositories are always there, whole: every decision is based on :data:`ALWAYS`. ``applied`` is
-    kept to number what a decision finds; no rule may read it.
+    The policy and the repositories are always there in full, since every decision is based on
+    :data:`ALWAYS_READ_KEYS`. ``applied`` is kept in order to number what a decision finds, but no rule may
+    read it.
     """
     items: dict[IssueId, None] = {}
     versions: dict[str, Index] = {}
-    for key in sorted(wanted):
-        versions[key] = state.versions.get(key, NEVER)
+    for key in sorted(read_keys):
+        versions[key] = state.versions.get(key, INITIAL_VERSION)
         if (item := keys.parse_item_key(key)) is not None:
             items[item] = None
-    found = Slice(state, items)
-    found.versions = Map(versions)
-    return found
+    state_slice = Slice(state, items)
+    state_slice.versions = Map(versions)
+    return state_slice
 
 
 class Slice(State):
-    """The part of ``whole`` that belongs to ``items``; a copy of ``whole`` if ``items`` is ``None``.
+    """A state that holds only the part of the state ``whole`` that belongs to ``items``.
 
-    Most fields are computed lazily, since most decisions need few: see :class:`_Field`.
+    If ``items`` is None, it is a copy of ``whole``. Most fields are computed lazily, since most decisions
+    need only a few; see :class:`_LazyField`.
     """
 
-    def __init__(self, whole: State, items: Items | None) -> None:
+    def __init__(self, whole: State, items: ItemSet | None) -> None:
         self.whole = whole
-        self.among = items
+        self.included_items = items
         if items is not None:
-            self.__dict__.update(zip(_WHOLE, _whole(whole), strict=True))
+            self.__dict__.update(
+                zip(_UNRESTRICTED_FIELDS, _get_unrestricted_fields(whole), strict=True)
+            )
 
-    def branch(self) -> State:
-        copy = Slice(self.whole if self.among is None else self, None)
+    def create_branch(self) -> State:
+        copy = Slice(self.whole if self.included_items is None else self, None)
         copy.__dict__ = self.__dict__ | copy.__dict__  # Keep the fields that are computed already.
         return copy
 
 
-class _Field:
-    """A lazy field of :class:`Slice`. It has no ``__set__``, so the cached value in the slice overrides it."""
+class _LazyField:
+    """A descriptor that computes one field of a :class:`Slice` on first access.
 
-    def __init__(self, name: str, narrow: Narrow) -> None:
+    It has no ``__set__``, so the value that is then cached in the slice overrides it.
+    """
+
+    def __init__(self, name: str, narrow: FieldNarrower) -> None:
         self._name = name
         self._narrow = narrow
 
-    def __get__(self, part: Slice, owner: type) -> object:
-        whole = part.whole
-        items = part.among
+    def __get__(self, state_slice: Slice, owner: type) -> object:
+        whole = state_slice.whole
+        items = state_slice.included_items
         value = getattr(whole, self._name) if items is None else self._narrow(whole, items)
-        setattr(part, self._name, value)
+        setattr(state_slice, self._name, value)
         return value
 
 
-def _by_origin(state: State, table: Table[Origin, Value], items: Items) -> Window[Origin, Value]:
-    """The rows of ``table`` that belong to texts of ``items``."""
-    return Window(
+def _narrow_by_origin(
+    state: State, table: Table[Origin, Value], items: ItemSet
+) -> TableView[Origin, Value]:
+    """Return a view of the rows of ``table`` that belong to the texts of ``items``."""
+    return TableView(
         table,
         lambda origin: origin.item in items,
         lambda: (origin for item in items for origin in state.origins_of.get(item, ())),
     )
 
 
-def _links_at(state: State, items: Items) -> Window[Link, LinkRecord]:
-    """The links of ``items``. An item may have thousands, so they are listed only when somebody iterates."""
-    return Window(
+def _narrow_links(state: State, items: ItemSet) -> TableView[Link, LinkRecord]:
+    """Return a view of the links that have one of ``items`` at either end.
+
+    An item may have thousands of links, so they are listed only when somebody iterates over the view.
+    """
+    return TableView(
         state.links,
         lambda link: link.source in items or link.target in items,
         lambda: (link for item in items for link in state.links_of.get(item, ())),
     )
 
 
-def _away_at(state: State, items: Items) -> Window[Link, LinkRecord]:
-    """As :func:`_links_at`, with a scan of the table, which is small."""
-    return Window(
+def _narrow_retained_links(state: State, items: ItemSet) -> TableView[Link, LinkRecord]:
+    """Return a view of the retained links of removed repositories that have one of ``items`` at either end.
+
+    Iterating scans the whole table, which is small.
+    """
+    return TableView(
         state.away,
         lambda link: link.source in items or link.target in items,
         lambda: (link for link in state.away if link.source in items or link.target in items),
     )
 
 
-def _own_at(state: State, items: Items) -> Window[tuple[IssueId, Aspect], Own]:
-    return Window(
+def _narrow_written_aspects(
+    state: State, items: ItemSet
+) -> TableView[tuple[IssueId, Aspect], WrittenAspect]:
+    """Return a view of the comments, labels and sections that ecos keeps up to date at ``items``."""
+    return TableView(
         state.own,
         lambda place: place[0] in items,
-        lambda: ((item, aspect) for item in items for aspect in kept()),
+        lambda: ((item, aspect) for item in items for aspect in get_maintained_aspects()),
     )
 
 
-def _narrowed() -> dict[str, Narrow]:
-    """How the other fields of the state look in a slice; those that are not named here are empty there."""
-    found: dict[str, Narrow] = {name: partial(_nothing, name) for name in FIELDS}
+def _build_field_narrowers() -> dict[str, FieldNarrower]:
+    """Return, for each field of the state, the function that computes its value in a slice.
+
+    A field that is neither named here nor in ``_UNRESTRICTED_FIELDS`` is empty in a slice.
+    """
+    narrowers: dict[str, FieldNarrower] = {
+        name: partial(_get_empty_field, name) for name in STATE_FIELD_NAMES
+    }
     for name in (
         *("items", "moved", "since", "turned", "origins_of", "links_of", "replies", "limited"),
         *("spoken", "heads", "headed", "mistaken", "refused", "restores", "bodies"),
     ):
-        found[name] = partial(_by_item, name)
-    return found | {
-        "statements": lambda state, items: _by_origin(state, state.statements, items),
-        "links": _links_at,
-        "away": _away_at,
-        "own": _own_at,
-        "tables": tables.SeenTables,
+        narrowers[name] = partial(_narrow_by_item, name)
+    return narrowers | {
+        "statements": lambda state, items: _narrow_by_origin(state, state.statements, items),
+        "links": _narrow_links,
+        "away": _narrow_retained_links,
+        "own": _narrow_written_aspects,
+        "tables": tables.SlicedFeatureTables,
     }
 
 
-_empty = cache(State)
+_get_empty_state = cache(State)
 
 
-def _nothing(name: str, state: State, items: Items) -> object:
-    return getattr(_empty(), name)
+def _get_empty_field(name: str, state: State, items: ItemSet) -> object:
+    """Return the value that the field ``name`` has in an empty state."""
+    return getattr(_get_empty_state(), name)
 
 
-def _by_item(name: str, state: State, items: Items) -> object:
-    return part_of(getattr(state, name), items)
+def _narrow_by_item(name: str, state: State, items: ItemSet) -> object:
+    """Return the rows of ``items`` from the table in the field ``name``, whose keys are items."""
+    return build_table_subset(getattr(state, name), items)
 
 
-for _name, _narrow in _narrowed().items():
-    setattr(Slice, _name, _Field(_name, _narrow))
+for _name, _narrow in _build_field_narrowers().items():
+    setattr(Slice, _name, _LazyField(_name, _narrow))

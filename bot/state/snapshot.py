@@ -1,7 +1,7 @@
-"""The state as canonical bytes, and back: equal states give equal bytes on every machine, in whatever order they were
-built.
+"""Converts the state to canonical bytes and back.
 
-A snapshot only saves folding the log again; the log is authoritative. A snapshot of another fold version is not read.
+Equal states give equal bytes on every machine, in whatever order they were built. A snapshot only saves
+folding the log again, and the log is authoritative. A snapshot of another fold version is not read.
 """
 
 from collections.abc import Mapping
@@ -25,8 +25,24 @@ from bot.record.payload import DeliveryMissed
 from bot.record.policy import ConfigFile, FilePlace, Policy
 from bot.record.text import Place
 from bot.state.fold.evolve import FOLD_VERSION
-from bot.state.model import FIELDS, TABLES, Account, LinkRecord, Repository, State, Statement
-from bot.state.pending import DueErasure, Mistaken, Own, Pending, PostedReply, Refusal, Waiting
+from bot.state.model import (
+    STATE_FIELD_NAMES,
+    STATE_TABLE_NAMES,
+    Account,
+    LinkRecord,
+    Repository,
+    State,
+    Statement,
+)
+from bot.state.pending import (
+    DueErasure,
+    MistakenCommands,
+    PendingAction,
+    PostedReply,
+    Refusal,
+    WaitingCause,
+    WrittenAspect,
+)
 from bot.state.table import Key, Value
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import (
@@ -42,12 +58,14 @@ from bot.vocabulary import (
 )
 
 Pairs: TypeAlias = tuple[tuple[Key, Value], ...]
-"""A map in a snapshot: its pairs, sorted by key."""
+"""The form of a map in a snapshot: its key-value pairs, sorted by key."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Pending:
-    """:class:`Pending`, field by field, with its action tagged."""
+class _StoredPendingAction:
+    """The form of a :class:`PendingAction` in a snapshot. It has the same fields, but its action is tagged
+    with its kind.
+    """
 
     cause: str
     action: Tagged
@@ -69,8 +87,8 @@ class _Pending:
 
 
 @dataclass(frozen=True, slots=True)
-class _State:
-    """:class:`State`, field by field."""
+class _StoredState:
+    """The form of a :class:`State` in a snapshot. It has the same fields, with each map as sorted pairs."""
 
     applied: Index
     recorded_at: Instant
@@ -104,14 +122,14 @@ class _State:
     replies: Pairs[IssueId, tuple[Instant, ...]]
     limited: Pairs[IssueId, Instant]
     spoken: Pairs[IssueId, tuple[PostedReply, ...]]
-    mistaken: Pairs[IssueId, tuple[Mistaken, ...]]
+    mistaken: Pairs[IssueId, tuple[MistakenCommands, ...]]
     refused: Pairs[IssueId, tuple[Refusal, ...]]
-    own: Pairs[tuple[IssueId, Aspect], Own]
+    own: Pairs[tuple[IssueId, Aspect], WrittenAspect]
     restores: Pairs[IssueId, tuple[Restore, ...]]
     bodies: Pairs[IssueId, tuple[BodySeen, ...]]
-    waiting: Pairs[str, Waiting]
+    waiting: Pairs[str, WaitingCause]
     missed: Pairs[str, DeliveryMissed]
-    outbox: Pairs[ActionId, _Pending]
+    outbox: Pairs[ActionId, _StoredPendingAction]
     desired: Pairs[tuple[IssueId, str], ActionId]
     erasing: Pairs[Place, DueErasure]
     briefed: Pairs[IssueId, tuple[IssueId, ...]]
@@ -123,68 +141,90 @@ class _State:
 
 @dataclass(frozen=True, slots=True)
 class _Snapshot:
+    """A stored state, with the version of the fold that built it."""
+
     fold_version: int
-    state: _State
+    state: _StoredState
 
 
-def save(state: State) -> bytes:
-    """The canonical bytes of ``state``."""
-    values: dict[str, Any] = {name: _spelled(getattr(state, name)) for name in FIELDS}
-    values["outbox"] = tuple((key, _wire(pending)) for key, pending in values["outbox"])
-    values["tables"] = tuple(
-        codec.part(name, _spelled(table)) for name, table in sorted(state.tables.items()) if table
+def serialize_state(state: State) -> bytes:
+    """Return the canonical bytes of ``state``."""
+    values: dict[str, Any] = {
+        name: _to_sorted_pairs(getattr(state, name)) for name in STATE_FIELD_NAMES
+    }
+    values["outbox"] = tuple(
+        (key, _encode_pending_action(pending)) for key, pending in values["outbox"]
     )
-    return codec.dump(_Snapshot(FOLD_VERSION, _State(**values)))
+    values["tables"] = tuple(
+        codec.part(name, _to_sorted_pairs(table))
+        for name, table in sorted(state.tables.items())
+        if table
+    )
+    return codec.dump(_Snapshot(FOLD_VERSION, _StoredState(**values)))
 
 
-def load(data: bytes) -> State:
-    """The state that :func:`save` wrote. Raises BrokenInvariant for one of another fold version."""
+def deserialize_state(data: bytes) -> State:
+    """Return the state that :func:`serialize_state` wrote.
+
+    Raises BrokenInvariant for a snapshot of another fold version.
+    """
     snapshot = codec.load(_Snapshot, data)
     if snapshot.fold_version != FOLD_VERSION:
         raise BrokenInvariant(
             f"a snapshot of fold version {snapshot.fold_version} where {FOLD_VERSION} is needed"
         )
-    values: dict[str, Any] = {name: getattr(snapshot.state, name) for name in FIELDS}
-    values["outbox"] = tuple((key, _pending(wire)) for key, wire in values["outbox"])
-    values |= {name: Map(values[name]) for name in TABLES}
-    values["tables"] = _tables({one.kind: one for one in snapshot.state.tables})
+    values: dict[str, Any] = {name: getattr(snapshot.state, name) for name in STATE_FIELD_NAMES}
+    values["outbox"] = tuple(
+        (key, _decode_pending_action(stored)) for key, stored in values["outbox"]
+    )
+    values |= {name: Map(values[name]) for name in STATE_TABLE_NAMES}
+    values["tables"] = _decode_feature_tables(
+        {table.kind: table for table in snapshot.state.tables}
+    )
     return State(**values)
 
 
-def state_hash(state: State) -> StateHash:
-    """Identifies the state: replicas at the same index and fold version have the same hash."""
-    return StateHash(sha256(save(state)).hexdigest())
+def compute_state_hash(state: State) -> StateHash:
+    """Return a hash that identifies the state. Replicas at the same log index and fold version have the same hash."""
+    return StateHash(sha256(serialize_state(state)).hexdigest())
 
 
-def _spelled(value: object) -> Any:
-    return tuple(sorted(value.items(), key=_key)) if isinstance(value, Map) else value
+def _to_sorted_pairs(value: object) -> Any:
+    """Return a ``Map`` as its key-value pairs, sorted by key. Any other value is returned unchanged."""
+    return tuple(sorted(value.items(), key=_get_pair_key)) if isinstance(value, Map) else value
 
 
-def _tables(saved: Mapping[str, Tagged]) -> Map[str, Map[Any, Any]]:
-    """The tables of features. One that was empty, or did not exist yet, is not in the snapshot."""
+def _decode_feature_tables(saved: Mapping[str, Tagged]) -> Map[str, Map[Any, Any]]:
+    """Decode the tables of features from a snapshot.
+
+    A table that was empty, or did not exist yet, is not in the snapshot, and is returned empty.
+    """
     return Map(
         {
-            table.name: Map(_pairs(table, saved[table.name])) if table.name in saved else Map()
+            table.name: Map(_decode_table_rows(table, saved[table.name]))
+            if table.name in saved
+            else Map()
             for table in FEATURE_TABLES.rows
         }
     )
 
 
-def _pairs(table: FeatureTable[Key, Value], saved: Tagged) -> Any:
-    pair = GenericAlias(tuple, (table.key, table.value))
-    shape: Any = GenericAlias(tuple, (pair, ...))
-    return codec.load(shape, saved.data)
+def _decode_table_rows(table: FeatureTable[Key, Value], saved: Tagged) -> Any:
+    """Decode the saved rows of a feature's table as key-value pairs."""
+    pair_type = GenericAlias(tuple, (table.key, table.value))
+    rows_type: Any = GenericAlias(tuple, (pair_type, ...))
+    return codec.load(rows_type, saved.data)
 
 
-def _key(pair: tuple[Key, Value]) -> Key:
+def _get_pair_key(pair: tuple[Key, Value]) -> Key:
     return pair[0]
 
 
-def _wire(pending: Pending) -> _Pending:
-    values = {name: getattr(pending, name) for name in Pending.__slots__}
-    return _Pending(**values | {"action": codec.tag(pending.action)})
+def _encode_pending_action(pending: PendingAction) -> _StoredPendingAction:
+    values = {name: getattr(pending, name) for name in PendingAction.__slots__}
+    return _StoredPendingAction(**values | {"action": codec.tag(pending.action)})
 
 
-def _pending(wire: _Pending) -> Pending:
-    values = {name: getattr(wire, name) for name in _Pending.__slots__}
-    return Pending(**values | {"action": codec.untag(wire.action)})
+def _decode_pending_action(stored: _StoredPendingAction) -> PendingAction:
+    values = {name: getattr(stored, name) for name in _StoredPendingAction.__slots__}
+    return PendingAction(**values | {"action": codec.untag(stored.action)})

@@ -1,8 +1,11 @@
-"""The tables of the state: persistent ``Map``s, replaced by ``Transient``s while many entries are folded in a row.
+"""Defines the kinds of table that the state consists of.
 
-All have the same interface: ``table = table.set(key, value)``. A ``Map`` returns a new one and stays unchanged, and so
-do the ``Window`` and ``Part`` that a decision reads. A ``Transient`` is changed in place, which is several times as
-fast, so only the fold that made it may hold it.
+Tables are normally persistent ``Map`` objects, and are replaced by ``Transient`` objects while many entries
+are folded in a row.
+
+All have the same interface: ``table = table.set(key, value)``. A ``Map`` returns a new table and stays
+unchanged, and so do the ``TableView`` and ``TableSubset`` that a decision reads. A ``Transient`` is changed
+in place, which is several times as fast, so only the fold that made it may hold it.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
@@ -15,20 +18,24 @@ Key = TypeVar("Key")
 Value = TypeVar("Value")
 
 
-class _Mark(Enum):
+class _Sentinel(Enum):
+    """The markers for a key that was deleted in a view, and for a key that was not written there."""
+
     GONE = "gone"
     UNWRITTEN = "unwritten"
 
 
-_GONE: Final = _Mark.GONE
-_UNWRITTEN: Final = _Mark.UNWRITTEN
-_NOTHING: Final[Map[Any, Any]] = Map()
+_DELETED: Final = _Sentinel.GONE
+_UNWRITTEN: Final = _Sentinel.UNWRITTEN
+_EMPTY_MAP: Final[Map[Any, Any]] = Map()
 
 
-class Window(Mapping[Key, Value], Generic[Key, Value]):
-    """A lazy, copy-on-write view of a part of a table. For a few known keys, :class:`Part` is faster.
+class TableView(Mapping[Key, Value], Generic[Key, Value]):
+    """A lazy, copy-on-write view of a part of a table. For a few known keys, :class:`TableSubset` is faster.
 
-    ``sees``: whether a key may be read. ``keys`` lists the candidate keys, possibly with duplicates or absent ones."""
+    ``sees`` tells whether a key may be read. ``keys`` lists the candidate keys, and may include duplicates or
+    keys that the table lacks.
+    """
 
     __slots__ = ("_keys", "_sees", "_whole", "_written")
 
@@ -41,89 +48,103 @@ class Window(Mapping[Key, Value], Generic[Key, Value]):
         self._whole = whole
         self._sees = sees
         self._keys = keys
-        self._written: Map[Key, Value | _Mark] = _NOTHING
+        self._written: Map[Key, Value | _Sentinel] = _EMPTY_MAP
 
-    def set(self, key: Key, value: Value) -> "Window[Key, Value]":
-        return self._with(key, value)
+    def set(self, key: Key, value: Value) -> "TableView[Key, Value]":
+        """Return a new view in which ``key`` has ``value``."""
+        return self._copy_with_write(key, value)
 
-    def delete(self, key: Key) -> "Window[Key, Value]":
-        """Raises KeyError for a missing key."""
+    def delete(self, key: Key) -> "TableView[Key, Value]":
+        """Return a new view without ``key``. Raises KeyError if the key is missing."""
         self[key]
-        return self._with(key, _GONE)
+        return self._copy_with_write(key, _DELETED)
 
     def __getitem__(self, key: Key) -> Value:
-        found = self._written.get(key, _UNWRITTEN)
-        if found is _UNWRITTEN and self._sees(key):
+        written_value = self._written.get(key, _UNWRITTEN)
+        if written_value is _UNWRITTEN and self._sees(key):
             return self._whole[key]
-        if isinstance(found, _Mark):
+        if isinstance(written_value, _Sentinel):
             raise KeyError(key)
-        return found
+        return written_value
 
     def get(self, key: Key, default: Any = None) -> Any:
-        """Faster than ``Mapping.get``, which raises and catches an error for each missing key."""
-        found = self._written.get(key, _UNWRITTEN)
-        if found is _UNWRITTEN:
+        """Return the value of ``key``, or ``default`` if the view lacks it.
+
+        This is faster than ``Mapping.get``, which raises and catches an error for each missing key.
+        """
+        written_value = self._written.get(key, _UNWRITTEN)
+        if written_value is _UNWRITTEN:
             return self._whole.get(key, default) if self._sees(key) else default
-        return default if found is _GONE else found
+        return default if written_value is _DELETED else written_value
 
     def __contains__(self, key: Any) -> bool:
-        return self.get(key, _GONE) is not _GONE
+        return self.get(key, _DELETED) is not _DELETED
 
     def __iter__(self) -> Iterator[Key]:
-        listed = dict.fromkeys(self._keys()) | dict.fromkeys(self._written)
-        return (key for key in listed if key in self)
+        candidates = dict.fromkeys(self._keys()) | dict.fromkeys(self._written)
+        return (key for key in candidates if key in self)
 
     def __len__(self) -> int:
         return sum(1 for _ in self)
 
-    def _with(self, key: Key, value: Value | _Mark) -> "Window[Key, Value]":
-        window = Window(self._whole, self._sees, self._keys)
-        window._written = self._written.set(key, value)
-        return window
+    def _copy_with_write(self, key: Key, value: Value | _Sentinel) -> "TableView[Key, Value]":
+        view = TableView(self._whole, self._sees, self._keys)
+        view._written = self._written.set(key, value)
+        return view
 
-    def written(self) -> Iterable[Key]:
-        """The keys that were written, also those with an unchanged value."""
+    def list_written_keys(self) -> Iterable[Key]:
+        """Return the keys that were set or deleted in this view, including those whose value did not change."""
         return self._written.keys()
 
 
-class Part(dict[Key, Value]):
-    """The values of a few keys of a table. Read as fast as a ``dict``; a write returns a :class:`Window` over it."""
+class TableSubset(dict[Key, Value]):
+    """A copy of the rows of a few keys of a table.
+
+    It is as fast to read as a ``dict``. A write leaves it unchanged, and returns a :class:`TableView` over
+    it.
+    """
 
     __slots__ = ("_keys",)
     _keys: Collection[Key]
 
-    def set(self, key: Key, value: Value) -> Window[Key, Value]:
-        return self._window().set(key, value)
+    def set(self, key: Key, value: Value) -> TableView[Key, Value]:
+        return self._create_view().set(key, value)
 
-    def delete(self, key: Key) -> Window[Key, Value]:
-        return self._window().delete(key)
+    def delete(self, key: Key) -> TableView[Key, Value]:
+        return self._create_view().delete(key)
 
-    def _window(self) -> Window[Key, Value]:
-        return Window(self, self.__contains__, self._keys.__iter__)
+    def _create_view(self) -> TableView[Key, Value]:
+        return TableView(self, self.__contains__, self._keys.__iter__)
 
 
-def part_of(table: Mapping[Key, Value], keys: Collection[Key]) -> Part[Key, Value]:
-    part: Part[Key, Value] = Part()
-    part._keys = keys  # noqa: SLF001 saves the call of an ``__init__``
+def build_table_subset(
+    table: Mapping[Key, Value], keys: Collection[Key]
+) -> TableSubset[Key, Value]:
+    """Return a copy of the rows of ``table`` that have one of ``keys``."""
+    subset: TableSubset[Key, Value] = TableSubset()
+    subset._keys = keys  # noqa: SLF001 saves the call of an ``__init__``
     for key in keys:
         if key in table:
-            part[key] = table[key]
-    return part
+            subset[key] = table[key]
+    return subset
 
 
-def changed(before: Mapping[Key, Value], after: Mapping[Key, Value]) -> Sequence[Key]:
-    """The keys of a window whose value differs from that before; only written keys are compared."""
+def find_changed_keys(before: Mapping[Key, Value], after: Mapping[Key, Value]) -> Sequence[Key]:
+    """Return the keys whose value in the view ``after`` differs from that in ``before``.
+
+    Only the keys that were written in the view are compared.
+    """
     if after is before:
         return ()
-    assert isinstance(after, Window), "decisions are made on slices alone"
-    return [key for key in after.written() if after.get(key) != before.get(key)]
+    assert isinstance(after, TableView), "decisions are made on slices alone"
+    return [key for key in after.list_written_keys() if after.get(key) != before.get(key)]
 
 
 __all__ = ["Key", "Table", "Transient", "Value"]
 
 
 class Transient(dict[Key, Value]):
-    """A table that is written in place."""
+    """A table whose ``set`` and ``delete`` change it in place."""
 
     __slots__ = ()
 
@@ -136,4 +157,6 @@ class Transient(dict[Key, Value]):
         return self
 
 
-Table: TypeAlias = Map[Key, Value] | Transient[Key, Value] | Window[Key, Value] | Part[Key, Value]
+Table: TypeAlias = (
+    Map[Key, Value] | Transient[Key, Value] | TableView[Key, Value] | TableSubset[Key, Value]
+)

@@ -1,6 +1,7 @@
-"""Tables that features add to the state.
+"""Defines ``FeatureTable``, with which a feature adds a table of its own to the state.
 
-They are part of branches, slices, snapshots and the state hash. What belongs to an item is removed with it.
+Such tables are part of branches, slices, snapshots and the state hash. The rows that belong to an item are
+removed with it.
 """
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -11,74 +12,82 @@ from bot.registry import Registry, derived
 from bot.state import keys
 from bot.state import table as window
 from bot.state.model import State
-from bot.state.table import Key, Table, Value, Window, part_of
+from bot.state.table import Key, Table, TableView, Value, build_table_subset
 from bot.vocabulary import Index, InstallationId, IssueId
 
 
 @dataclass(frozen=True, slots=True)
 class FeatureTable(Generic[Key, Value]):
-    """``name``: the table's name in snapshots. ``item``: returns the item that a row belongs to; without it, the keys
-    are items.
-
-    ``whole``: every decision may read the whole table; its rows belong to no item, unless ``carried`` is set.
-    ``moved``: returns a value as it is after an item was transferred; the same object if nothing changes. ``carried``:
-    the keys are items, and a row moves with a transferred item. The function merges that row with the new item's
-    existing row.
-    """
+    """The declaration of a table that a feature adds to the state, with the methods to read and write it."""
 
     name: str
+    """The table's name in snapshots."""
     key: type[Key]
     value: type[Value]
     item: Callable[[Key, Value], IssueId] | None = None
+    """A function that returns the item that a row belongs to. Without it, the keys of the table are items."""
     whole: bool = False
+    """Whether every decision may read the whole table. Its rows then belong to no item, unless ``carried`` is set."""
     moved: Callable[[Value, IssueId, IssueId], Value] | None = None
+    """A function that returns a value as it is after an item was transferred, or the same object if nothing changes."""
     carried: Callable[[Value, Value | None], Value] | None = None
+    """A function that merges the row of a transferred item with the existing row of the new item, if there is one.
+
+    If it is set, the keys are items, and a row moves with its item in a transfer.
+    """
 
     def of(self, state: State) -> Table[Key, Value]:
-        """The table in ``state``, for reading."""
+        """Return the contents of this table in ``state``, for reading."""
         table: Table[Key, Value] = state.tables[self.name]
         return table
 
-    def changed(self, before: State, after: State) -> Sequence[Key]:
-        """The keys whose value differs between a slice and its branch. Most decisions write to no such table."""
+    def find_changed_keys(self, before: State, after: State) -> Sequence[Key]:
+        """Return the keys whose value differs between the slice ``before`` and its branch ``after``.
+
+        Most decisions write to no feature table, which is checked first.
+        """
         if before.tables is after.tables:
             return ()
         old = self.of(before)
         new = self.of(after)
         if not self.whole:
-            return window.changed(old, new)
+            return window.find_changed_keys(old, new)
         if old is new:
             return ()
         return [key for key in {*old, *new} if old.get(key) != new.get(key)]
 
     def put(self, branch: State, key: Key, value: Value, index: Index | None) -> None:
-        """Set ``key`` to ``value`` as of entry ``index``; without an index, this supersedes no decision."""
+        """Set ``key`` to ``value`` as of the log entry ``index``.
+
+        If ``index`` is None, no version changes, so the write supersedes no decision.
+        """
         table = self.of(branch)
         changed_table = table.set(key, value)
         if changed_table is not table:  # A replay changes its tables in place.
-            self._replace(branch, changed_table)
+            self._replace_contents(branch, changed_table)
         if index is not None:
-            self._touch(branch, key, value, index)
+            self._bump_row_version(branch, key, value, index)
 
     def drop(self, branch: State, key: Key, index: Index) -> None:
-        """Remove ``key`` as of entry ``index``."""
+        """Remove ``key`` as of the log entry ``index``, which supersedes decisions that read it earlier."""
         table = self.of(branch)
         if key in table or self.item is None:
-            self._touch(branch, key, table.get(key), index)
+            self._bump_row_version(branch, key, table.get(key), index)
         if key in table:
-            self._replace(branch, table.delete(key))
+            self._replace_contents(branch, table.delete(key))
 
     def discard(self, branch: State, key: Key) -> None:
-        """Remove ``key`` if it is there, and supersede no decision."""
+        """Remove ``key`` if it is there, without changing a version, so that no decision is superseded."""
         if key in self.of(branch):
-            self._replace(branch, self.of(branch).delete(key))
+            self._replace_contents(branch, self.of(branch).delete(key))
 
-    def item_of(self, key: Any, value: Any) -> IssueId:
+    def get_row_item(self, key: Any, value: Any) -> IssueId:
+        """Return the item that the row with ``key`` and ``value`` belongs to."""
         item: IssueId = key if self.item is None else self.item(key, value)
         return item
 
-    def keys_at(self, state: State, items: Collection[IssueId]) -> list[Any]:
-        """The keys that belong to ``items``. Scans the table, unless its keys are items."""
+    def list_keys_for_items(self, state: State, items: Collection[IssueId]) -> list[Any]:
+        """List the keys of the rows that belong to ``items``. It scans the table, unless its keys are items."""
         if self.whole and self.carried is None:
             return []
         table = self.of(state)
@@ -86,26 +95,30 @@ class FeatureTable(Generic[Key, Value]):
             return [item for item in items if item in table]
         return [key for key, value in table.items() if self.item(key, value) in items]
 
-    def _replace(self, branch: State, table: Table[Key, Value]) -> None:
+    def _replace_contents(self, branch: State, table: Table[Key, Value]) -> None:
         branch.tables = branch.tables.set(self.name, table)
 
-    def _touch(self, branch: State, key: Key, value: Value | None, index: Index) -> None:
-        read = keys.REPOSITORIES if self.whole else keys.item_key(self.item_of(key, value))
-        branch.versions = branch.versions.set(read, index)
+    def _bump_row_version(self, branch: State, key: Key, value: Value | None, index: Index) -> None:
+        """Record that the log entry ``index`` changed the version key under which decisions read this row."""
+        version_key = (
+            keys.REPOSITORIES if self.whole else keys.make_item_key(self.get_row_item(key, value))
+        )
+        branch.versions = branch.versions.set(version_key, index)
 
 
 FEATURE_TABLES = Registry[FeatureTable[Any, Any]]()
 
 
 @derived
-def _by_name() -> dict[str, FeatureTable[Any, Any]]:
+def _get_tables_by_name() -> dict[str, FeatureTable[Any, Any]]:
     return {table.name: table for table in FEATURE_TABLES.rows}
 
 
-class SeenTables(Mapping[str, Table[Any, Any]]):
-    """The part of each table that belongs to ``items``, or all of a ``whole`` table.
+class SlicedFeatureTables(Mapping[str, Table[Any, Any]]):
+    """The feature tables as a slice sees them: the rows that belong to ``items``, or all rows of a ``whole`` table.
 
-    Parts are built lazily, since a decision reads few. As with a ``Map``, ``set`` returns a copy.
+    Each table's part is built lazily, since a decision reads only a few. As with a ``Map``, ``set`` returns a
+    copy.
     """
 
     __slots__ = ("_items", "_parts", "_state", "_written")
@@ -121,7 +134,9 @@ class SeenTables(Mapping[str, Table[Any, Any]]):
             return self._written[name]
         part = self._parts.get(name)
         if part is None:
-            part = self._parts[name] = _window(_by_name()[name], self._state, self._items)
+            part = self._parts[name] = _narrow_table_to_items(
+                _get_tables_by_name()[name], self._state, self._items
+            )
         return part
 
     def __iter__(self) -> Iterator[str]:
@@ -130,67 +145,85 @@ class SeenTables(Mapping[str, Table[Any, Any]]):
     def __len__(self) -> int:
         return len(self._state.tables)
 
-    def set(self, name: str, table: Table[Any, Any]) -> "SeenTables":
-        """The copy shares the other parts, so that a table that nobody wrote stays the same object."""
-        copy = SeenTables(self._state, self._items)
+    def set(self, name: str, table: Table[Any, Any]) -> "SlicedFeatureTables":
+        """Return a copy in which ``table`` replaces the table called ``name``.
+
+        The copy shares the other tables, so that a table that nobody wrote stays the same object.
+        """
+        copy = SlicedFeatureTables(self._state, self._items)
         copy._parts = self._parts
         copy._written = self._written | {name: table}
         return copy
 
 
-def _window(
+def _narrow_table_to_items(
     table: FeatureTable[Any, Any], state: State, items: Collection[IssueId]
 ) -> Table[Any, Any]:
-    whole = table.of(state)
+    """Return the rows of ``table`` that a decision about ``items`` may read."""
+    all_rows = table.of(state)
     if table.whole:
-        return whole
+        return all_rows
     if table.item is None:
-        return part_of(whole, items)
-    return Window(
-        whole,
-        lambda key: key in whole and table.item_of(key, whole[key]) in items,
-        lambda: table.keys_at(state, items),
+        return build_table_subset(all_rows, items)
+    return TableView(
+        all_rows,
+        lambda key: key in all_rows and table.get_row_item(key, all_rows[key]) in items,
+        lambda: table.list_keys_for_items(state, items),
     )
 
 
-def items_in(state: State) -> set[IssueId]:
-    """The items that the tables contain anything about."""
-    some = (table for table in FEATURE_TABLES.rows if not table.whole)
-    return {table.item_of(key, value) for table in some for key, value in table.of(state).items()}
+def find_items_in_feature_tables(state: State) -> set[IssueId]:
+    """Return the items that own a row in any feature table, not counting the ``whole`` tables."""
+    per_item_tables = (table for table in FEATURE_TABLES.rows if not table.whole)
+    return {
+        table.get_row_item(key, value)
+        for table in per_item_tables
+        for key, value in table.of(state).items()
+    }
 
 
-def follow(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
-    """Update the values that refer to ``item``, which is ``to`` now."""
+def update_references_after_transfer(
+    branch: State, item: IssueId, new_item: IssueId, index: Index
+) -> None:
+    """Update the values in feature tables that refer to ``item``, which was transferred and is now ``new_item``."""
     for table in FEATURE_TABLES.rows:
-        if (moved := table.moved) is not None:
+        if (update_value := table.moved) is not None:
             for key, value in [*table.of(branch).items()]:
-                if (now := moved(value, item, to)) is not value:
-                    table.put(branch, key, now, index)
+                if (new_value := update_value(value, item, new_item)) is not value:
+                    table.put(branch, key, new_value, index)
 
 
-def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
-    """Move the rows of ``item`` to ``to``, in the tables that have ``carried``."""
+def carry_rows_after_transfer(
+    branch: State, item: IssueId, new_item: IssueId, index: Index
+) -> None:
+    """Give the rows of the transferred ``item`` to ``new_item``, in the feature tables that have a
+    ``carried`` function.
+    """
     for table in FEATURE_TABLES.rows:
         rows = table.of(branch)
         if table.carried is not None and item in rows:
-            table.put(branch, to, table.carried(rows[item], rows.get(to)), index)
+            table.put(branch, new_item, table.carried(rows[item], rows.get(new_item)), index)
 
 
-def hand_over(branch: State, old: InstallationId, new: InstallationId, index: Index) -> None:
-    """Give ``new`` the rows of ``old``, in the tables whose keys are installations."""
+def move_installation_rows(
+    branch: State, old: InstallationId, new: InstallationId, index: Index
+) -> None:
+    """Move the rows of the installation ``old`` to ``new``, in the feature tables whose keys are installations."""
     for table in FEATURE_TABLES.rows:
         if table.key is InstallationId and old in table.of(branch):
             table.put(branch, new, table.of(branch)[old], index)
             table.discard(branch, old)
 
 
-def unless_newer(row: Value, newer: Value | None) -> Value:
-    """A ``carried`` function that prefers the new item's row."""
-    return row if newer is None else newer
+def prefer_new_item_row(old_row: Value, new_row: Value | None) -> Value:
+    """Return the new item's row if it has one, and otherwise the old item's. Use it as a table's ``carried``
+    function.
+    """
+    return old_row if new_row is None else new_row
 
 
-def forget(branch: State, items: Collection[IssueId], index: Index) -> None:
-    """Remove all that belongs to ``items``."""
+def remove_item_rows(branch: State, items: Collection[IssueId], index: Index) -> None:
+    """Remove the rows that belong to ``items`` from all feature tables."""
     for table in FEATURE_TABLES.rows:
-        for key in table.keys_at(branch, items):
+        for key in table.list_keys_for_items(branch, items):
             table.drop(branch, key, index)

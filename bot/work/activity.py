@@ -8,7 +8,7 @@ from enum import StrEnum
 
 from bot.frozen import dataclass
 from bot.record.snapshots import ItemSnapshot
-from bot.state.feature_tables.activity import moved_at
+from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, Instant, IssueId
 from bot.work.plan import compute_progress, find_contained_work
@@ -70,7 +70,7 @@ def assess_activity(plan: IssueId, work: Work) -> PlanActivity:
     planned_at = max(item.created_at for item in (snapshot, *items))
     if any(task.ticked for task in own_progress.tasks):
         # A tick has no date of its own, so any change of the plan may have been one.
-        planned_at = max(planned_at, moved_at(snapshot, work.state))
+        planned_at = max(planned_at, get_last_activity_time(snapshot, work.state))
     idle_days = work.today - max(planned_at, progressed_at or 0) // DAY
     if not work.is_open(plan):
         liveness = Liveness.CLOSED

@@ -6,14 +6,21 @@ from typing import Any
 from bot.record.action import BLOCKED_LABEL
 from bot.record.payload import Decided, Done, Payload
 from bot.state import keys
-from bot.state.feature_tables.activity import moved_at
+from bot.state.feature_tables.activity import get_last_activity_time
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.claims import CLAIMS, LAPSES, MARKS, marked
-from bot.state.feature_tables.holds import HOLDS
-from bot.state.feature_tables.joint_runs import MEMBERS, list_members
-from bot.state.feature_tables.plans import DIGESTS, ENTRIES, MATCHED, OVERRULED, SERVED, TRACKED
-from bot.state.feature_tables.waivers import WAIVED
+from bot.state.feature_tables.claims import CLAIMS, EXPIRED_CLAIM_COUNTS, MARKS, get_stored_marks
+from bot.state.feature_tables.holds import HOLD_TABLES
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, list_pull_members
+from bot.state.feature_tables.plans import (
+    DIGEST_DUE_TIMES,
+    FILED_LINES,
+    MATCHED_PARTS,
+    OVERRULED_PREDECESSORS,
+    PLAN_ENTRIES,
+    TRACKED_MASTERS,
+)
+from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, IssueId, RepoId
@@ -23,21 +30,21 @@ from bot.work.status import OUTSIDER_PULL_IDLE_DAYS, Work
 
 _TABLES_AFFECTING_OTHER_ITEMS = (
     MARKS,
-    ENTRIES,
-    SERVED,
-    MATCHED,
-    OVERRULED,
-    DIGESTS,
-    WAIVED,
+    PLAN_ENTRIES,
+    FILED_LINES,
+    MATCHED_PARTS,
+    OVERRULED_PREDECESSORS,
+    DIGEST_DUE_TIMES,
+    WAIVERS,
     BRANCHES,
-    MEMBERS,
+    JOINT_RUN_MEMBERS,
 )
 """The tables in which a change to one item's row can affect other items."""
 _TABLES_AFFECTING_ONLY_OWN_ITEM: tuple[FeatureTable[IssueId, Any], ...] = (
     CLAIMS,
-    LAPSES,
+    EXPIRED_CLAIM_COUNTS,
     AGENT_RUNS,
-    *HOLDS,
+    *HOLD_TABLES,
 )
 """The tables in which a change to one item's row affects only that item."""
 WORK_MODEL_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (
@@ -49,7 +56,7 @@ WORK_MODEL_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (
 
 def get_global_inputs(state: State) -> tuple[object, ...]:
     """Return the parts of the state that may affect every item. Compare them by identity."""
-    return state.repositories, state.policy, state.files, TRACKED.of(state)
+    return state.repositories, state.policy, state.files, TRACKED_MASTERS.of(state)
 
 
 def find_touched_items(before: State, payload: Payload | None) -> Iterable[IssueId]:
@@ -70,8 +77,8 @@ def find_changed_items(
     changed_items = dict[IssueId, bool]()
     have_links_changed = before.links is not after.links
     for item in items:
-        key = keys.item_key(item)
-        if before.version(key) == after.version(key):
+        key = keys.make_item_key(item)
+        if before.get_version(key) == after.get_version(key):
             continue
         if _collect_inputs_affecting_others(item, before) != _collect_inputs_affecting_others(
             item, after
@@ -110,7 +117,7 @@ def _collect_basic_fields(item: IssueId, state: State) -> object:
     return snapshot and (
         snapshot.state,
         snapshot.title,
-        moved_at(snapshot, state) // DAY,
+        get_last_activity_time(snapshot, state) // DAY,
         state.since.get(item),
     )
 
@@ -130,7 +137,11 @@ def compute_graph_fingerprint(item: IssueId, work: Work) -> object:
     snapshot = state.items.get(item)
     return (
         snapshot
-        and (snapshot.kind, get_end_reason(item, state), marked(item, state).marks.priority),
+        and (
+            snapshot.kind,
+            get_end_reason(item, state),
+            get_stored_marks(item, state).marks.priority,
+        ),
         snapshot and snapshot.is_open_pull and work.count_idle_days(item) < OUTSIDER_PULL_IDLE_DAYS,
         (
             work.resolve_duplicate(item),
@@ -153,14 +164,14 @@ def compute_graph_fingerprint(item: IssueId, work: Work) -> object:
             work.find_unmet_dependencies(item),
         ),
         ([*work.find_blocker_references(item)], work.list_unresolved_references(item)),
-        (ENTRIES.of(state).get(item), work.list_entries(item), BRANCHES.of(state).get(item)),
+        (PLAN_ENTRIES.of(state).get(item), work.list_entries(item), BRANCHES.of(state).get(item)),
         (work.find_blockers(item), _list_joined_runs(item, work)),
     )
 
 
 def _list_joined_runs(item: IssueId, work: Work) -> list[IssueId]:
     """List the plans whose joint run contains all open work of ``item``."""
-    if not (members := MEMBERS.of(work.state)):
+    if not (members := JOINT_RUN_MEMBERS.of(work.state)):
         return []
     plans = {members[piece].plan for piece in work.list_leaf_items(item) if piece in members}
     return sorted(plan for plan in plans if work.has_joined_run(item, plan))
@@ -211,8 +222,8 @@ def _find_directly_affected_items(item: IssueId, work: Work) -> Iterator[IssueId
     if neighbours.duplicates:
         yield from work.list_inheriting_parts(item)
     yield from (*neighbours.implements, *neighbours.implemented_by)
-    member = MEMBERS.of(work.state).get(item)
-    yield from list_members(member.pull if member and member.pull else item, work.state)
+    member = JOINT_RUN_MEMBERS.of(work.state).get(item)
+    yield from list_pull_members(member.pull if member and member.pull else item, work.state)
     for alias in work.list_item_and_duplicates(item):
         for dependent in work.find_possible_dependents(alias):
             # Whether the parts of a dependent are blocked also depends on what ``item`` belongs to.

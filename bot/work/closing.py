@@ -6,10 +6,10 @@ from typing import Protocol
 
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.claims import closed_by, is_promised
-from bot.state.feature_tables.joint_runs import list_members
+from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
+from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.model import State
-from bot.state.repo_settings import closes_issues
+from bot.state.repo_settings import should_close_issues
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work.graph import Graph
 
@@ -77,8 +77,8 @@ def determine_issue_closers(pull: IssueId, work: ClosingModel) -> dict[IssueId, 
             closers[issue] = Closer.GITHUB
         else:
             closers[issue] = determine_closer_without_keyword(issue, work)
-    for issue in closed_by(pull, state):
-        was_reported_done = is_promised(Link(pull, Relation.CLOSES, issue), state)
+    for issue in list_issues_closed_by(pull, state):
+        was_reported_done = is_declared_by_done(Link(pull, Relation.CLOSES, issue), state)
         if (
             was_reported_done
             and _is_visible_open_issue(issue, work)
@@ -88,9 +88,9 @@ def determine_issue_closers(pull: IssueId, work: ClosingModel) -> dict[IssueId, 
     closers = {
         issue: closer
         for issue, closer in closers.items()
-        if state.links[Link(pull, Relation.CLOSES, issue)].stands
+        if state.links[Link(pull, Relation.CLOSES, issue)].is_in_effect
     }
-    for issue in list_members(pull, state):
+    for issue in list_pull_members(pull, state):
         if _is_visible_open_issue(issue, work):
             closers.setdefault(issue, Closer.SIDE_BRANCH if branches.base else Closer.ECOS)
     return closers
@@ -116,7 +116,7 @@ def determine_closer_without_keyword(issue: IssueId, work: ClosingModel) -> Clos
     repository = work.state.repositories[issue.repo]
     if issue in work.masters or work.find_open_work(issue):
         return Closer.PLAN
-    may_close = repository.installation is not None and closes_issues(
+    may_close = repository.installation is not None and should_close_issues(
         work.state, repository.snapshot
     )
     return Closer.ECOS if may_close else Closer.WORDS

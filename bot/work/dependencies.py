@@ -5,9 +5,9 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, S
 from bot.frozen import dataclass
 from bot.record.link import Link, Origin
 from bot.record.text import Span
-from bot.state.feature_tables.branches import has_change_of
-from bot.state.feature_tables.plans import OVERRULED
-from bot.state.feature_tables.waivers import WAIVED
+from bot.state.feature_tables.branches import contains_change_of
+from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
+from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work.endings import get_end_reason, is_done, is_dropped
@@ -136,7 +136,7 @@ class DependencyGraph(Graph):
         if not candidates:
             return
         # An inference gives way to `/ecos unlink`, and to any statement about the two items.
-        overruled = OVERRULED.of(self.state).get(item, ())
+        overruled = OVERRULED_PREDECESSORS.of(self.state).get(item, ())
         seen = {
             item,
             *overruled,
@@ -217,7 +217,7 @@ class DependencyGraph(Graph):
         done alternative.
         """
         record = self.state.links[link]
-        if not any(proof.either for proof in record.proofs) or record.by_deed:
+        if not any(proof.either for proof in record.proofs) or record.is_declared_or_native:
             return False
         done_alternatives = {
             (proof.origin, proof.either)
@@ -225,10 +225,10 @@ class DependencyGraph(Graph):
             if other.relation is link.relation and other.source == item
             if self.sees(other.target.repo)
             and is_done(self.resolve_duplicate(other.target), self.state)
-            for proof in self.state.links[other].live
+            for proof in self.state.links[other].active_proofs
             if proof.either
         }
-        proofs = (*record.weighty, *list_proofs_from_source(link, self.state))
+        proofs = (*record.confirming_proofs, *list_proofs_from_source(link, self.state))
         has_alternative_everywhere = all(
             (proof.origin, proof.either) in done_alternatives for proof in proofs
         )
@@ -250,7 +250,7 @@ class DependencyGraph(Graph):
             )
             return (
                 self.find_ancestors(item)
-                if any(record.confirmed_at(origin) for record in parent_records)
+                if any(record.is_confirmed_by_text(origin) for record in parent_records)
                 else ()
             )
         inferred = super().find_ancestors(item).keys() - {
@@ -333,10 +333,13 @@ class DependencyGraph(Graph):
 
     def is_blocked_by(self, item: IssueId, dependency: Dependency) -> bool:
         """Return whether ``dependency`` still blocks ``item``, because it is neither waived nor met."""
-        waiver = WAIVED.of(self.state).get(item)
+        waiver = WAIVERS.of(self.state).get(item)
         if waiver is not None:
-            since = self.state.links[dependency.link].since
-            if any(waiver.covers(target, since) for target in (dependency.item, dependency.named)):
+            since = self.state.links[dependency.link].began_at
+            if any(
+                waiver.covers_dependency(target, since)
+                for target in (dependency.item, dependency.named)
+            ):
                 return False
         return not self.is_dependency_met(item, dependency)
 
@@ -344,7 +347,7 @@ class DependencyGraph(Graph):
         """Return whether the dependency is done or, if ``item`` is a pull request, merged into its head or
         base branch.
         """
-        return is_done(dependency.item, self.state) or has_change_of(
+        return is_done(dependency.item, self.state) or contains_change_of(
             item, dependency.item, self.state
         )
 

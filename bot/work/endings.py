@@ -1,7 +1,7 @@
 """Determines whether an item has ended as done or as dropped."""
 
 from bot.state.feature_tables.branches import is_on_side_branch
-from bot.state.feature_tables.claims import marked
+from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, ItemState
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
@@ -16,7 +16,11 @@ def get_end_reason(item: IssueId, state: State) -> ReasonKind | None:
         if is_on_side_branch(item, state):
             return None
         return ReasonKind.MERGED if snapshot.state is ItemState.MERGED else ReasonKind.UNMERGED
-    return ReasonKind.NOT_PLANNED if marked(item, state).marks.not_planned else ReasonKind.COMPLETED
+    return (
+        ReasonKind.NOT_PLANNED
+        if get_stored_marks(item, state).marks.not_planned
+        else ReasonKind.COMPLETED
+    )
 
 
 def is_done(item: IssueId, state: State) -> bool:

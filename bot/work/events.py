@@ -6,7 +6,7 @@ from functools import partial
 from bot.frozen import dataclass
 from bot.record.link import Link
 from bot.state.events import Transition
-from bot.state.feature_tables.claims import taken
+from bot.state.feature_tables.claims import find_taken_reason
 from bot.vocabulary import IssueId, Relation, RepoId
 from bot.work.changes import (
     compute_graph_fingerprint,
@@ -148,7 +148,7 @@ class WorkTransition:
         The exceptions are groups of repositories. The item is not ready for a viewer who sees a whole such
         group.
         """
-        if not is_in_backlog(item, self.after) or taken(item, self.after.state):
+        if not is_in_backlog(item, self.after) or find_taken_reason(item, self.after.state):
             return
         for viewers in self._group_viewers(item):
             excluding_groups = {

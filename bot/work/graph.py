@@ -7,9 +7,9 @@ from typing import Any, TypeVar
 
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import Proof, State
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import IssueId, ItemKind, Relation, RepoId
 from bot.work.listing import PlanListing, read_listing
 from bot.work.near import LinkedItems, Neighbours
@@ -40,7 +40,7 @@ class Graph:
     def __init__(self, state: State, sees: Callable[[RepoId], bool]) -> None:
         self.state = state
         self.sees = sees
-        self._entries = ENTRIES.of(state)
+        self._entries = PLAN_ENTRIES.of(state)
         self._neighbours: dict[IssueId, Neighbours] = {}
         self._listings: dict[IssueId, PlanListing] = {}
         self._sequences: dict[IssueId, PlanSequence] = {}
@@ -64,7 +64,7 @@ class Graph:
     @cached_property
     def masters(self) -> frozenset[IssueId]:
         """The master issues that the viewer sees."""
-        return frozenset(issue for issue in masters(self.state) if self.sees(issue.repo))
+        return frozenset(issue for issue in find_master_issues(self.state) if self.sees(issue.repo))
 
     def get_neighbours(self, item: IssueId) -> Neighbours:
         """Return the visible items that are linked to ``item``, grouped by relation. The result is cached."""
@@ -252,19 +252,19 @@ class Graph:
                     continue
             if has_pull_as_parent(link, self.state):
                 field_names = None
-            if field_names and record.confirmed:
+            if field_names and record.is_confirmed:
                 neighbours_by_field[field_names[0] if is_outward else field_names[1]][other] = link
             elif field_names and list_proofs_from_source(link, self.state):
                 unconfirmed.append(link)
             if (
                 item_has_entries
-                and record.confirmed_at(Origin(item))
+                and record.is_confirmed_by_text(Origin(item))
                 and may_be_parent(item, other, self.state)
             ):
                 neighbours_by_field["named"][other] = link
             if (
                 other_has_entries
-                and record.confirmed_at(Origin(other))
+                and record.is_confirmed_by_text(Origin(other))
                 and may_be_parent(other, item, self.state)
             ):
                 neighbours_by_field["named_by"][other] = link
@@ -287,7 +287,7 @@ def list_proofs_from_source(link: Link, state: State) -> list[Proof]:
     author = source.author.id if source and source.kind is ItemKind.PULL_REQUEST else None
     return [
         proof
-        for proof in state.links[link].live
+        for proof in state.links[link].active_proofs
         if proof.origin.item == link.source
         and (not proof.origin.comment or proof.provenance.by == author)
     ]

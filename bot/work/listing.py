@@ -7,7 +7,7 @@ from typing import Protocol
 from bot.frozen import dataclass, field, replace
 from bot.record.fact import PlanEntry
 from bot.record.link import Link, Origin
-from bot.state.feature_tables.plans import ENTRIES, MATCHED, SERVED, Entries
+from bot.state.feature_tables.plans import FILED_LINES, MATCHED_PARTS, PLAN_ENTRIES, PlanEntries
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.near import Neighbours
@@ -59,7 +59,7 @@ def read_listing(plan: IssueId, graph: Links, *, as_master: bool = False) -> Pla
 
     With ``as_master``, read them as they will count once the plan is a master issue.
     """
-    stored_entries = ENTRIES.of(graph.state).get(plan)
+    stored_entries = PLAN_ENTRIES.of(graph.state).get(plan)
     return (
         _EMPTY_LISTING
         if stored_entries is None
@@ -70,7 +70,7 @@ def read_listing(plan: IssueId, graph: Links, *, as_master: bool = False) -> Pla
 class _ListingReader:
     """Builds the ``PlanListing`` of one plan from its stored entries."""
 
-    def __init__(self, plan: IssueId, stored_entries: Entries, graph: Links) -> None:
+    def __init__(self, plan: IssueId, stored_entries: PlanEntries, graph: Links) -> None:
         self._plan = plan
         self._stored_entries = stored_entries
         self._graph = graph
@@ -158,8 +158,8 @@ class _ListingReader:
         These are the parts that a split filed for the entry, or whose title matches the entry's words.
         """
         state = self._graph.state
-        filed_lines = SERVED.of(state).get(self._plan)
-        matches = MATCHED.of(state).get(self._plan, ())
+        filed_lines = FILED_LINES.of(state).get(self._plan)
+        matches = MATCHED_PARTS.of(state).get(self._plan, ())
         parts_by_position = defaultdict[int, list[IssueId]](list)
         if not filed_lines and not matches:
             return parts_by_position
@@ -199,7 +199,7 @@ class _ListingReader:
         if entry.is_inferred and entry.citing and item in neighbours.needs:
             return False  # As a part it would not hold up the other parts.
         entries_of_item = (
-            ENTRIES.of(self._graph.state).get(item) if item in neighbours.named_by else None
+            PLAN_ENTRIES.of(self._graph.state).get(item) if item in neighbours.named_by else None
         )
         is_mutual = entries_of_item is not None and any(
             self._plan in entry.items for entry in entries_of_item.entries

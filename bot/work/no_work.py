@@ -4,9 +4,9 @@ from collections.abc import Callable
 from itertools import product
 
 from bot.record.link import Origin
-from bot.state.feature_tables.agents import is_mute
-from bot.state.feature_tables.claims import marked
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.agents import is_unregistered_bot
+from bot.state.feature_tables.claims import get_stored_marks
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import State
 from bot.text.skills import digest
 from bot.vocabulary import IssueId, ItemKind, Permission
@@ -30,27 +30,27 @@ _DISCUSSION_LABEL_DIGESTS = _compute_label_digests(
 
 
 def has_epic_label(item: IssueId, state: State) -> bool:
-    return not _EPIC_LABEL_DIGESTS.isdisjoint(marked(item, state).marks.labels)
+    return not _EPIC_LABEL_DIGESTS.isdisjoint(get_stored_marks(item, state).marks.labels)
 
 
 def is_discussion(item: IssueId, state: State) -> bool:
     """Return whether the title or a label of ``item`` marks it as a discussion."""
-    marks = marked(item, state).marks
+    marks = get_stored_marks(item, state).marks
     return marks.discussion_title or not _DISCUSSION_LABEL_DIGESTS.isdisjoint(marks.labels)
 
 
 def is_bot_maintained_list(issue: IssueId, graph: Graph) -> bool:
     """Return whether ``issue`` is a bot's checklist, dashboard or periodic report that nobody made a part of a plan."""
     state = graph.state
-    if marked(issue, state).marks.list_title:
+    if get_stored_marks(issue, state).marks.list_title:
         author = state.items[issue].author
         is_ecos = state.app is not None and author.id == state.app.user
         return (
-            is_mute(author, issue.repo, state)
+            is_unregistered_bot(author, issue.repo, state)
             and not is_ecos
             and not graph.find_containing_items(issue)
         )
-    stored_entries = ENTRIES.of(state).get(issue)
+    stored_entries = PLAN_ENTRIES.of(state).get(issue)
     if (
         stored_entries is None
         or not stored_entries.by_bot
@@ -65,7 +65,7 @@ def is_list_of_uncounted_items(issue: IssueId, graph: Graph) -> bool:
     """Return whether ``issue`` only lists other items, none of which counts as a part, being unconfirmed or
     not found.
     """
-    stored_entries = ENTRIES.of(graph.state).get(issue)
+    stored_entries = PLAN_ENTRIES.of(graph.state).get(issue)
     entries = (
         [entry for entry in stored_entries.entries if not entry.loose] if stored_entries else []
     )

@@ -6,9 +6,9 @@ from itertools import islice
 
 from bot.frozen import dataclass
 from bot.record.snapshots import USUAL_PRIORITY, ItemSnapshot
-from bot.state.cycles import components
-from bot.state.feature_tables.claims import marked
-from bot.state.feature_tables.plans import DIGESTS
+from bot.state.cycles import find_strongly_connected_components
+from bot.state.feature_tables.claims import get_stored_marks
+from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.changes import WORK_MODEL_TABLES
@@ -101,7 +101,7 @@ class ItemFilter:
             return False
         if not self.labels and not self.without:
             return True
-        marks = marked(item, state).marks
+        marks = get_stored_marks(item, state).marks
         item_labels = {*marks.labels, *marks.skills}
         return item_labels.issuperset(self.labels) and item_labels.isdisjoint(self.without)
 
@@ -139,10 +139,12 @@ class Ranker:
         """Return ``item`` with the figures that decide its rank."""
         state = self._work.state
         blocked_count = 0
-        priority = marked(item, state).marks.priority
+        priority = get_stored_marks(item, state).marks.priority
         path_to_master = None
         if item in state.links_of:
-            for component in components((item,), self._list_waiting_items, self._low_links):
+            for component in find_strongly_connected_components(
+                (item,), self._list_waiting_items, self._low_links
+            ):
                 self._propagate_urgency(component)
             inherited_priority, path_to_master = self._propagated_urgency[item]
             priority = inherited_priority if inherited_priority < USUAL_PRIORITY else priority
@@ -176,7 +178,7 @@ class Ranker:
             ]
             for item in component
         }
-        own_priorities = (marked(item, work.state).marks.priority for item in component)
+        own_priorities = (get_stored_marks(item, work.state).marks.priority for item in component)
         inherited_priorities = (
             priority for urgencies in inherited_by_item.values() for priority, _ in urgencies
         )
@@ -192,7 +194,7 @@ def is_in_backlog(item: IssueId, work: Work) -> bool:
 
     That is so for a visible, workable issue that is neither a master issue nor the thread of a digest.
     """
-    is_special = item in work.masters or item in DIGESTS.of(work.state)
+    is_special = item in work.masters or item in DIGEST_DUE_TIMES.of(work.state)
     return not is_special and is_workable(item, work.state) and work.sees(item.repo)
 
 
@@ -222,7 +224,7 @@ def prefilter_by_status(
         return items
     if status is Status.BLOCKED:
         items_with_references = find_items_with_references(state)
-        linked = state.with_out_of_reach().links_of
+        linked = state.include_unreachable_repos().links_of
         return (item for item in items if item.id in linked or item.id in items_with_references)
     # Without links and rows in these tables, an issue in a usual repository is ready or done.
     special_items = {*state.links_of, *work.masters}.union(

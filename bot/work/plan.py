@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from bot.frozen import dataclass
 from bot.record.fact import PlanEntry
 from bot.record.link import Origin
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, ItemKind, Relation
 from bot.work.graph import find_reachable
 from bot.work.reasons import Status
@@ -119,7 +119,7 @@ def _build_progress(plan: IssueId, work: Work) -> PlanProgress:
     for item, original in originals.items():
         if original != item and original_counts[original] > 1:
             pieces.append(Piece((item,), Status.DROPPED))
-    stored_entries = ENTRIES.of(work.state).get(plan)
+    stored_entries = PLAN_ENTRIES.of(work.state).get(plan)
     return PlanProgress(tuple(pieces), stored_entries.criteria if stored_entries else ())
 
 

@@ -2,7 +2,7 @@
 
 from bot.record.link import Link
 from bot.state.model import State
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import IssueId, ItemKind, Relation
 
 
@@ -11,7 +11,7 @@ def may_be_parent(parent: IssueId, part: IssueId, state: State) -> bool:
 
     A pull request is never the parent of an issue, unless the operator made it a master issue.
     """
-    return not _are_pull_and_issue(parent, part, state) or parent in masters(state)
+    return not _are_pull_and_issue(parent, part, state) or parent in find_master_issues(state)
 
 
 def has_pull_as_parent(link: Link, state: State) -> bool:
@@ -22,7 +22,7 @@ def has_pull_as_parent(link: Link, state: State) -> bool:
 def is_valid_implementation_link(link: Link, state: State) -> bool:
     """Return whether the ``implements`` link is confirmed, still counts, and leads from a pull request to an issue."""
     record = state.links[link]
-    if not record.confirmed:
+    if not record.is_confirmed:
         return False
     if record.is_inferred:
         return not _is_overridden_by_stated_link(link, state)
@@ -42,7 +42,8 @@ def _is_overridden_by_stated_link(inferred_link: Link, state: State) -> bool:
         if link != inferred_link and link in state.links
     )
     return any(
-        state.links[link].confirmed and not has_pull_as_parent(link, state) for link in other_links
+        state.links[link].is_confirmed and not has_pull_as_parent(link, state)
+        for link in other_links
     )
 
 

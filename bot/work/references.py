@@ -9,8 +9,8 @@ from collections.abc import Callable, Iterable, Iterator
 from bot.frozen import dataclass
 from bot.record.link import Origin
 from bot.record.text import Span
-from bot.state.feature_tables.plans import ENTRIES
-from bot.state.feature_tables.waivers import WAIVED
+from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State, Statement
 from bot.vocabulary import Instant, IssueId, Permission, RepoId, Visibility
 from bot.work.graph import Graph
@@ -68,7 +68,7 @@ def _find_stated_blockers(
             for words, targets in _find_blocker_targets(item, statement, is_done):
                 yield origin, words, targets
     for plan, entry in graph.find_entries_for_item(item):
-        words = Span(ENTRIES.of(state)[plan].text, entry.start, entry.end)
+        words = Span(PLAN_ENTRIES.of(state)[plan].text, entry.start, entry.end)
         mentioned_items = graph.get_listing(plan).mentioned
         if entry.requires_unresolved:
             yield Origin(plan), words, []
@@ -146,7 +146,7 @@ def is_text_waived(pull: IssueId, origin: Origin, state: State) -> bool:
 
     A waiver covers a text only until that text changes.
     """
-    waiver = WAIVED.of(state).get(pull)
+    waiver = WAIVERS.of(state).get(pull)
     if waiver is None or pull not in state.items:
         return False
     has_same_description = waiver.body == state.items[pull].body

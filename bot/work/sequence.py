@@ -8,7 +8,7 @@ from bot.frozen import dataclass, field
 from bot.record.fact import PlanEntry, PlanStep
 from bot.record.link import Link, Origin
 from bot.record.text import Span
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.listing import Links, PlanListing
 from bot.work.near import LinkedItems
@@ -63,7 +63,7 @@ class SequenceGraph(Links, Protocol):
 
 def read_sequence(plan: IssueId, graph: SequenceGraph) -> PlanSequence:
     """Build the order of the parts of ``plan`` from the orderings that its description states."""
-    stored_entries = ENTRIES.of(graph.state).get(plan)
+    stored_entries = PLAN_ENTRIES.of(graph.state).get(plan)
     if stored_entries is None or not stored_entries.order:
         return _NO_ORDER
     listing = graph.get_listing(plan)

@@ -9,20 +9,20 @@ from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Origin
 from bot.record.snapshots import ItemSnapshot
 from bot.state import repo_settings
-from bot.state.feature_tables.activity import moved_at
-from bot.state.feature_tables.attempts import Need, need_of
-from bot.state.feature_tables.claims import Stage, marked, taken
-from bot.state.feature_tables.holds import excess_releases, open_question
+from bot.state.feature_tables.activity import get_last_activity_time
+from bot.state.feature_tables.attempts import InterventionReason, find_intervention_reason
+from bot.state.feature_tables.claims import ClaimStage, find_taken_reason, get_stored_marks
+from bot.state.feature_tables.holds import find_open_question, list_excess_release_times
 from bot.state.feature_tables.joint_runs import (
-    MEMBERS,
+    JOINT_RUN_MEMBERS,
     find_first_member,
     find_joined_pull,
-    list_members,
+    list_pull_members,
 )
-from bot.state.feature_tables.plans import DIGESTS
+from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.model import State
-from bot.state.reach import find_out_of_reach
-from bot.state.visibility import may_know, may_know_in_reach
+from bot.state.reach import find_unreachable_repos
+from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
 from bot.text.skills import label_digest
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work import no_work
@@ -90,7 +90,7 @@ class Work(DependencyGraph):
     @cached_property
     def _unreachable_repos(self) -> frozenset[RepoId]:
         """The repositories that the viewer does not see only because they are out of the token's reach."""
-        unreachable = find_out_of_reach(self.state.with_out_of_reach())
+        unreachable = find_unreachable_repos(self.state.include_unreachable_repos())
         return frozenset(
             repo for repo in unreachable if self._would_see(repo) and not self.sees(repo)
         )
@@ -102,7 +102,7 @@ class Work(DependencyGraph):
         """
         sees = self.sees
         unreachable = self._unreachable_repos
-        wider_state = self.state.with_out_of_reach()
+        wider_state = self.state.include_unreachable_repos()
         return Work(
             wider_state, lambda repo: repo in unreachable or sees(repo), self._now, self._would_see
         )
@@ -137,7 +137,7 @@ class Work(DependencyGraph):
         joined that run.
         """
         blockers = super().find_blockers(item)
-        member = MEMBERS.of(self.state).get(item) if blockers else None
+        member = JOINT_RUN_MEMBERS.of(self.state).get(item) if blockers else None
         if member is None or (member.pull and not self._find_joined_pull(item)):
             return blockers
         return tuple(
@@ -164,7 +164,9 @@ class Work(DependencyGraph):
 
     def _list_open_issues(self, item: IssueId) -> list[IssueId]:
         """List the open work of ``item``, without the pull requests of joint runs."""
-        return [part for part in self.find_open_work(item) if not list_members(part, self.state)]
+        return [
+            part for part in self.find_open_work(item) if not list_pull_members(part, self.state)
+        ]
 
     def _list_needed_items(self, item: IssueId) -> list[IssueId]:
         """List the items that must be finished before ``item``: its unmet dependencies and its open issues."""
@@ -175,7 +177,7 @@ class Work(DependencyGraph):
 
     def _find_joined_pull(self, issue: IssueId) -> IssueId | None:
         """Return the pull request that ``issue`` has joined, if any, and count both among the consulted items."""
-        member = MEMBERS.of(self.state).get(issue)
+        member = JOINT_RUN_MEMBERS.of(self.state).get(issue)
         for item in filter(None, (issue, member and member.pull)):
             self.get_final_status(item)  # That makes it one of the consulted items.
         return find_joined_pull(issue, self.state)
@@ -190,14 +192,14 @@ class Work(DependencyGraph):
             or self.list_unresolved_references(issue)
         ):
             return False
-        return MEMBERS.of(self.state)[issue].plan == plan
+        return JOINT_RUN_MEMBERS.of(self.state)[issue].plan == plan
 
     def _is_pure_sub_plan(self, item: IssueId) -> bool:
         """Return whether ``item`` is an open sub-plan whose work consists only of other items."""
         if (
             not self.is_open(item)
             or not self.find_work_items(item)
-            or item in MEMBERS.of(self.state)
+            or item in JOINT_RUN_MEMBERS.of(self.state)
         ):
             return False
         has_tasks = any(
@@ -311,12 +313,12 @@ class Work(DependencyGraph):
 
     def _find_hold_reasons(self, item: IssueId) -> Iterator[StatusReason]:
         """Yield the reasons why the open ``item`` is on hold."""
-        if question := open_question(item, self.state):
+        if question := find_open_question(item, self.state):
             reason_kind = ReasonKind.DROP_PROPOSED if question.not_planned else ReasonKind.QUESTION
             yield StatusReason(reason_kind, asker=str(question.by))
-        if excess_releases(item, self.state):
+        if list_excess_release_times(item, self.state):
             yield StatusReason(ReasonKind.GIVEN_BACK)
-        if need_of(item, self.state) is Need.STOPPED:
+        if find_intervention_reason(item, self.state) is InterventionReason.STOPPED:
             yield StatusReason(ReasonKind.STOPPED)
         if questioned_issue := self._find_member_to_restart_first(item):
             yield StatusReason(ReasonKind.PULL_CLOSED, (questioned_issue,))
@@ -338,7 +340,7 @@ class Work(DependencyGraph):
 
     def _find_member_to_restart_first(self, item: IssueId) -> IssueId | None:
         """If the joint pull request of ``item`` was closed, return the other issue that must begin again first."""
-        member = MEMBERS.of(self.state).get(item)
+        member = JOINT_RUN_MEMBERS.of(self.state).get(item)
         if (
             member is None
             or member.pull is None
@@ -397,8 +399,8 @@ class Work(DependencyGraph):
         is_linked = self.is_linked(item)
         if state.items[item].kind is ItemKind.PULL_REQUEST:
             yield StatusReason(ReasonKind.OPEN_PULL)
-        if (taken_by := taken(item, state)) is not None:
-            is_in_review = taken_by.stage in (Stage.IN_REVIEW, Stage.MERGED)
+        if (taken_by := find_taken_reason(item, state)) is not None:
+            is_in_review = taken_by.stage in (ClaimStage.IN_REVIEW, ClaimStage.MERGED)
             pull = (taken_by.pull,) if taken_by.pull and self.sees(taken_by.pull.repo) else ()
             yield StatusReason(
                 ReasonKind.HAS_PULL if is_in_review else ReasonKind.TAKEN, pull, taken=taken_by
@@ -419,7 +421,7 @@ class Work(DependencyGraph):
             yield from self._find_not_startable_reasons(item)
         if item in self.masters:
             yield StatusReason(ReasonKind.MASTER)
-        if item in DIGESTS.of(state):
+        if item in DIGEST_DUE_TIMES.of(state):
             yield StatusReason(ReasonKind.DIGEST)
         if state.repositories[item.repo].installation is None:
             yield StatusReason(ReasonKind.UPSTREAM)
@@ -429,13 +431,13 @@ class Work(DependencyGraph):
 
         The "blocked" label counts only if a person set it and the item has no blocker.
         """
-        labels = marked(item, self.state).marks.labels
+        labels = get_stored_marks(item, self.state).marks.labels
         repository = self.state.repositories[item.repo]
         if not labels:
             return
         if item.repo not in self._hold_labels_by_repo:
-            names = repo_settings.hold_labels(self.state, repository.snapshot)
-            blocked_label = repo_settings.label_of(self.state, item.repo)
+            names = repo_settings.get_hold_labels(self.state, repository.snapshot)
+            blocked_label = repo_settings.get_blocked_label(self.state, item.repo)
             self._hold_labels_by_repo[item.repo] = {
                 label_digest(label): label for label in (*names, blocked_label) if label
             }
@@ -446,7 +448,7 @@ class Work(DependencyGraph):
             ) == label_digest(name):
                 continue
             has_blocker = self.is_blocked(item) or self.find_unmet_dependencies(item)
-            if name != repo_settings.label_of(self.state, item.repo) or not has_blocker:
+            if name != repo_settings.get_blocked_label(self.state, item.repo) or not has_blocker:
                 yield name
 
     def _takes_precedence_over_duplicate(self, original: IssueId, item: IssueId) -> bool:
@@ -503,7 +505,7 @@ class Work(DependencyGraph):
         pulls = (
             self.get_neighbours(issue).implemented_by if self.is_linked(issue) else NO_LINKED_ITEMS
         )
-        if not pulls or taken(issue, state) or any(map(self.is_open, pulls)):
+        if not pulls or find_taken_reason(issue, state) or any(map(self.is_open, pulls)):
             return ()
         opened_at = state.since.get(issue, 0)
         snapshots = filter(None, map(state.items.get, pulls))
@@ -513,7 +515,7 @@ class Work(DependencyGraph):
     def count_idle_days(self, item: IssueId) -> int:
         """Return the number of days since the last activity at ``item``, ignoring bots. It is 0 for an unknown item."""
         snapshot = self.state.items.get(item)
-        return self.today - moved_at(snapshot, self.state) // DAY if snapshot else 0
+        return self.today - get_last_activity_time(snapshot, self.state) // DAY if snapshot else 0
 
     def find_dropped_ancestors(self, item: IssueId) -> tuple[IssueId, ...]:
         """Return the dropped ancestors of ``item``, or nothing if it also belongs to a plan that is still wanted."""
@@ -606,7 +608,7 @@ class Work(DependencyGraph):
         author = self.state.items[dependency.of].author
         sources = (
             record.declaration,
-            *(proof for proof in record.weighty if proof.origin != Origin(dependency.of)),
+            *(proof for proof in record.confirming_proofs if proof.origin != Origin(dependency.of)),
         )
         return any(source.provenance.by != author.id for source in sources if source is not None)
 
@@ -680,5 +682,7 @@ def build_work_for_readers(
     """
     if reader_repo is None:
         return Work(state, state.repositories.__contains__, now)
-    sees = cache(lambda repo: may_know(state, repo, reader_repo))
-    return Work(state, sees, now, lambda repo: may_know_in_reach(state, repo, reader_repo))
+    sees = cache(lambda repo: may_readers_know(state, repo, reader_repo))
+    return Work(
+        state, sees, now, lambda repo: may_readers_know_if_reachable(state, repo, reader_repo)
+    )

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 
 from bot.record.text import Span, Words
-from bot.state.feature_tables.claims import MOST_LAPSES, Taken
+from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, Taken
 from bot.text.escape import quoted
 from bot.text.hidden import without_hidden
 from bot.text.templates import Markdown, Texts
@@ -27,7 +27,7 @@ def render_taken(taken: Taken, language: Language) -> Markdown:
 
     A login is formatted as code, so that nobody is notified.
     """
-    return TEXTS[language].taken(stage=taken.stage.value, by=taken.by, lapses=MOST_LAPSES)
+    return TEXTS[language].taken(stage=taken.stage.value, by=taken.by, lapses=MAX_EXPIRED_CLAIMS)
 
 
 def describe_why_reference_is_unresolved(language: Language) -> Markdown:

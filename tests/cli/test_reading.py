@@ -17,7 +17,7 @@ from bot.record.action import action_id
 from bot.record.fact import InstallationObserved
 from bot.record.payload import Decided, DeliveryMissed
 from bot.state.fold.evolve import FOLD_VERSION
-from bot.state.views import overview
+from bot.state.views import build_overview
 from bot.vocabulary import AttemptId, DeliveryId, InstallationId, UserId
 from tests.cli.conftest import Ecos
 from tests.state.logs import START, Writer
@@ -334,7 +334,7 @@ def test_status_names_what_is_missing_and_who_is_suspended() -> None:
     log = Writer()
     log.find(InstallationObserved(InstallationId(5), UserId(1), "octo", suspended=True))
     log.write(DeliveryMissed(DeliveryId("a"), AttemptId(1), "issues", "opened", START), "7:a")
-    lines = _overview(overview(log.state), Opened(Memory(), log.state), None)
+    lines = _overview(build_overview(log.state), Opened(Memory(), log.state), None)
     told = "\n".join(line for line, _ in lines)
 
     assert "missing     1 webhook; requested again\n              7:a\n" in told

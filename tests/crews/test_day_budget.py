@@ -13,7 +13,7 @@ from bot.crews.shell import CrewPool
 from bot.lab.sandbox import acts
 from bot.record.draft import Spent
 from bot.running import Running
-from bot.state.feature_tables.spent import spent_today
+from bot.state.feature_tables.spent import get_model_usage_today
 from bot.system.clock import wall_clock
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
 from tests.crews.provider import Messages, Provider, Reply
@@ -48,7 +48,7 @@ async def draft(life: Life, replica: Running) -> None:
 
 
 def spent(replica: Running) -> Spent:
-    return spent_today(replica.bot.state, wall_clock())
+    return get_model_usage_today(replica.bot.state, wall_clock())
 
 
 async def test_failed_calls_count_and_killed_crews_too(tmp_path: Path, provider: Provider) -> None:

@@ -9,7 +9,7 @@ from bot.features.sessions.yjs.store import Store
 from bot.lab.sandbox import acts
 from bot.record.inbound import CommandSubmitted, OperatorSpoke
 from bot.record.payload import Received
-from bot.state.feature_tables.joint_runs import runs_together
+from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.vocabulary import Permission, TextId
 from tests.dashboard.visitor import Visitor, form_in, with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
@@ -75,7 +75,7 @@ def test_only_the_operator_chooses_at_the_approval_that_the_issues_run_together(
     assert rita.post(APPROVE, **form_in(ritas_page, APPROVE), together="yes").status_code == 403
 
     assert operator.post(APPROVE, **form).status_code == 303
-    assert runs_together(site.id(HERE), site.state)
+    assert has_active_joint_run(site.id(HERE), site.state)
     site.settle()
     assert site.filed()
 

@@ -16,7 +16,7 @@ from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.fact import ItemObserved
-from bot.state.feature_tables.claims import MARKS, UNMARKED
+from bot.state.feature_tables.claims import MARKS, NO_MARKS
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation
 from tests.dashboard.visitor import Visitor
 from tests.features.awareness.team import Team
@@ -211,7 +211,7 @@ def test_what_was_finished_in_a_dropped_phase_still_counts_for_the_pace() -> Non
     plan = Plan(0)
     phase = plan.part(closed=0)
     MARKS.put(
-        plan.state, phase, replace(UNMARKED, marks=replace(UNMARKED.marks, not_planned=True)), None
+        plan.state, phase, replace(NO_MARKS, marks=replace(NO_MARKS.marks, not_planned=True)), None
     )
     for week in range(6):
         plan.part(closed=7 * week, of=phase)
@@ -303,7 +303,7 @@ def test_plan_that_waits_for_something_dropped_names_it_and_has_no_date(waiter: 
     plan.link(waiting, Relation.DEPENDS_ON, licence)
     assert plan.said().p85
 
-    not_planned = replace(UNMARKED, marks=replace(UNMARKED.marks, not_planned=True))
+    not_planned = replace(NO_MARKS, marks=replace(NO_MARKS.marks, not_planned=True))
     MARKS.put(plan.state, licence, not_planned, None)
 
     assert plan.refusal() == "No date: this plan waits for WAZAA#901, which was dropped."

@@ -99,9 +99,11 @@ def test_a_hidden_repository_does_not_exist_for_the_viewer(harness: AgentHarness
 
     assert set(harness.state.items) - set(seen.items) == {secret}
     (link,) = set(harness.state.links) - set(seen.links)
-    assert set(harness.state.links_at(plan)) - set(seen.links_at(plan)) == {link}
+    assert set(harness.state.list_links_in_effect(plan)) - set(seen.list_links_in_effect(plan)) == {
+        link
+    }
     assert secret not in seen.links_of
-    assert seen.meant(place("Vault#7").repo) is None
+    assert seen.resolve_repository_name(place("Vault#7").repo) is None
 
 
 def test_the_past_has_only_what_may_be_seen_today(harness: AgentHarness) -> None:

@@ -108,7 +108,9 @@ def test_parked_work_refusals_and_limits() -> None:
     harness.settle()
     anna = Visitor(harness, "anna")
     harness.says("anna", "Vault#7", "/ecos help")
-    refusals.keep(harness.state, Withdraw(harness.id("Vault#7"), CommentId(1)), Refused(422, ""))
+    refusals.record_refusal(
+        harness.state, Withdraw(harness.id("Vault#7"), CommentId(1)), Refused(422, "")
+    )
 
     page = anna.json("/queues")
     assert [(one["what"], one["count"]) for one in page["waiting"]["rows"]] == [("parked", 1)]

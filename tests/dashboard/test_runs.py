@@ -13,7 +13,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import Ending
 from bot.record.inbound import CommandSubmitted
 from bot.record.policy import Agent
-from bot.state.feature_tables.holds import open_question
+from bot.state.feature_tables.holds import find_open_question
 from bot.vocabulary import Permission, TextId
 from tests.dashboard.visitor import SETTINGS, URL, Visitor, form_in, parts_of, with_key
 from tests.features.claims.harness import AgentHarness
@@ -83,7 +83,7 @@ def test_the_decision_asks_github_for_the_role_again() -> None:
     assert harness.beat(job).stop is None
     harness.call("terminal", tools.Claim(CHORE))
     harness.call("terminal", tools.Ask(CHORE, "Which?"))
-    item, asked = harness.id(CHORE), open_question(harness.id(CHORE), harness.state)
+    item, asked = harness.id(CHORE), find_open_question(harness.id(CHORE), harness.state)
     anna = Visitor(harness, "anna")
     assert asked and tom.user and anna.user  # noqa: PT018
     for late in (
@@ -92,7 +92,7 @@ def test_the_decision_asks_github_for_the_role_again() -> None:
         CommandSubmitted(item, tom.user, ("release",)),
     ):
         assert harness.run(harness.log_calls.decide(late))[1][0].failed
-    assert open_question(item, harness.state)
+    assert find_open_question(item, harness.state)
 
 
 def test_an_answer_reaches_the_agent_and_the_issue() -> None:
@@ -172,13 +172,13 @@ def test_a_proposal_to_drop_an_issue_is_not_answered_but_kept() -> None:
     harness = AgentHarness()
     token = harness.call("ada", tools.Claim(CHORE))["token"]
     harness.call("ada", tools.Done(CHORE, token, note="Nobody needs it", not_planned=True))
-    asked, operator = open_question(harness.id(CHORE), harness.state), with_key(harness)
+    asked, operator = find_open_question(harness.id(CHORE), harness.state), with_key(harness)
     assert asked is not None
     form = {"item": "gerivdb/WAZAA/31", "version": asked.text, "text": "Yes"}
     assert form_in(operator.html("/"), "/actions/release")["version"] == asked.text
     assert operator.post("/actions/answer", **form).status_code == 400
     assert operator.post("/actions/release", **form).status_code == 303
-    assert open_question(harness.id(CHORE), harness.state) is None
+    assert find_open_question(harness.id(CHORE), harness.state) is None
 
 
 @long

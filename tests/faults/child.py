@@ -41,7 +41,7 @@ from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.runtime.context import Context
 from bot.record.entry import Committed, Proposal
 from bot.running import Running
-from bot.state.snapshot import state_hash
+from bot.state.snapshot import compute_state_hash
 from bot.vocabulary import Duration
 from bot.webhooks.endpoint import WebhookSettings
 from tests.end_to_end import fork_server
@@ -112,7 +112,7 @@ class Orders:
         return (await self._bot.operations.run(ADD_AGENT, OPERATOR, row)).token
 
     async def hash(self) -> tuple[int, str]:
-        return self._bot.state.applied, state_hash(self._bot.state)
+        return self._bot.state.applied, compute_state_hash(self._bot.state)
 
     async def limit_files(self) -> None:
         resource.setrlimit(resource.RLIMIT_FSIZE, (0, 0))

@@ -21,7 +21,7 @@ from bot.record.inbound import FeatureInbound, Inbound, OperatorSpoke
 from bot.record.message import Message
 from bot.registry import Registry
 from bot.state.fold.facts import FOLDS
-from bot.state.kept import kept
+from bot.state.kept import get_maintained_aspects
 from tests.features.added import added
 from tests.orchestrator.decider import Decider
 from tests.record.nouns import nouns_of
@@ -49,7 +49,7 @@ def test_each_action_and_each_aspect_that_is_kept_true_has_one_row() -> None:
     actions = {(noun, None) for noun in nouns_of(Action) if noun is not Refresh}
     rows = Counter((row.action, row.aspect) for row in WRITES.rows)
 
-    assert rows == Counter(actions | {(Refresh, aspect) for aspect in kept()})
+    assert rows == Counter(actions | {(Refresh, aspect) for aspect in get_maintained_aspects()})
 
 
 def test_each_message_has_one_wording() -> None:

@@ -29,7 +29,7 @@ from bot.record.payload import Decided, PolicyAdopted, Received
 from bot.record.policy import Policy, RelationWords
 from bot.record.text import salted
 from bot.state import keys
-from bot.state.slice import ALWAYS, reads, slice_of
+from bot.state.slice import ALWAYS_READ_KEYS, build_slice, list_key_versions
 from bot.vocabulary import (
     CommentId,
     DeliveryId,
@@ -88,15 +88,15 @@ class Decider(Writer):
     def decided(self, cause: str, inbound: Inbound, rights: tuple[PermissionSeen, ...]) -> Decided:
         observed = Observed(self.state.recorded_at, APP, rights)
         own = lane_of(inbound)
-        wanted = (*ALWAYS, *map(keys.item_key, {*ITEMS, *([own] if own else [])}))
-        known = slice_of(self.state, wanted)
+        wanted = (*ALWAYS_READ_KEYS, *map(keys.make_item_key, {*ITEMS, *([own] if own else [])}))
+        known = build_slice(self.state, wanted)
         looked = read(look_at(inbound, known, APP), self.words)
         situation = freeze(cause, inbound, observed, known, looked)
         assert situation is not None
         decision = decide(inbound, situation)
         return Decided(
             cause,
-            reads(self.state, wanted),
+            list_key_versions(self.state, wanted),
             observed,
             self.state.policy_hash,
             RULES_VERSION,

@@ -125,8 +125,8 @@ def _deeds(harness: ReplicaHarness, deeds: list[Effect]) -> Iterator[str]:
 
 def _links(harness: ReplicaHarness) -> Iterator[str]:
     for link, record in sorted(harness.state.links.items()):
-        standing = "" if record.stands else " (overruled)"
-        if record.stands and not record.confirmed:
+        standing = "" if record.is_in_effect else " (overruled)"
+        if record.is_in_effect and not record.is_confirmed:
             standing = " (unconfirmed)"
         ends = harness.written(link.source), link.relation.value, harness.written(link.target)
         yield f"  {' '.join(ends)}{standing}"

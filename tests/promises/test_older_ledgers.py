@@ -92,7 +92,7 @@ def parse_state(saved: bytes) -> Any:
 def test_log_folds_to_all_that_the_release_had_in_its_snapshot(data: Path) -> None:
     ((saved,),) = query_file(data / "ledger.sqlite", "SELECT blob FROM snapshots")
     with LedgerReader(data / "ledger.sqlite") as history:
-        folded = snapshot.save(recover(history))
+        folded = snapshot.serialize_state(recover(history))
 
     assert list(find_losses(parse_state(saved), parse_state(folded))) == []
 

@@ -14,7 +14,7 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
 from bot.record.link import Provenance
 from bot.state.model import State
-from bot.state.views import LinkRow, item_status, ref_of
+from bot.state.views import LinkRow, build_item_status, get_issue_ref
 
 
 def told(ledger: Path) -> str:
@@ -24,7 +24,7 @@ def told(ledger: Path) -> str:
         lines = sorted(_links(state))
         for item, section in sorted(_sections(state).items()):
             lines += [
-                f"\nsection of {ref_of(state, item)}, draft {section.draft}, by {section.engine}",
+                f"\nsection of {get_issue_ref(state, item)}, draft {section.draft}, by {section.engine}",
                 f"asked by {_who(section.asked)}, approved by {_who(section.approved)}",
                 f"kept true for {_who(section.auto)}\n",
                 history.text(section.body) or "(erased)",
@@ -39,10 +39,10 @@ def _sections(state: Any) -> Any:
 
 def _links(state: State) -> Iterator[str]:
     for item in {link.source for link in state.links}:
-        for row in item_status(state, item, {}).links:
+        for row in build_item_status(state, item, {}).links:
             if row.outward:
                 weight = "confirmed" if row.confirmed else "mentioned"
-                ends = f"{ref_of(state, item)} {row.relation} {row.ref}"
+                ends = f"{get_issue_ref(state, item)} {row.relation} {row.ref}"
                 yield f"{ends}: {weight} by {', '.join(_behind(row))}"
 
 

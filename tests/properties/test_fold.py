@@ -17,10 +17,10 @@ from bot.record.payload import Attempting, Done, Settled
 from bot.record.text import Span
 from bot.state import snapshot
 from bot.state.fold import evolve
-from bot.state.kept import kept
-from bot.state.model import TABLES, LinkRecord, State
-from bot.state.native import NOT_NATIVE
-from bot.state.slice import slice_of
+from bot.state.kept import get_maintained_aspects
+from bot.state.model import STATE_TABLE_NAMES, LinkRecord, State
+from bot.state.native import NO_NATIVE_RELATION
+from bot.state.slice import build_slice
 from bot.vocabulary import CommentId, Index, Instant, Permission, UserId
 from tests.state.logs import (
     ITEMS,
@@ -60,24 +60,28 @@ def statement(origin: Origin, text: int, *proved: Link, by: Provenance = SAM) ->
 
 @given(logs())
 def test_an_old_state_stays_as_it_was(log: Writer) -> None:
-    spelled = [snapshot.save(state) for state in log.states]
+    spelled = [snapshot.serialize_state(state) for state in log.states]
     fresh = State()
     for committed, before in zip(log.entries, spelled, strict=False):
-        assert snapshot.save(fresh) == before
-        fresh = evolve.evolve(fresh, committed)
+        assert snapshot.serialize_state(fresh) == before
+        fresh = evolve.fold_entry(fresh, committed)
 
-    assert [snapshot.save(state) for state in log.states] == spelled
+    assert [snapshot.serialize_state(state) for state in log.states] == spelled
 
 
 @given(logs(), st.data())
 def test_a_snapshot_on_the_way_changes_nothing(log: Writer, data: st.DataObject) -> None:
     upto = Index(data.draw(st.integers(0, len(log.entries))))
-    half = snapshot.load(snapshot.save(evolve.fold_to(map(Committed.row, log.entries), upto)))
+    half = snapshot.deserialize_state(
+        snapshot.serialize_state(evolve.fold_entries_up_to(map(Committed.row, log.entries), upto))
+    )
 
     assert half == log.states[upto]
-    whole = evolve.fold_to(map(Committed.row, log.entries[upto:]), Index(len(log.entries)), half)
+    whole = evolve.fold_entries_up_to(
+        map(Committed.row, log.entries[upto:]), Index(len(log.entries)), half
+    )
     assert whole == log.state
-    assert snapshot.state_hash(whole) == snapshot.state_hash(log.state)
+    assert snapshot.compute_state_hash(whole) == snapshot.compute_state_hash(log.state)
 
 
 @given(logs(), st.data())
@@ -85,12 +89,12 @@ def test_a_run_of_entries_folds_like_one_after_the_other(log: Writer, data: st.D
     """On tables that are written in place, which nobody else may have or get: neither before nor after."""
     upto, last = data.draw(st.integers(0, len(log.entries))), Index(len(log.entries))
     start = log.states[upto]
-    spelled = snapshot.save(start)
-    state = evolve.fold_to(map(Committed.row, log.entries[upto:]), last, start)
+    spelled = snapshot.serialize_state(start)
+    state = evolve.fold_entries_up_to(map(Committed.row, log.entries[upto:]), last, start)
 
     assert state == log.state
-    assert snapshot.save(start) == spelled
-    assert all(isinstance(getattr(state, name), Map) for name in TABLES)
+    assert snapshot.serialize_state(start) == spelled
+    assert all(isinstance(getattr(state, name), Map) for name in STATE_TABLE_NAMES)
     assert all(isinstance(table, Map) for table in state.tables.values())
 
 
@@ -129,7 +133,7 @@ def test_a_decision_writes_what_it_was_seen_to_write_on_trial(
 ) -> None:
     log.receive("1/new")
     decided = log.decision("1/new", *found, do=tuple(do))
-    tried = evolve.writes(log.state, decided)
+    tried = evolve.predict_written_keys(log.state, decided)
     after = log.write(decided, "1/new")
 
     assert tried == {key for key, at in after.versions.items() if at == after.applied}
@@ -145,14 +149,14 @@ def test_a_receipt_writes_what_it_was_seen_to_write_on_trial(
     log.write(Attempting("1/new", action, term, (REPOS[0],)), "1/new")
     details = Details(*([] if mirror is None else [MirrorEnded(mirror)]))
     done = Done("1/new", action, term, 201, comment, "0f", log.state.applied, details=details)
-    tried = evolve.writes(log.state, done)
+    tried = evolve.predict_written_keys(log.state, done)
     after = log.write(done, "1/new")
 
     assert tried == {key for key, at in after.versions.items() if at == after.applied}
     assert tried or not isinstance(do, Refresh), "what stands at an item is part of it"
 
 
-@given(logs(), some(sorted(kept())), st.booleans())
+@given(logs(), some(sorted(get_maintained_aspects())), st.booleans())
 def test_a_second_look_writes_what_it_was_seen_to_write_on_trial(
     log: Writer, aspect: Aspect, rewritten: bool
 ) -> None:
@@ -163,7 +167,7 @@ def test_a_second_look_writes_what_it_was_seen_to_write_on_trial(
     done = Done("1/new", action, term, 200, None, "0f", log.state.applied, settle_at=later)
     before = log.write(done, "1/new")
     settled = Settled("1/new", action, term, 0, rewritten, "ff")
-    tried = evolve.writes(before, settled)
+    tried = evolve.predict_written_keys(before, settled)
     after = log.write(settled, "1/new")
 
     assert tried == {key for key, at in after.versions.items() if at == after.applied}
@@ -174,7 +178,7 @@ def test_a_second_look_writes_what_it_was_seen_to_write_on_trial(
 def test_every_link_stands_on_something_and_under_both_its_ends(log: Writer) -> None:
     state = log.state
     for link, record in state.links.items():
-        assert record.proofs or record.declaration or record.native != NOT_NATIVE
+        assert record.proofs or record.declaration or record.native != NO_NATIVE_RELATION
         assert list(record.proofs) == sorted(
             record.proofs, key=lambda proof: (proof.origin, proof.words)
         )
@@ -233,8 +237,8 @@ def test_a_part_at_the_same_version_is_the_same_part(log: Writer, data: st.DataO
     wanted = {*KEYS[:2], *data.draw(st.sets(some(KEYS)))}
     seen: dict[tuple[Index, ...], State] = {}
     for state in log.states:
-        versions = tuple(state.version(key) for key in sorted(wanted))
-        part = _apart(slice_of(state, wanted).branch())
+        versions = tuple(state.get_version(key) for key in sorted(wanted))
+        part = _apart(build_slice(state, wanted).create_branch())
         assert seen.setdefault(versions, part) == part
 
 
@@ -260,8 +264,8 @@ def test_a_link_goes_with_its_last_evidence(log: Writer, data: st.DataObject) ->
         log.find(LinkDeclined(link, SAM))
 
     left = log.state.links
-    assert not any(record.stands or record.proofs for record in left.values())
-    assert all(record.native != NOT_NATIVE for record in left.values()), (
+    assert not any(record.is_in_effect or record.proofs for record in left.values())
+    assert all(record.native != NO_NATIVE_RELATION for record in left.values()), (
         "news of it is not forgotten"
     )
     assert set(log.state.links_of) == {end for one in left for end in (one.source, one.target)}
@@ -273,14 +277,14 @@ def test_a_refusal_holds_until_the_text_is_another(origin: Origin, data: st.Data
     other = data.draw(some([one for one in ORIGINS if one.item in (link.source, link.target)]))
     refused = (statement(origin, 0, link), LinkDeclined(link, SAM))
 
-    assert not after(*refused).links[link].stands
-    assert not after(*refused, statement(origin, 0, link)).links[link].stands
+    assert not after(*refused).links[link].is_in_effect
+    assert not after(*refused, statement(origin, 0, link)).links[link].is_in_effect
     anew = (*refused, statement(origin, 1, link))
-    assert after(*anew).links[link].stands
-    assert after(*anew, statement(origin, 0, link)).links[link].stands
+    assert after(*anew).links[link].is_in_effect
+    assert after(*anew, statement(origin, 0, link)).links[link].is_in_effect
     if other != origin:
-        assert after(*refused, statement(other, 1, link)).links[link].stands
-        assert not after(*refused, statement(other, 0, link)).links[link].stands
+        assert after(*refused, statement(other, 1, link)).links[link].is_in_effect
+        assert not after(*refused, statement(other, 0, link)).links[link].is_in_effect
 
 
 @given(some(ORIGINS), st.data())
@@ -289,12 +293,12 @@ def test_a_vouch_holds_until_the_text_is_another(origin: Origin, data: st.DataOb
     said, other = (statement(origin, text, link, by=RITA) for text in (0, 1))
     vouched = (said, LinkVouched(link, SAM, (TEXTS[0],)))
 
-    assert not after(said).links[link].confirmed
-    assert after(*vouched).links[link].confirmed
-    assert after(*vouched, said).links[link].confirmed
-    assert not after(*vouched, other).links[link].confirmed
-    assert not after(*vouched, other, said).links[link].confirmed
-    assert not after(*vouched, LinkDeclined(link, SAM), other, said).links[link].confirmed
+    assert not after(said).links[link].is_confirmed
+    assert after(*vouched).links[link].is_confirmed
+    assert after(*vouched, said).links[link].is_confirmed
+    assert not after(*vouched, other).links[link].is_confirmed
+    assert not after(*vouched, other, said).links[link].is_confirmed
+    assert not after(*vouched, LinkDeclined(link, SAM), other, said).links[link].is_confirmed
     assert link not in after(*vouched, statement(origin, 1)).links
 
 
@@ -312,6 +316,6 @@ def test_an_item_that_goes_takes_its_links_from_what_others_said(
 
 def _apart(state: State) -> State:
     """The state but for where and when it is."""
-    part = state.branch()
+    part = state.create_branch()
     part.applied, part.recorded_at = Index(0), Instant(0)
     return part

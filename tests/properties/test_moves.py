@@ -200,6 +200,6 @@ def test_it_shows_when_a_moved_issue_keeps_what_ecos_wrote(monkeypatch: pytest.M
 def test_it_shows_when_the_title_of_a_moved_issue_stays_elsewhere(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(moves, "follow", lambda *_: None)
+    monkeypatch.setattr(moves, "follow_transfer", lambda *_: None)
 
     assert list(told_too_much(play((OPEN, OPEN, HIDDEN), INTO_HIDING)))

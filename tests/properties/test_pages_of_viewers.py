@@ -360,7 +360,7 @@ async def found(viewer: Viewer, request: Request) -> dict[str, Any]:
 
 
 def everything(audience: Any) -> Any:
-    state = audience.state.branch()
+    state = audience.state.create_branch()
     state.items, state.links, state.links_of = (
         getattr(one, "_whole", one) for one in (state.items, state.links, state.links_of)
     )

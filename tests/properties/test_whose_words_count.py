@@ -104,7 +104,7 @@ class Play:
         return {
             (self.items[link.source], link.relation.value, self.items[link.target])
             for link, record in state.links.items()
-            if record.stands and (record.confirmed or not confirmed)
+            if record.is_in_effect and (record.is_confirmed or not confirmed)
         }
 
     def native(self) -> set[Link]:

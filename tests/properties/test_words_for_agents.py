@@ -302,7 +302,9 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
         (
             passage,
             "bot_editors",
-            lambda item, at, state, real=approvals.bot_editors: () if at else real(item, at, state),
+            lambda item, at, state, real=approvals.list_bot_editors: (
+                () if at else real(item, at, state)
+            ),
         ),
         (context._Collector, "_editors", _no_editors),
     ),

@@ -10,7 +10,7 @@ from bot.record.inbound import CommentDeleted, CommentWritten, ItemWritten
 from bot.record.link import Origin
 from bot.record.partial import CommentPlace, place_in
 from bot.record.payload import Parked, Payload, Received
-from bot.state.fold.evolve import fold_to
+from bot.state.fold.evolve import fold_entries_up_to
 from bot.vocabulary import Index, Instant, Term
 from tests.record.nouns import filled
 
@@ -42,4 +42,4 @@ def test_a_newer_or_damaged_comment_is_refused(old: bytes, new: bytes) -> None:
     assert old in written
 
     with pytest.raises((BrokenInvariant, NewerLedger)):
-        fold_to([row], Index(1))
+        fold_entries_up_to([row], Index(1))

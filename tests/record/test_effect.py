@@ -12,7 +12,7 @@ from bot.record.detail import Details
 from bot.record.observed import Observed
 from bot.record.partial import effect_in
 from bot.record.payload import Decided
-from bot.state.fold.evolve import fold_to
+from bot.state.fold.evolve import fold_entries_up_to
 from bot.vocabulary import Index, Instant, Term
 from tests.record.nouns import drawn, filled
 
@@ -53,7 +53,7 @@ def test_a_newer_or_damaged_decision_is_refused(old: bytes, new: bytes) -> None:
     assert effect_in(payload) is not None
 
     with pytest.raises((BrokenInvariant, NewerLedger)):
-        fold_to(
+        fold_entries_up_to(
             [(Index(1), Term(1), "decided", "key", payload.replace(old, new), Instant(0), True)],
             Index(1),
         )

@@ -211,7 +211,7 @@ class ReplicaHarness(VirtualReplica):
         return {
             (self.written(link.source), link.relation.value, self.written(link.target))
             for link, record in self.state.links.items()
-            if record.stands and (record.confirmed or not confirmed)
+            if record.is_in_effect and (record.is_confirmed or not confirmed)
         }
 
     def written(self, item: IssueId) -> str:

@@ -11,7 +11,7 @@ from bot.features.drafts.writers import masters
 from bot.features.rollup import wanted
 from bot.orchestrator.inputs import text_parsing
 from bot.record.payload import ParkedChoice, Unparked
-from bot.state.views import parked
+from bot.state.views import list_parked_causes
 from tests.replica.harness import ReplicaHarness, policy
 
 
@@ -27,7 +27,7 @@ def plant(patch: pytest.MonkeyPatch, module: object, name: str, when: Callable[.
 
 
 def reasons(harness: ReplicaHarness) -> list[str | None]:
-    return [row.parked for row in parked(harness.state)]
+    return [row.parked for row in list_parked_causes(harness.state)]
 
 
 def measured(harness: ReplicaHarness) -> float:
@@ -37,7 +37,7 @@ def measured(harness: ReplicaHarness) -> float:
 
 
 def retry(harness: ReplicaHarness) -> None:
-    for row in parked(harness.state):
+    for row in list_parked_causes(harness.state):
         harness.propose(Unparked(row.cause, ParkedChoice.RETRY, "anna"), row.cause)
     harness.flow()
 

@@ -13,8 +13,8 @@ from bot.record.draft import Engine
 from bot.record.inbound import CommentDeleted
 from bot.record.payload import Erased
 from bot.record.text import Place
-from bot.state.fold.evolve import fold_to
-from bot.state.snapshot import save, state_hash
+from bot.state.fold.evolve import fold_entries_up_to
+from bot.state.snapshot import compute_state_hash, serialize_state
 from bot.vocabulary import RepoName
 from tests.conftest import LONG
 from tests.features.drafts.test_drafts import DOCS, drafted, planned
@@ -64,11 +64,13 @@ def test_the_words_of_a_deleted_comment_are_erased_and_those_around_it_stay() ->
 
 def test_the_log_holds_and_tells_the_same_state_after_an_erasure() -> None:
     harness = with_gossip(ReplicaHarness())
-    refolded = fold_to(harness.history.rows(), harness.history.head().index)
+    refolded = fold_entries_up_to(harness.history.rows(), harness.history.head().index)
 
     assert harness.history.verify().holds
-    assert state_hash(refolded) == state_hash(harness.state)
-    assert not any(words.encode() in save(harness.state) for words in harness.words.values())
+    assert compute_state_hash(refolded) == compute_state_hash(harness.state)
+    assert not any(
+        words.encode() in serialize_state(harness.state) for words in harness.words.values()
+    )
     outcomes = {one.outcome for one in replay(harness.history.read(), harness.history.text)}
     assert Outcome.TEXT_ERASED in outcomes
     assert Outcome.DIFFERS not in outcomes

@@ -44,7 +44,7 @@ def test_one_cause_gathered_for_at_a_time_is_slow_and_ends_the_same() -> None:
 def test_what_is_superseded_again_and_again_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
     harness = ReplicaHarness(Course(limits=Limits(superseded=3)))
     harness.flow()
-    monkeypatch.setattr(evolve, "stand", lambda *_: False)
+    monkeypatch.setattr(evolve, "are_reads_current", lambda *_: False)
     harness.say("tom", "WAZAA#29", "/ecos help")
     harness.flow()
 

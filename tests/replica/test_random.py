@@ -16,7 +16,7 @@ from bot.record.action import Reply, Withdraw, action_id
 from bot.record.payload import Decided, Done, Received
 from bot.state.fold import evolve
 from bot.state.model import State
-from bot.state.snapshot import state_hash
+from bot.state.snapshot import compute_state_hash
 from bot.text.section import without_sections
 from bot.vocabulary import CommentId, Duration, Visibility
 from tests.conftest import LONG
@@ -115,7 +115,7 @@ def test_nothing_is_lost_doubled_or_decided_otherwise(seed: int) -> None:
     assert outcomes <= {Outcome.SAME, *([Outcome.VOID] if harness.crashes else [])}
     assert not harness.state.erasing
     assert without_sections(harness.text("WAZAA#29")) == (PLAN if seed >= DRAFTING else OPENED)
-    assert state_hash(refolded(harness)) == state_hash(harness.state)
+    assert compute_state_hash(refolded(harness)) == compute_state_hash(harness.state)
 
 
 def undecided(harness: ReplicaHarness) -> set[str]:
@@ -172,5 +172,5 @@ def own(harness: ReplicaHarness) -> list[Comment]:
 def refolded(harness: ReplicaHarness) -> State:
     state = State()
     for committed in harness.history.read():
-        state = evolve.evolve(state, committed)
+        state = evolve.fold_entry(state, committed)
     return state

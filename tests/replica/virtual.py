@@ -48,7 +48,7 @@ from bot.record.policy import Policy
 from bot.record.text import Text
 from bot.replica import ONCE_KINDS, App, Replica
 from bot.state.model import State
-from bot.state.reach import awaits_return, is_set_aside
+from bot.state.reach import is_action_out_of_reach, is_cause_out_of_reach
 from bot.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
 from bot.webhooks.endpoint import WebhookSettings
 from tests.lab.sandbox.client import app_jwt
@@ -195,9 +195,11 @@ class VirtualReplica:
         undecided = [
             cause
             for cause, waiting in self.state.waiting.items()
-            if waiting.parked is None and not awaits_return(waiting, self.state)
+            if waiting.parked is None and not is_cause_out_of_reach(waiting, self.state)
         ]
-        writes = [due for due in self.state.outbox.values() if not is_set_aside(due, self.state)]
+        writes = [
+            due for due in self.state.outbox.values() if not is_action_out_of_reach(due, self.state)
+        ]
         owed = [undecided, writes, list(self.state.imports)]
         return owed if any(owed) else []
 

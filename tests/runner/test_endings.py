@@ -193,7 +193,7 @@ async def test_once_fails_for_a_profile_that_is_paused_already(lab: Lab) -> None
 
 @in_lab
 async def test_once_fails_while_the_installation_stands_back(lab: Lab) -> None:
-    with patch("bot.features.claims.runs.service.starting.stands_back", return_value=True):
+    with patch("bot.features.claims.runs.service.starting.is_standing_back", return_value=True):
         code, said = await start(lab, "--once")
 
     assert (code, "`ecos takeover`" in said) == (1, True)

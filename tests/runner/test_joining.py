@@ -20,7 +20,7 @@ from bot.runner.git.clone import Clone
 from bot.runner.git.obstacles import PullClosed
 from bot.runner.git.workspaces import Workspaces
 from bot.runner.pulls import PullRequest
-from bot.state.feature_tables.deliveries import DELIVERIES
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.text.links import read_links
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
@@ -110,7 +110,7 @@ async def test_two_repositories_get_one_pull_request_each_and_test_with_the_sibl
     assert list_subjects(lab, page) == ["Show it", "Link to it"]
     assert pull.body.count("Depends-On: shop/api#") == 1
     assert read_file(lab, table, "issue-1.txt") == f"{table}\n"
-    [delivery] = DELIVERIES.of(lab.stage.run.bot.state)[lab.issue(link).at]
+    [delivery] = RUNNER_DELIVERIES.of(lab.stage.run.bot.state)[lab.issue(link).at]
     assert delivery.commit == pull.branch.head
 
 

@@ -73,11 +73,11 @@ from bot.record.payload import (
 from bot.record.policy import Policy
 from bot.record.text import Span
 from bot.state import keys
-from bot.state.feature_tables.runs import RunObserved, home
+from bot.state.feature_tables.runs import RunObserved, make_repository_item_id
 from bot.state.fold import evolve
-from bot.state.kept import kept
+from bot.state.kept import get_maintained_aspects
 from bot.state.model import State
-from bot.state.slice import ALWAYS, reads
+from bot.state.slice import ALWAYS_READ_KEYS, list_key_versions
 from bot.vocabulary import (
     FOREVER,
     AttemptId,
@@ -113,7 +113,7 @@ LINKS = tuple(
 )
 TEXTS = tuple(TextId(name * 64) for name in "abc")
 CAUSES = tuple(f"1/{name}" for name in "pqrst")
-KEYS = (*ALWAYS, *map(keys.item_key, ITEMS))
+KEYS = (*ALWAYS_READ_KEYS, *map(keys.make_item_key, ITEMS))
 APP = AppSeen("ecos", UserId(99), "github.com")
 START = Instant(1_772_442_000_000)
 DAY = 24 * 3_600_000
@@ -165,7 +165,7 @@ runs = st.builds(
 facts: st.SearchStrategy[Fact] = st.one_of(
     st.builds(ItemObserved, item_snapshots),
     st.builds(HeadObserved, some(ITEMS), commits),
-    st.builds(RunObserved, some((*ITEMS, home(REPOS[0]))), runs),
+    st.builds(RunObserved, some((*ITEMS, make_repository_item_id(REPOS[0]))), runs),
     st.builds(RunsOutdated, some(ITEMS)),
     st.builds(
         BodySeen,
@@ -203,7 +203,7 @@ facts: st.SearchStrategy[Fact] = st.one_of(
     st.just(OperatorAnswered((HelpShown(),))),
 )
 actions: st.SearchStrategy[Action] = st.one_of(
-    st.builds(Refresh, some(ITEMS[:2]), some(sorted(kept()))),
+    st.builds(Refresh, some(ITEMS[:2]), some(sorted(get_maintained_aspects()))),
     st.builds(Mirror, some(LINKS[:2])),
     st.builds(Reply, some(ITEMS), st.just((HelpShown(),))),
     st.builds(React, some(ITEMS), st.none(), some(Reaction)),
@@ -235,7 +235,7 @@ class Writer:
         self.entries.append(
             Committed(Entry(index, term, proposal.kind, key, proposal.payload, at), first)
         )
-        self.states.append(evolve.evolve(self.state, self.entries[-1]))
+        self.states.append(evolve.fold_entry(self.state, self.entries[-1]))
         return self.state
 
     def receive(self, cause: str) -> State:
@@ -251,7 +251,7 @@ class Writer:
     def decision(self, cause: str, *found: Fact, do: tuple[Action, ...] = ()) -> Decided:
         observed = Observed(self.state.recorded_at, APP)
         policy = self.state.policy_hash
-        return Decided(cause, reads(self.state, KEYS), observed, policy, 1, found, do)
+        return Decided(cause, list_key_versions(self.state, KEYS), observed, policy, 1, found, do)
 
     def find(self, *found: Fact, do: tuple[Action, ...] = ()) -> State:
         """Something was received, and this was found."""

@@ -8,8 +8,8 @@ from hypothesis import strategies as st
 
 from bot.features.native.facts import NativeObserved
 from bot.record.link import Link, LinkDeclared, Provenance
-from bot.state.cycles import all_cycles, closes_cycle, find_cycles, onward
-from bot.state.views import overview
+from bot.state.cycles import closes_cycle, find_all_cycles, find_cycles, make_successor_function
+from bot.state.views import build_overview
 from bot.vocabulary import Instant, IssueId, Permission, Relation, RepoId, UserId
 from tests.state.logs import ITEMS, Writer
 
@@ -69,9 +69,11 @@ def test_words_and_githubs_own_relations_close_one_circle() -> None:
     waits, part = Relation.DEPENDS_ON, Relation.PART_OF
     log = written((0, waits, 1), (1, waits, 2), (2, part, 3), native=(2, waits, 0))
 
-    assert list(all_cycles(log.state)) == [(waits, (ITEMS[0], ITEMS[1], ITEMS[2], ITEMS[0]))]
-    assert [one.path[0] for one in overview(log.state).circles] == [ITEMS[0]]
-    back = onward(log.state, waits)
+    assert list(find_all_cycles(log.state)) == [(waits, (ITEMS[0], ITEMS[1], ITEMS[2], ITEMS[0]))]
+    assert [one.path[0] for one in build_overview(log.state).circles] == [ITEMS[0]]
+    back = make_successor_function(log.state, waits)
     assert closes_cycle(Link(ITEMS[1], waits, ITEMS[0]), back)
     assert not closes_cycle(Link(ITEMS[0], waits, ITEMS[3]), back)
-    assert not closes_cycle(Link(ITEMS[3], part, ITEMS[2]), onward(log.state, waits))
+    assert not closes_cycle(
+        Link(ITEMS[3], part, ITEMS[2]), make_successor_function(log.state, waits)
+    )

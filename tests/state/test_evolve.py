@@ -55,12 +55,12 @@ def log() -> Writer:
 
 def test_a_gap_in_the_log_stops_the_replica() -> None:
     with pytest.raises(BrokenInvariant, match="entry 2 after 0"):
-        evolve.fold_to(map(Committed.row, golden_log()[1:]), Index(9))
+        evolve.fold_entries_up_to(map(Committed.row, golden_log()[1:]), Index(9))
 
 
 def test_time_travel_stops_at_the_entry_asked_for() -> None:
-    assert evolve.fold_to(map(Committed.row, golden_log()), Index(0)).applied == 0
-    assert evolve.fold_to(map(Committed.row, golden_log()), Index(7)).applied == 7
+    assert evolve.fold_entries_up_to(map(Committed.row, golden_log()), Index(0)).applied == 0
+    assert evolve.fold_entries_up_to(map(Committed.row, golden_log()), Index(7)).applied == 7
 
 
 def test_a_term_is_known_by_its_number(log: Writer) -> None:
@@ -81,8 +81,11 @@ def test_a_renamed_repository_leaves_its_old_name(log: Writer) -> None:
     log.find(observed(1, NAMES[0]))
     state = log.find(observed(1, NAMES[2]))
 
-    assert state.named(NAMES[0]) is None
-    assert state.named(RepoName("GERIVDB", "fluence")) == state.repositories[RepoId(1)]
+    assert state.find_repository_by_name(NAMES[0]) is None
+    assert (
+        state.find_repository_by_name(RepoName("GERIVDB", "fluence"))
+        == state.repositories[RepoId(1)]
+    )
 
 
 def test_a_name_belongs_to_whoever_bears_it_now(log: Writer) -> None:
@@ -91,7 +94,7 @@ def test_a_name_belongs_to_whoever_bears_it_now(log: Writer) -> None:
     state = log.find(RepositoryRemoved(RepoId(1)))
 
     assert state.names[NAMES[0].folded()] == 2
-    assert log.find(RepositoryRemoved(RepoId(2))).named(NAMES[0]) is None
+    assert log.find(RepositoryRemoved(RepoId(2))).find_repository_by_name(NAMES[0]) is None
 
 
 def test_without_its_installation_a_repository_is_known_and_not_written_to(log: Writer) -> None:
@@ -115,7 +118,7 @@ def test_a_repository_takes_all_that_was_said_in_it_along(log: Writer) -> None:
 def test_a_declared_link_stands_until_somebody_takes_it_back(log: Writer) -> None:
     declared = log.find(LinkDeclared(LINKS[0], None, SAM)).links[LINKS[0]]
 
-    assert (declared.stands, declared.confirmed, declared.proofs) == (True, True, ())
+    assert (declared.is_in_effect, declared.is_confirmed, declared.proofs) == (True, True, ())
     assert LINKS[0] not in log.find(LinkDeclined(LINKS[0], SAM)).links
 
 

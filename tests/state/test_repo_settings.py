@@ -10,7 +10,12 @@ from bot.record.fact import InstallationObserved, RepositoryObserved, Repository
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import FilesRead, PolicyAdopted
 from bot.record.policy import ConfigFile, FileKind, FilePlace
-from bot.state.repo_settings import label_of, level_of, masters, settings_for
+from bot.state.repo_settings import (
+    find_master_issues,
+    get_blocked_label,
+    get_check_level,
+    resolve_settings,
+)
 from bot.vocabulary import (
     CheckLevel,
     InstallationId,
@@ -71,27 +76,30 @@ def meant(log: Writer, alias: str, where: RepositorySnapshot) -> str | None:
 
 
 def test_without_files_the_policy_of_the_server_applies(log: Writer) -> None:
-    assert level_of(log.state, WAZAA.id) is CheckLevel.GATE
-    assert level_of(log.state, SHOP.id) is CheckLevel.ADVISE
-    assert level_of(log.state, RepoId(404)) is CheckLevel.OBSERVE
-    assert label_of(log.state, WAZAA.id) == "blocked"
+    assert get_check_level(log.state, WAZAA.id) is CheckLevel.GATE
+    assert get_check_level(log.state, SHOP.id) is CheckLevel.ADVISE
+    assert get_check_level(log.state, RepoId(404)) is CheckLevel.OBSERVE
+    assert get_blocked_label(log.state, WAZAA.id) == "blocked"
 
 
 def test_the_closest_file_decides(log: Writer) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER + "checks: gate")
     keep(log, FLUENCE, FileKind.REPOSITORY, OWN)
 
-    assert level_of(log.state, FLUENCE.id) is CheckLevel.OBSERVE
-    assert level_of(log.state, HOME.id) is CheckLevel.GATE
-    assert [label_of(log.state, one.id) for one in (WAZAA, FLUENCE)] == ["blocked", "waits"]
-    assert settings_for(log.state, FLUENCE).language is Language.FRENCH
+    assert get_check_level(log.state, FLUENCE.id) is CheckLevel.OBSERVE
+    assert get_check_level(log.state, HOME.id) is CheckLevel.GATE
+    assert [get_blocked_label(log.state, one.id) for one in (WAZAA, FLUENCE)] == [
+        "blocked",
+        "waits",
+    ]
+    assert resolve_settings(log.state, FLUENCE).language is Language.FRENCH
 
 
 def test_master_issues_of_all_files_count(log: Writer) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER)
     keep(log, FLUENCE, FileKind.REPOSITORY, OWN)
 
-    assert masters(log.state) == {
+    assert find_master_issues(log.state) == {
         IssueId(WAZAA.id, 29),
         IssueId(FLUENCE.id, 20),
         IssueId(FLUENCE.id, 7),
@@ -112,9 +120,9 @@ def test_a_short_name_means_what_the_server_says_then_the_owner(log: Writer) -> 
 
 def test_a_file_changes_nothing_for_other_owners(log: Writer) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER + "checks: gate\nblocked_label: waits")
-    there = settings_for(log.state, SHOP)
+    there = resolve_settings(log.state, SHOP)
 
-    assert level_of(log.state, SHOP.id) is CheckLevel.ADVISE
+    assert get_check_level(log.state, SHOP.id) is CheckLevel.ADVISE
     assert (there.language, there.blocked_label, there.words) == (Language.ENGLISH, "blocked", ())
     assert meant(log, "wz", SHOP) is None
 
@@ -125,13 +133,13 @@ def test_a_level_follows_its_repository_to_another_name(log: Writer) -> None:
     )
     log.find(RepositoryObserved(renamed, InstallationId(5)))
 
-    assert level_of(log.state, WAZAA.id) is CheckLevel.GATE
+    assert get_check_level(log.state, WAZAA.id) is CheckLevel.GATE
 
 
 def test_a_file_ends_with_the_access_to_it(log: Writer) -> None:
     keep(log, HOME, FileKind.OWNER, OWNER)
     log.find(RepositoryObserved(HOME, None))
-    assert settings_for(log.state, WAZAA).language is Language.ENGLISH
+    assert resolve_settings(log.state, WAZAA).language is Language.ENGLISH
 
     log.find(RepositoryRemoved(HOME.id))
     assert not log.state.files

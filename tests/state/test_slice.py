@@ -25,9 +25,9 @@ from bot.record.link import (
 )
 from bot.record.text import Span
 from bot.state import keys
-from bot.state.fold.facts import fold
-from bot.state.slice import ALWAYS, reads, slice_of
-from bot.state.table import changed
+from bot.state.fold.facts import apply_fact
+from bot.state.slice import ALWAYS_READ_KEYS, build_slice, list_key_versions
+from bot.state.table import find_changed_keys
 from bot.vocabulary import Index, IssueId, Permission, Relation, UserId
 from tests.state.logs import ITEMS, KEYS, START, TEXTS, Writer, facts, logs
 
@@ -36,8 +36,8 @@ SAM = Provenance(UserId(1), "sam", Permission.TRIAGE)
 
 @given(logs(), st.sets(st.sampled_from(ITEMS)))
 def test_only_the_items_that_are_wanted_are_there(log: Writer, items: set[object]) -> None:
-    wanted = [keys.item_key(item) for item in ITEMS if item in items]
-    part = slice_of(log.state, (*ALWAYS, *wanted))
+    wanted = [keys.make_item_key(item) for item in ITEMS if item in items]
+    part = build_slice(log.state, (*ALWAYS_READ_KEYS, *wanted))
 
     assert set(part.items) == set(log.state.items) & items
     assert set(part.links_of) == set(log.state.links_of) & items
@@ -49,10 +49,10 @@ def test_only_the_items_that_are_wanted_are_there(log: Writer, items: set[object
 
 @given(logs(), st.sets(st.sampled_from(KEYS)))
 def test_the_versions_that_were_read_are_kept(log: Writer, wanted: set[str]) -> None:
-    read = reads(log.state, wanted)
+    read = list_key_versions(log.state, wanted)
 
     assert [one.key for one in read] == sorted(wanted)
-    assert read == reads(slice_of(log.state, wanted), wanted)
+    assert read == list_key_versions(build_slice(log.state, wanted), wanted)
 
 
 @given(logs(), st.sets(st.sampled_from(ITEMS)), st.lists(facts, min_size=1, max_size=4))
@@ -60,32 +60,32 @@ def test_what_is_found_on_a_slice_is_what_will_be_so(
     log: Writer, items: set[IssueId], found: list[Fact]
 ) -> None:
     """A rule folds its facts on its slice; the state folds them later. Both must end alike in what was wanted."""
-    wanted = [*ALWAYS, *map(keys.item_key, items)]
-    part, whole = slice_of(log.state, wanted), log.state.branch()
+    wanted = [*ALWAYS_READ_KEYS, *map(keys.make_item_key, items)]
+    part, whole = build_slice(log.state, wanted), log.state.create_branch()
     for fact in found:
         if ends_of(fact) & items:
-            fold(part, fact, Index(whole.applied + 1), START)
-            fold(whole, fact, Index(whole.applied + 1), START)
+            apply_fact(part, fact, Index(whole.applied + 1), START)
+            apply_fact(whole, fact, Index(whole.applied + 1), START)
 
-    assert slice_of(part, wanted) == slice_of(whole, wanted)
+    assert build_slice(part, wanted) == build_slice(whole, wanted)
 
 
 @given(logs(), st.sets(st.sampled_from(ITEMS)), st.lists(facts, min_size=1, max_size=4))
 def test_a_slice_knows_what_was_changed_on_it(
     log: Writer, items: set[IssueId], found: list[Fact]
 ) -> None:
-    before = slice_of(log.state, [*ALWAYS, *map(keys.item_key, items)])
+    before = build_slice(log.state, [*ALWAYS_READ_KEYS, *map(keys.make_item_key, items)])
     links, seen = dict(before.links), dict(before.items)
-    after = before.branch()
+    after = before.create_branch()
     for fact in found:
         if ends_of(fact) & items:
-            fold(after, fact, Index(log.state.applied + 1), START)
+            apply_fact(after, fact, Index(log.state.applied + 1), START)
 
     every = {*links, *after.links}
-    assert set(changed(before.links, after.links)) == {
+    assert set(find_changed_keys(before.links, after.links)) == {
         link for link in every if links.get(link) != after.links.get(link)
     }
-    assert set(changed(before.items, after.items)) == {
+    assert set(find_changed_keys(before.items, after.items)) == {
         item for item in ITEMS if seen.get(item) != after.items.get(item)
     }
     assert (dict(before.links), dict(before.items)) == (links, seen), (
@@ -95,7 +95,7 @@ def test_a_slice_knows_what_was_changed_on_it(
 
 def test_what_is_not_seen_cannot_be_deleted() -> None:
     near, far = ITEMS[:2]
-    part = slice_of(Writer().state, [keys.item_key(near)])
+    part = build_slice(Writer().state, [keys.make_item_key(near)])
     for table in (part.items, part.since.set(far, START)):
         with pytest.raises(KeyError):
             table.delete(near)
@@ -106,9 +106,11 @@ def test_a_slice_lists_under_a_far_end_what_was_found_and_nothing_else() -> None
     near, other, far = ITEMS[:3]
     old, new = (Link(end, Relation.RELATES, far) for end in (near, other))
     log = Writer()
-    part = slice_of(log.find(LinkDeclared(old, None, SAM)), map(keys.item_key, (near, other)))
-    fold(part, LinkDeclared(new, None, SAM), Index(9), START)
-    fold(part, LinkDeclined(old, SAM), Index(9), START)
+    part = build_slice(
+        log.find(LinkDeclared(old, None, SAM)), map(keys.make_item_key, (near, other))
+    )
+    apply_fact(part, LinkDeclared(new, None, SAM), Index(9), START)
+    apply_fact(part, LinkDeclined(old, SAM), Index(9), START)
 
     assert part.links_of[far] == (new,)
 
@@ -120,8 +122,8 @@ def test_an_item_that_goes_takes_along_what_a_slice_holds_of_it() -> None:
     evidence = (Evidence(link, Span(text, 0, 4)),)
     log = Writer()
     log.find(EvidenceStated(Origin(far), text, SAM, START, evidence))
-    part = slice_of(log.state, [keys.item_key(near)])
-    fold(part, ItemRemoved(near), Index(9), START)
+    part = build_slice(log.state, [keys.make_item_key(near)])
+    apply_fact(part, ItemRemoved(near), Index(9), START)
 
     assert not part.links
 
@@ -142,5 +144,5 @@ def ends_of(fact: Fact) -> set[IssueId]:
 
 
 def test_a_key_names_its_item() -> None:
-    assert keys.parse_item_key(keys.item_key(ITEMS[3])) == ITEMS[3]
+    assert keys.parse_item_key(keys.make_item_key(ITEMS[3])) == ITEMS[3]
     assert keys.parse_item_key(keys.POLICY) is None

@@ -18,7 +18,7 @@ from bot.record.group import GroupChanged
 from bot.record.payload import Payload
 from bot.state import graph, snapshot
 from bot.state.fold import evolve, facts
-from bot.state.model import FIELDS, State
+from bot.state.model import STATE_FIELD_NAMES, State
 from bot.vocabulary import Index
 from tests.state.golden_log import HASHES, golden_log
 from tests.state.logs import Writer, logs
@@ -36,18 +36,18 @@ print(snapshot.state_hash(evolve.fold_to(map(Committed.row, golden_log()), len(g
 
 
 def golden_state() -> State:
-    return evolve.fold_to(map(Committed.row, golden_log()), LAST)
+    return evolve.fold_entries_up_to(map(Committed.row, golden_log()), LAST)
 
 
 def test_a_fold_that_changes_raises_its_version() -> None:
     """To change the fold: raise FOLD_VERSION and add the new hash; the hashes of older versions stay."""
-    assert HASHES[str(evolve.FOLD_VERSION)] == snapshot.state_hash(golden_state())
+    assert HASHES[str(evolve.FOLD_VERSION)] == snapshot.compute_state_hash(golden_state())
 
 
 def test_a_changed_fold_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(graph, "bump", lambda branch, key, index: None)
+    monkeypatch.setattr(graph, "bump_version", lambda branch, key, index: None)
 
-    assert HASHES[str(evolve.FOLD_VERSION)] != snapshot.state_hash(golden_state())
+    assert HASHES[str(evolve.FOLD_VERSION)] != snapshot.compute_state_hash(golden_state())
 
 
 def test_the_golden_log_holds_every_kind_that_folds() -> None:
@@ -62,10 +62,10 @@ def test_the_golden_log_holds_every_kind_that_folds() -> None:
 
 @given(logs())
 def test_a_snapshot_is_the_state(log: Writer) -> None:
-    again = snapshot.load(snapshot.save(log.state))
+    again = snapshot.deserialize_state(snapshot.serialize_state(log.state))
 
     assert again == log.state
-    assert snapshot.save(again) == snapshot.save(log.state)
+    assert snapshot.serialize_state(again) == snapshot.serialize_state(log.state)
 
 
 @given(logs(), st.randoms(use_true_random=False))
@@ -75,13 +75,13 @@ def test_the_order_in_which_a_state_grew_does_not_show(log: Writer, dice: Random
         dice.shuffle(pairs)
         return Map(pairs)
 
-    twin = log.state.branch()
-    for name in FIELDS:
+    twin = log.state.create_branch()
+    for name in STATE_FIELD_NAMES:
         if isinstance(getattr(twin, name), Map):
             setattr(twin, name, regrown(getattr(twin, name)))
     twin.tables = Map({name: regrown(Map(table)) for name, table in twin.tables.items()})
 
-    assert snapshot.save(twin) == snapshot.save(log.state)
+    assert snapshot.serialize_state(twin) == snapshot.serialize_state(log.state)
 
 
 @pytest.mark.parametrize("seed", ["0", "1", "20261123"])
@@ -101,14 +101,14 @@ def test_every_process_names_a_state_the_same(seed: str) -> None:
 
 
 def test_a_snapshot_of_another_fold_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
-    saved = snapshot.save(golden_state())
+    saved = snapshot.serialize_state(golden_state())
     monkeypatch.setattr(snapshot, "FOLD_VERSION", evolve.FOLD_VERSION + 1)
 
-    assert snapshot.save(golden_state()) != saved
+    assert snapshot.serialize_state(golden_state()) != saved
     with pytest.raises(BrokenInvariant, match=r"fold version \d+ where \d+ is needed"):
-        snapshot.load(saved)
+        snapshot.deserialize_state(saved)
 
 
 def test_what_is_no_snapshot_is_refused() -> None:
     with pytest.raises(BrokenInvariant):
-        snapshot.load(b'{"fold_version":1,"state":{}}')
+        snapshot.deserialize_state(b'{"fold_version":1,"state":{}}')

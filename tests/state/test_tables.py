@@ -9,9 +9,9 @@ from bot.orchestrator.feature import Feature
 from bot.record.fact import ItemRemoved, RepositoryRemoved
 from bot.record.link import Origin
 from bot.state import keys, snapshot
-from bot.state.fold.facts import fold
+from bot.state.fold.facts import apply_fact
 from bot.state.model import State
-from bot.state.slice import slice_of
+from bot.state.slice import build_slice
 from bot.state.tables import FEATURE_TABLES, FeatureTable
 from bot.vocabulary import CommentId, Index
 from tests.features.added import added
@@ -44,27 +44,27 @@ def noted() -> State:
 
 def test_a_branch_leaves_the_old_state_whole() -> None:
     before = noted()
-    after = before.branch()
+    after = before.create_branch()
     STARS.put(after, HERE, 5, Index(9))
     NOTES.drop(after, Origin(THERE, CommentId(7)), Index(9))
 
     assert before == noted()
     assert (STARS.of(after)[HERE], len(NOTES.of(after))) == (5, 2)
-    assert [after.version(keys.item_key(item)) for item in (HERE, THERE, FAR)] == [9, 9, 3]
+    assert [after.get_version(keys.make_item_key(item)) for item in (HERE, THERE, FAR)] == [9, 9, 3]
 
 
 def test_a_run_of_entries_writes_in_place_and_ends_alike() -> None:
-    run = State().transient()
+    run = State().to_transient()
     STARS.put(run, HERE, 1, Index(1))
     table = STARS.of(run)
     STARS.put(run, THERE, 2, Index(2))
 
     assert STARS.of(run) is table
-    assert run.persistent().tables["stars"] == Map({HERE: 1, THERE: 2})
+    assert run.to_persistent().tables["stars"] == Map({HERE: 1, THERE: 2})
 
 
 def test_a_slice_shows_what_belongs_to_its_items() -> None:
-    part = slice_of(noted(), [keys.item_key(HERE)])
+    part = build_slice(noted(), [keys.make_item_key(HERE)])
     STARS.put(part, THERE, 4, Index(9))
 
     assert dict(STARS.of(part)) == {HERE: 0, THERE: 4}
@@ -72,43 +72,45 @@ def test_a_slice_shows_what_belongs_to_its_items() -> None:
 
 
 def test_a_branch_of_a_slice_shares_what_it_does_not_write() -> None:
-    part = slice_of(noted(), [keys.item_key(HERE)])
-    branch = part.branch()
+    part = build_slice(noted(), [keys.make_item_key(HERE)])
+    branch = part.create_branch()
     STARS.put(branch, HERE, 4, Index(9))
 
     assert NOTES.of(branch) is NOTES.of(part)
     assert (STARS.of(part)[HERE], STARS.of(branch)[HERE]) == (0, 4)
-    assert [[*one.changed(part, branch)] for one in (STARS, NOTES)] == [[HERE], []]
+    assert [[*one.find_changed_keys(part, branch)] for one in (STARS, NOTES)] == [[HERE], []]
     assert {*branch.tables} == {*noted().tables}
 
 
 def test_a_snapshot_holds_it_and_no_empty_one() -> None:
     state = noted()
 
-    assert snapshot.load(snapshot.save(state)) == state
-    assert snapshot.state_hash(state) != snapshot.state_hash(State(versions=state.versions))
-    assert b"stars" not in snapshot.save(State())
-    assert snapshot.load(snapshot.save(State())) == State()
+    assert snapshot.deserialize_state(snapshot.serialize_state(state)) == state
+    assert snapshot.compute_state_hash(state) != snapshot.compute_state_hash(
+        State(versions=state.versions)
+    )
+    assert b"stars" not in snapshot.serialize_state(State())
+    assert snapshot.deserialize_state(snapshot.serialize_state(State())) == State()
 
 
 def test_what_belongs_to_no_item_is_in_every_slice_and_stays() -> None:
     state = noted()
     MOODS.put(state, "calm", 3, Index(4))
 
-    assert dict(MOODS.of(slice_of(state, []))) == {"calm": 3}
-    assert state.version(keys.REPOSITORIES) == 4, "a decision that read it is superseded"
-    assert snapshot.load(snapshot.save(state)) == state
-    fold(state, ItemRemoved(HERE), Index(9), START)
-    fold(state, RepositoryRemoved(THERE.repo), Index(10), START)
+    assert dict(MOODS.of(build_slice(state, []))) == {"calm": 3}
+    assert state.get_version(keys.REPOSITORIES) == 4, "a decision that read it is superseded"
+    assert snapshot.deserialize_state(snapshot.serialize_state(state)) == state
+    apply_fact(state, ItemRemoved(HERE), Index(9), START)
+    apply_fact(state, RepositoryRemoved(THERE.repo), Index(10), START)
     assert dict(MOODS.of(state)) == {"calm": 3}
 
 
 def test_what_belongs_to_an_item_goes_with_it() -> None:
     state = noted()
-    fold(state, ItemRemoved(HERE), Index(9), START)
+    apply_fact(state, ItemRemoved(HERE), Index(9), START)
     assert {*STARS.of(state)} == {origin.item for origin in NOTES.of(state)} == {THERE, FAR}
 
-    fold(state, RepositoryRemoved(THERE.repo), Index(10), START)
+    apply_fact(state, RepositoryRemoved(THERE.repo), Index(10), START)
     assert {*STARS.of(state)} == {origin.item for origin in NOTES.of(state)} == {FAR}
 
 
@@ -117,12 +119,12 @@ def test_a_value_may_tell_to_which_item_it_belongs() -> None:
     FLAGS.put(state, "red", HERE, Index(1))
     FLAGS.put(state, "blue", THERE, Index(2))
 
-    assert dict(FLAGS.of(slice_of(state, [keys.item_key(HERE)]))) == {"red": HERE}
+    assert dict(FLAGS.of(build_slice(state, [keys.make_item_key(HERE)]))) == {"red": HERE}
 
     FLAGS.put(state, "red", HERE, index=None)
-    assert state.version(keys.item_key(HERE)) == 1, "no decision is superseded by that"
+    assert state.get_version(keys.make_item_key(HERE)) == 1, "no decision is superseded by that"
 
-    fold(state, ItemRemoved(HERE), Index(9), START)
+    apply_fact(state, ItemRemoved(HERE), Index(9), START)
     assert dict(FLAGS.of(state)) == {"blue": THERE}
 
 
@@ -130,10 +132,10 @@ def test_a_value_follows_an_item_that_moved() -> None:
     state = State()
     FLAGS.put(state, "red", HERE, Index(1))
     FLAGS.put(state, "blue", THERE, Index(2))
-    fold(state, ItemRemoved(HERE, FAR, followed=True), Index(9), START)
+    apply_fact(state, ItemRemoved(HERE, FAR, followed=True), Index(9), START)
 
     assert dict(FLAGS.of(state)) == {"red": FAR, "blue": THERE}
-    assert [state.version(keys.item_key(item)) for item in (THERE, FAR)] == [2, 9]
+    assert [state.get_version(keys.make_item_key(item)) for item in (THERE, FAR)] == [2, 9]
 
 
 def test_no_two_tables_have_one_name() -> None:

@@ -13,9 +13,9 @@ from bot.features.drafts.facts import (
 from bot.record.detail import Details
 from bot.record.draft import Engine, Purpose
 from bot.record.link import Provenance
-from bot.state.fold.facts import fold
+from bot.state.fold.facts import apply_fact
 from bot.state.model import State
-from bot.state.pending import Own
+from bot.state.pending import WrittenAspect
 from bot.vocabulary import DraftId, Index, Instant, IssueId, Permission, RepoId, TextId, UserId
 
 PLAN = IssueId(RepoId(1), 29)
@@ -23,7 +23,7 @@ PLACE = (PLAN, THEORY)
 UNPLACED, THEIRS = SectionEnded(SectionEnd.UNPLACED), SectionEnded(SectionEnd.THEIRS)
 
 
-def approve(own: Own, *, by_hand: bool) -> Own:
+def approve(own: WrittenAspect, *, by_hand: bool) -> WrittenAspect:
     """What is known of the section, which was ``own``, once another text is approved."""
     branch = State()
     branch.own = branch.own.set(PLACE, own)
@@ -31,7 +31,7 @@ def approve(own: Own, *, by_hand: bool) -> Own:
     anna = Provenance(UserId(5), "anna", Permission.MAINTAIN)
     asked = DraftAsked(name, PLAN, Purpose.LINK_THEORY, anna, at, anew=not by_hand)
     for fact in (asked, Drafted(name, Engine.CREW, body), DraftApproved(name, body, anna, at)):
-        fold(branch, fact, Index(1), at)
+        apply_fact(branch, fact, Index(1), at)
     return branch.own[PLACE]
 
 
@@ -39,13 +39,13 @@ def approve(own: Own, *, by_hand: bool) -> Own:
 def test_the_next_text_that_a_person_approves_may_be_told_of_again(
     by_hand: bool, end: SectionEnded | None
 ) -> None:
-    told = Own(None, None, Index(0), Instant(0), details=Details(UNPLACED))
+    told = WrittenAspect(None, None, Index(0), Instant(0), details=Details(UNPLACED))
 
     assert approve(told, by_hand=by_hand).details.get(SectionEnded) == end
 
 
 def test_what_a_person_made_of_a_section_is_still_theirs_when_another_is_approved() -> None:
-    theirs = Own(None, "digest", Index(0), Instant(0), details=Details(THEIRS))
+    theirs = WrittenAspect(None, "digest", Index(0), Instant(0), details=Details(THEIRS))
     known = approve(theirs, by_hand=True)
 
     assert known.details.get(SectionEnded) == THEIRS

@@ -4,7 +4,7 @@ import pytest
 
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import Policy
-from bot.state.visibility import may_name
+from bot.state.visibility import may_name_repository
 from bot.vocabulary import RepoId, RepoName, UserId, Visibility
 
 PUBLIC, INTERNAL, PRIVATE = Visibility.PUBLIC, Visibility.INTERNAL, Visibility.PRIVATE
@@ -24,12 +24,12 @@ def repository(
 def test_whom_one_owner_shows_to_whom(named: Visibility, where: Visibility) -> None:
     shown = named is PUBLIC or (named is INTERNAL and where is not PUBLIC)
 
-    assert may_name(repository(named, "B"), repository(where), Policy(), {}) is shown
+    assert may_name_repository(repository(named, "B"), repository(where), Policy(), {}) is shown
 
 
 @pytest.mark.parametrize("visibility", Visibility)
 def test_a_repository_may_always_name_itself(visibility: Visibility) -> None:
-    assert may_name(repository(visibility), repository(visibility), Policy(), {})
+    assert may_name_repository(repository(visibility), repository(visibility), Policy(), {})
 
 
 @pytest.mark.parametrize(
@@ -38,12 +38,12 @@ def test_a_repository_may_always_name_itself(visibility: Visibility) -> None:
 def test_internal_means_one_enterprise(theirs: int | None, ours: int | None, shown: bool) -> None:
     named = repository(INTERNAL, "B", owner=2, enterprise=theirs)
 
-    assert may_name(named, repository(PRIVATE, enterprise=ours), Policy(), {}) is shown
+    assert may_name_repository(named, repository(PRIVATE, enterprise=ours), Policy(), {}) is shown
 
 
 def test_a_trust_group_shows_its_members_to_one_another() -> None:
     group = (RepoName("OCTO", "a"), RepoName("octo", "b"))
     named, where = repository(PRIVATE, "B"), repository(PUBLIC)
 
-    assert may_name(named, where, Policy(trust=(group,)), {})
-    assert not may_name(named, where, Policy(trust=(group[:1], group[1:])), {})
+    assert may_name_repository(named, where, Policy(trust=(group,)), {})
+    assert not may_name_repository(named, where, Policy(trust=(group[:1], group[1:])), {})

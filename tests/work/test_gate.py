@@ -170,7 +170,7 @@ def test_an_issue_needs_one_alternative_and_github_gets_none() -> None:
     issue = gate.open("anna", "WAZAA", "Strap", "Blocked by #31 or FLUENCE#20")
     gate.settle()
     assert gate.labels(issue) == ["blocked"]
-    assert not any(one.native.ours for one in gate.state.links.values())
+    assert not any(one.native.is_made_by_ecos for one in gate.state.links.values())
     gate.does(acts.CloseIssue, "anna", "WAZAA#31")
     assert issue in gate.ready()
     gate.says("anna", issue, "Depends on FLUENCE#20")

@@ -47,7 +47,7 @@ def test_dependency_that_an_earlier_version_copied_to_github_stays(monkeypatch):
         harness.flow()
         harness.wait(HOUR)
     before = [*harness.deeds()]
-    assert any(record.native.ours for record in harness.state.links.values())
+    assert any(record.native.is_made_by_ecos for record in harness.state.links.values())
 
     harness.die()
     harness.flow()

@@ -23,7 +23,7 @@ from bot.record.comment import ANCHORS, CommentKind, comment_id, spelled
 from bot.record.payload import Received
 from bot.record.text import Place
 from bot.state.feature_tables.sessions import SESSIONS
-from bot.state.fold.erasing import dependent_places
+from bot.state.fold.erasing import list_dependent_crew_places
 from bot.state.model import State
 from bot.text.escape import quoted
 from bot.vocabulary import TextId
@@ -114,7 +114,7 @@ def erase_command(environment: Mapping[str, str], subject: str, why: str, yes: b
 def texts_at(place: Place, state: State, history: Reading) -> tuple[TextId, ...]:
     """The texts at ``place``, and what crews got to read of them."""
     upto = history.head().index
-    places = (place, *dependent_places(state, place))
+    places = (place, *list_dependent_crew_places(state, place))
     return tuple({text for one in places for text in history.texts_at(one, upto, sys.maxsize)})
 
 

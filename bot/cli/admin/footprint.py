@@ -147,7 +147,7 @@ def _kept(state: State) -> Iterator[Thing]:
             theirs = is_theirs(item, purpose, state)
             yield Thing("section", item, purpose, stays=EDITED if theirs else "")
     for link, record in state.links.items():
-        if record.native.ours:
+        if record.native.is_made_by_ecos:
             kind = "sub-issue" if link.relation is Relation.PART_OF else "dependency"
             yield Thing(kind, link.source, other=link.target)
     yield from (Thing("draft", draft.item, name) for name, draft in OPEN.of(state).items())
@@ -171,6 +171,6 @@ def _placed(thing: Thing, state: State) -> Thing | None:
     for home in homes:
         if home is None or home.installation is None:
             return replace(thing, item=item, stays=thing.stays or UNREACHABLE)
-        if home.snapshot.archived or state.is_cut_off(home):
+        if home.snapshot.archived or state.is_inaccessible(home):
             return replace(thing, item=item, stays=thing.stays or UNREACHABLE)
     return replace(thing, item=item) if item in state.items else None

@@ -22,10 +22,10 @@ from bot.errors import UserMistake
 from bot.orchestrator.runtime.recovery import recover
 from bot.record import codec
 from bot.record.leaving import DeleteReplies, ThreadLeft
-from bot.state.feature_tables.adoption import has_left
-from bot.state.feature_tables.standing_back import require_writer
+from bot.state.feature_tables.adoption import is_stopped_by_operator
+from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.model import State
-from bot.state.reach import awaits_return, is_set_aside
+from bot.state.reach import is_action_out_of_reach, is_cause_out_of_reach
 from bot.vocabulary import IssueId
 
 SHOWN = 5
@@ -79,7 +79,7 @@ class Ledger:
     def stopped(self) -> bool:
         homes = self.state.repositories.items()
         served = (repo for repo, home in homes if home.installation and not home.is_out_of_reach)
-        return all(has_left(repo, self.state) for repo in served)
+        return all(is_stopped_by_operator(repo, self.state) for repo in served)
 
     @property
     def pending(self) -> int:
@@ -88,9 +88,11 @@ class Ledger:
         writes = (
             one.settle_at is None or isinstance(one.action, DeleteReplies)
             for one in state.outbox.values()
-            if not is_set_aside(one, state)
+            if not is_action_out_of_reach(one, state)
         )
-        causes = (cause for cause in state.waiting.values() if not awaits_return(cause, state))
+        causes = (
+            cause for cause in state.waiting.values() if not is_cause_out_of_reach(cause, state)
+        )
         return sum(writes) + sum(cause.parked is None for cause in causes)
 
     def name(self, item: IssueId) -> str:
@@ -117,7 +119,7 @@ def leave_command(environment: Mapping[str, str], yes: bool) -> int:
         show("\n".join(_preview(ledger)))
         if found or not ledger.stopped:
             address(environment)  # fail before the question if no bot runs
-            require_writer(ledger.state)
+            require_not_standing_back(ledger.state)
             if not yes:
                 confirm("Remove this, and stop ecos from writing by itself?", "removed")
             _remove(ledger)

@@ -23,9 +23,9 @@ from bot.log.history import LogCheck
 from bot.log.reader import LedgerReader
 from bot.orchestrator.decide.replay import Outcome, Replayed, replay
 from bot.orchestrator.runtime.recovery import recover
-from bot.state.fold.evolve import FOLD_VERSION, evolve
+from bot.state.fold.evolve import FOLD_VERSION, fold_entry
 from bot.state.model import State
-from bot.state.snapshot import state_hash
+from bot.state.snapshot import compute_state_hash
 from bot.system.private_files import make_private, make_private_folder
 
 _SAVE_ONE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
@@ -214,15 +214,15 @@ def _compare_states(history: LedgerReader) -> bool | None:
     end = history.head().index
     there = None
     for committed in history.read(limit=end):
-        state = evolve(state, committed)
+        state = fold_entry(state, committed)
         if kept is not None and state.applied == kept.index:
-            there = state_hash(state)
-    rebuilt = state_hash(state)
+            there = compute_state_hash(state)
+    rebuilt = compute_state_hash(state)
     show(f"entry {end}: state {rebuilt}")
     if kept is None:
         show("no snapshot to compare with")
         return None
-    live = state_hash(recover(history, end))
+    live = compute_state_hash(recover(history, end))
     same = there == kept.state_hash and live == rebuilt
     show(f"snapshot at entry {kept.index}: {'same' if same else f'DIFFERS ({live} at the end)'}")
     return same

@@ -10,7 +10,7 @@ from bot.cli.output.formatting import bare, show, show_json, show_result, wants_
 from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
 from bot.record.payload import ParkedChoice
-from bot.state.views import WaitingRow, parked
+from bot.state.views import WaitingRow, list_parked_causes
 
 
 @click.group("parked", invoke_without_command=True)
@@ -28,7 +28,7 @@ def parked_command(context: click.Context) -> None:
 def list_command(environment: Mapping[str, str]) -> None:
     """List them, the oldest first."""
     with opened(environment) as found:
-        rows = parked(found.state)
+        rows = list_parked_causes(found.state)
     if wants_json():
         show_json(rows)
         return
@@ -59,7 +59,7 @@ def drop_command(environment: Mapping[str, str], cause: str) -> None:
 
 def _settle(environment: Mapping[str, str], cause: str, verdict: ParkedChoice) -> None:
     with opened(environment) as found:
-        row = _named(bare(cause), parked(found.state))
+        row = _named(bare(cause), list_parked_causes(found.state))
     answer = speak(environment, {"unpark": row.cause, "verdict": verdict.value})
     show_result({"message": answer["text"]}, [answer["text"]])
 

@@ -172,7 +172,7 @@ def _asking(settings: Settings) -> Iterator[Ask]:
 
 
 def _rehearsal(found: Opened, settings: Settings, ask: Ask) -> DryRun:
-    state = found.state.branch()
+    state = found.state.create_branch()
     if settings.policy is not None:
         state.policy = settings.policy
         state.policy_hash = policy_hash(settings.policy)

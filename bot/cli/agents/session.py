@@ -21,7 +21,7 @@ from bot.cli.terminal import confirm_erasure, json_option, pass_settings
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.sessions import operations
 from bot.record.session import NoteKind, Strategy
-from bot.state.feature_tables.sessions import instant_in
+from bot.state.feature_tables.sessions import parse_iso_time
 
 Given = dict[str, Any]
 """The options that were typed, by their names without the two dashes."""
@@ -252,8 +252,10 @@ def _only(environment: Mapping[str, str], time: str | None, *, reading: bool) ->
     For ``reading`` also an only closed one, or that of the first master issue; if it can, one that existed at ``time``.
     """
     sessions = accepted(call(environment, operations.LIST))["sessions"]
-    if time and (at := instant_in(time)) is not None:
-        sessions = [one for one in sessions if (instant_in(one["opened"]) or 0) <= at] or sessions
+    if time and (at := parse_iso_time(time)) is not None:
+        sessions = [
+            one for one in sessions if (parse_iso_time(one["opened"]) or 0) <= at
+        ] or sessions
     fit = [*filter(_is_open, sessions)] or (sessions if reading else [])
     if len(fit) == 1:
         return str(fit[0]["session"])

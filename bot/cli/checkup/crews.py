@@ -12,7 +12,7 @@ from bot.config.variables import texts_of
 from bot.crews.missing import explain_missing_crewai, write_install_command
 from bot.crews.settings import EXTRACTIVE, UNBOUNDED, CrewSettings, Model
 from bot.errors import Misconfigured
-from bot.state.feature_tables.spent import spent_today
+from bot.state.feature_tables.spent import get_model_usage_today
 from bot.state.model import State
 from bot.vocabulary import Instant
 
@@ -103,7 +103,7 @@ def _key(model: Model) -> Finding:
 
 def _budget(crew_settings: CrewSettings, state: State, now: Instant) -> Finding:
     """From the use of today (UTC) that is in the log."""
-    spent = spent_today(state, now)
+    spent = get_model_usage_today(state, now)
     left = crew_settings.day.less(spent)
     money = (
         "" if crew_settings.day.micros == UNBOUNDED else f", {left.micros / 1_000_000:.2f} dollars"

@@ -16,7 +16,7 @@ from bot.orchestrator.runtime.recovery import recorded_at
 from bot.orchestrator.say.log_text import when
 from bot.record import codec
 from bot.record.payload import DeliveryMissed, cause_of
-from bot.state.deliveries import kept
+from bot.state.deliveries import get_redelivery_window
 from bot.state.model import State
 from bot.vocabulary import Index, Instant
 from bot.webhooks.translate.table import handles
@@ -49,7 +49,7 @@ def listed(ask: Ask, app: int, history: Reading, state: State) -> Iterator[Findi
     now = answer["at"]
     begun = recorded_at(history, Index(1)) if history.head().index else now
     # GitHub gives whole seconds, and what was sent before the log began is not expected in it.
-    since = max(begun - begun % 1000, now - kept(state))
+    since = max(begun - begun % 1000, now - get_redelivery_window(state))
     ignored = {one.delivery for one in attempts if one.status == IGNORED}
     sent = {one.delivery: one for one in reversed(attempts) if one.at >= since}
     absent = {

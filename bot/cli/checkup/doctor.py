@@ -35,8 +35,8 @@ from bot.log.history import Reading
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.runtime.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits
-from bot.state.backlog import WaitKind
-from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
+from bot.state.backlog import BacklogKind
+from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.model import State
 from bot.system.clock import wall_clock
 from bot.system.terminal import renamed
@@ -220,8 +220,8 @@ def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
 def _service(state: State, report: Mapping[str, Any], app: Registered | None) -> Iterator[Finding]:
     """Those whom the log names are served only if GitHub lists them too."""
     nobody = unserved(state, report)
-    if stands_back(state):
-        yield wrong("service", f"it stands back: {STANDS_BACK}")
+    if is_standing_back(state):
+        yield wrong("service", f"it stands back: {STANDING_BACK_MESSAGE}")
     elif nobody is not None:
         say = warn if report.get("surveyed") is False else wrong
         yield say("service", f"nobody is served: {nobody}")
@@ -253,7 +253,7 @@ def _report(
     for what, problem in report.get("missing", {}).items():
         yield warn("GitHub", without(what, problem))
     for wait in waits(state, history, report):
-        if wait.what is not WaitKind.PARKED:  # they have a line of their own
+        if wait.what is not BacklogKind.PARKED:  # they have a line of their own
             yield _wait(wait, wall_clock())
 
 

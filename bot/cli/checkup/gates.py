@@ -10,7 +10,7 @@ from bot.github.objects import Shape, parse
 from bot.github.writes.check_run import DEPENDENCIES
 from bot.orchestrator.inputs.adoption import adopted
 from bot.state.model import State
-from bot.state.repo_settings import level_of
+from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, InstallationId, RepoName
 
 _FREE_PLAN = (
@@ -40,7 +40,7 @@ class _Rule(Shape):
 def gates(ask: Ask, app: int | None, state: State) -> Iterator[Finding]:
     """A line for each repository with ``checks: gate``. ``app``: the number of ecos's App, if it has one."""
     for repo, known in sorted(state.repositories.items()):
-        if known.installation is not None and level_of(state, repo) is CheckLevel.GATE:
+        if known.installation is not None and get_check_level(state, repo) is CheckLevel.GATE:
             name = known.snapshot.name
             if adopted(repo, state):
                 yield _gate(ask, app, name, known.installation)

@@ -7,17 +7,17 @@ from itertools import permutations
 from bot.features.readers.short_names import find_short_named
 from bot.record.policy import Policy
 from bot.record.text import Words
-from bot.state.fold.away import entrust
+from bot.state.fold.away import apply_policy
 from bot.state.model import Repository, State
-from bot.state.visibility import is_in_group, may_know_in_reach
+from bot.state.visibility import is_in_trust_group, may_readers_know_if_reachable
 from bot.vocabulary import ItemState, Relation, RepoId, UserId, Visibility
 
 
 def list_privacy_warnings(state: State, words: Words, policy: Policy | None = None) -> list[str]:
     """List the warnings for the terminal, each with its remedy. ``policy`` replaces the one in force."""
     if policy is not None:
-        state = state.branch()
-        entrust(state, policy)
+        state = state.create_branch()
+        apply_policy(state, policy)
     return [*_describe_hidden_links(state, words), *_describe_public_trust(state)]
 
 
@@ -27,7 +27,7 @@ def _describe_hidden_links(state: State, words: Words) -> Iterator[str]:
     people = {item.author.id for item in state.items.values()}
     pairs: defaultdict[str, set[str]] = defaultdict(set)
     for named, where in set(_find_references(state, words)):
-        if named in state.repositories and not may_know_in_reach(state, named, where):
+        if named in state.repositories and not may_readers_know_if_reachable(state, named, where):
             homes = [state.repositories[named], state.repositories[where]]
             pairs[_choose_remedy(homes, state.policy, people)].add(_join_names(homes, " and "))
     for remedy, names in sorted(pairs.items()):
@@ -40,7 +40,7 @@ def _find_references(state: State, words: Words) -> Iterator[tuple[RepoId, RepoI
     if len(public) == len(state.repositories):
         return
     for link, record in state.links.items():
-        if link.source.repo == link.target.repo or not record.confirmed:
+        if link.source.repo == link.target.repo or not record.is_confirmed:
             continue
         # A public item loses nothing by not showing who uses it or waits for it.
         affected = link.target if link.relation is Relation.PART_OF else link.source
@@ -74,7 +74,9 @@ def _choose_remedy(homes: list[Repository], policy: Policy, people: set[UserId])
 
 def _describe_public_trust(state: State) -> Iterator[str]:
     for group in state.policy.trust:
-        homes = [home for home in state.repositories.values() if is_in_group(home.snapshot, group)]
+        homes = [
+            home for home in state.repositories.values() if is_in_trust_group(home.snapshot, group)
+        ]
         public = _join_names(filter(_is_public, homes))
         private = _join_names(home for home in homes if not _is_public(home))
         if public and private:

@@ -6,10 +6,10 @@ from bot.cli.checkup.finding import Finding, skip
 from bot.orchestrator.inputs.adoption import adopted
 from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Link
-from bot.state.feature_tables.claims import marked
+from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
-from bot.state.repo_settings import label_of
-from bot.state.views import ref_of
+from bot.state.repo_settings import get_blocked_label
+from bot.state.views import get_issue_ref
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, ItemState, Relation
 
@@ -24,7 +24,7 @@ def check_leftovers(state: State) -> Iterator[Finding]:
     """These are no warnings: without a loss, people made them."""
     items = sorted(item for item in state.items if _has_unproven_label(item, state))
     if items:
-        names = _join([str(ref_of(state, item)) for item in items])
+        names = _join([str(get_issue_ref(state, item)) for item in items])
         yield skip("labels", f"ecos cannot tell who set its blocked label on {names}, {_ADVICE}")
     links = sorted(link for link in state.links if _is_unproven_relation(link, state))
     if links:
@@ -35,15 +35,17 @@ def check_leftovers(state: State) -> Iterator[Finding]:
 def _has_unproven_label(item: IssueId, state: State) -> bool:
     if not _is_open_and_adopted(item, state) or (item, BLOCKED_LABEL) in state.own:
         return False
-    label = label_of(state, item.repo)
-    return label is not None and label_digest(label) in marked(item, state).marks.labels
+    label = get_blocked_label(state, item.repo)
+    return label is not None and label_digest(label) in get_stored_marks(item, state).marks.labels
 
 
 def _is_unproven_relation(link: Link, state: State) -> bool:
     """Ecos makes a relation only for a link that a text or a command states."""
     record = state.links[link]
-    is_stated = record.declaration is not None or bool(record.live)
-    return record.native.theirs and is_stated and _is_open_and_adopted(link.source, state)
+    is_stated = record.declaration is not None or bool(record.active_proofs)
+    return (
+        record.native.is_made_by_others and is_stated and _is_open_and_adopted(link.source, state)
+    )
 
 
 def _is_open_and_adopted(item: IssueId, state: State) -> bool:
@@ -53,7 +55,7 @@ def _is_open_and_adopted(item: IssueId, state: State) -> bool:
 
 def _describe(link: Link, state: State) -> str:
     relation = "a sub-issue of" if link.relation is Relation.PART_OF else "blocked by"
-    return f"{ref_of(state, link.source)} {relation} {ref_of(state, link.target)}"
+    return f"{get_issue_ref(state, link.source)} {relation} {get_issue_ref(state, link.target)}"
 
 
 def _join(names: Sequence[str]) -> str:

@@ -18,7 +18,7 @@ from bot.github.app_auth import load_key
 from bot.log.reader import LedgerReader
 from bot.orchestrator.say.log_text import when
 from bot.state.model import State
-from bot.state.views import parked
+from bot.state.views import list_parked_causes
 from bot.system.private_files import how_to_hide, how_to_hide_key, is_exposed
 
 MB = 1_000_000
@@ -100,7 +100,7 @@ def ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
             "log",
             f"{verdict.checked} entries, all intact, the last at {when(head.recorded_at)}",
         )
-    stuck = parked(state)
+    stuck = list_parked_causes(state)
     if stuck:
         yield warn(
             "parked",

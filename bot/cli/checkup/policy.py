@@ -10,7 +10,7 @@ from bot.cli.checkup.registration import Registered
 from bot.config.policy import check_change, doubts, losses, policy_hash, read_policy
 from bot.errors import Misconfigured
 from bot.log.history import Reading
-from bot.state.imports import is_of_token
+from bot.state.imports import is_token_installation
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef
 
@@ -56,7 +56,7 @@ def policy(
         return
     yield from _owners(current.owners, state, app)
     for repo in dict.fromkeys(row.repo for row in current.aliases):
-        if state.meant(repo) is None:
+        if state.resolve_repository_name(repo) is None:
             yield warn(f"repository {repo}", "not known, so its aliases mean nothing: " + _MEND)
     for ref in current.masters:
         yield _master(ref, state)
@@ -80,7 +80,7 @@ def _owners(owners: Sequence[str], state: State, app: Registered | None) -> Iter
     listed = app.installed if app else None
     logged = {account.login.casefold() for account in state.installations.values()}
     for owner in owners:
-        if owner.casefold() not in logged and any(map(is_of_token, state.installations)):
+        if owner.casefold() not in logged and any(map(is_token_installation, state.installations)):
             yield warn(f"owner {owner}", "not served: check the name")
         elif owner.casefold() not in (logged if listed is None else listed):
             words = (
@@ -106,7 +106,7 @@ def mistaken_files(state: State) -> Iterator[tuple[str, str]]:
 
 def _master(ref: IssueRef, state: State) -> Finding:
     about = f"master {ref}"
-    home = state.meant(ref.repo)
+    home = state.resolve_repository_name(ref.repo)
     if home is None:
         return warn(about, f"its repository is not known: {_MEND}")
     if IssueId(home.snapshot.id, ref.number) not in state.items:

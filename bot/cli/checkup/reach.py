@@ -5,12 +5,12 @@ from datetime import UTC, datetime
 
 from bot.cli.checkup.finding import Finding, warn
 from bot.state.model import State
-from bot.state.reach import list_deadlines
+from bot.state.reach import list_retention_deadlines
 
 
 def check_reach(state: State) -> Iterator[Finding]:
     """Yield a warning for each repository that is out of reach."""
-    for repo, deadline in sorted(list_deadlines(state).items()):
+    for repo, deadline in sorted(list_retention_deadlines(state).items()):
         name = state.repositories[repo].snapshot.name
         day = datetime.fromtimestamp(deadline / 1000, UTC).date()
         yield warn(

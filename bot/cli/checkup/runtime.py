@@ -18,7 +18,7 @@ from bot.log.history import Reading
 from bot.messaging.bus.choice import open_bus
 from bot.messaging.tokens import tokens_of_file
 from bot.orchestrator.say.log_text import when
-from bot.state.pending import CLOCKS_DIFFER, is_ahead
+from bot.state.pending import MAX_CLOCK_SKEW, is_beyond_clock_skew
 from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
 
@@ -62,9 +62,9 @@ def clock(bot_state: Mapping[str, Any]) -> Iterator[Finding]:
 
 def future(history: Reading, now: Instant) -> Iterator[Finding]:
     last = history.head().recorded_at
-    if last is None or not is_ahead(last, now):
+    if last is None or not is_beyond_clock_skew(last, now):
         return
-    first = history.at(Instant(now + CLOCKS_DIFFER)) + 1
+    first = history.at(Instant(now + MAX_CLOCK_SKEW)) + 1
     yield warn(
         "log",
         f"from entry {first} on it is dated in the future, up to {when(last)}. If it is not {when(now)} now, set "

@@ -14,9 +14,9 @@ from bot.cli.checkup.design import plans, replicas, work
 from bot.cli.checkup.design.model import SOURCES, Finding, Level, Setup
 from bot.cli.output.formatting import counted, show_result
 from bot.cli.terminal import json_option, pass_settings
-from bot.state.feature_tables.agents import all_agents
+from bot.state.feature_tables.agents import list_all_agents
 from bot.state.feature_tables.sessions import SESSIONS
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 
 # Runs all checks.
 
@@ -45,9 +45,9 @@ def scope(setup: Setup) -> dict[str, int]:
     """How many of each thing the checks looked at."""
     state = setup.state
     counts = {
-        "master_issues": len(masters(state)),
+        "master_issues": len(find_master_issues(state)),
         "links": len(state.links),
-        "agents": len([*all_agents(state)]),
+        "agents": len([*list_all_agents(state)]),
         "tokens": len(setup.tokens),
         "open_sessions": sum(one.closed is None for one in SESSIONS.of(state).values()),
     }

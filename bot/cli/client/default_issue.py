@@ -4,8 +4,8 @@ from collections.abc import Mapping
 
 from bot.cli.client.ledger import opened_or_empty
 from bot.cli.output.formatting import show
-from bot.state.repo_settings import masters_in_order
-from bot.state.views import ref_of
+from bot.state.repo_settings import list_masters_in_order
+from bot.state.views import get_issue_ref
 from bot.vocabulary import ItemState
 
 
@@ -14,10 +14,10 @@ def first_master(environment: Mapping[str, str]) -> str | None:
     if environment.get("ECOS_URL", "").strip():
         return None
     with opened_or_empty(environment) as found:
-        for item in masters_in_order(found.state):
+        for item in list_masters_in_order(found.state):
             known = found.state.items.get(item)
             if known is not None and known.state is ItemState.OPEN:
-                return str(ref_of(found.state, item))
+                return str(get_issue_ref(found.state, item))
     return None
 
 

@@ -31,7 +31,7 @@ from bot.record.payload import Decided, Payload, Received
 from bot.record.text import SALT_BYTES, Text
 from bot.state.fold import evolve
 from bot.state.model import State
-from bot.state.slice import reads, slice_of
+from bot.state.slice import build_slice, list_key_versions
 from bot.vocabulary import Index, Instant, TextId
 
 Ask = Callable[[Call], Outcome]
@@ -102,12 +102,12 @@ class DryRun:
         self.app = gathered.app
         self.new |= {text.id: text.content for text in gathered.texts}
         observed = gathered.observed(self.now)
-        known = slice_of(self.state, gathered.wanted)
+        known = build_slice(self.state, gathered.wanted)
         situation = freeze(cause, inbound, observed, known, gathered.looked)
         if situation is None:
             raise BrokenInvariant("the state moved during a rehearsal, and nobody else holds it")
         found = decide(inbound, situation)
-        based_on = reads(self.state, gathered.wanted)
+        based_on = list_key_versions(self.state, gathered.wanted)
         policy = self.state.policy_hash
         decided = Decided(
             cause=cause,
@@ -123,10 +123,10 @@ class DryRun:
 
     def record(self, key: str, *payloads: Payload) -> None:
         """Apply ``payloads`` to the state in memory, as if they entered the log."""
-        branch = self.state.branch()
+        branch = self.state.create_branch()
         for payload in payloads:
             branch.applied = Index(branch.applied + 1)
-            evolve.apply(branch, payload, key, branch.applied)
+            evolve.apply_payload(branch, payload, key, branch.applied)
         self.state = branch
 
     def text(self, text: TextId) -> str | None:

@@ -30,7 +30,7 @@ from bot.orchestrator.sync.earlier_entries import with_entries
 from bot.record import codec
 from bot.record.observed import AppSeen
 from bot.record.payload import Decided
-from bot.state.imports import scanned
+from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.system.garbage_collector import resting_collector
 from bot.text.mentions import read_reference
@@ -136,7 +136,7 @@ def opened(
             )
         with resting_collector():
             state = recover(history, index)
-        if scanned(state) and state.imports and not quiet:
+        if is_filled_by_scan(state) and state.imports and not quiet:
             names = sorted(str(state.repositories[one].snapshot.name) for one in state.imports)
             more = f" and {len(names) - 1} more" if names[1:] else ""
             show(

@@ -8,7 +8,7 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.log_text import when
 from bot.orchestrator.why.waits import STOPPED, SURVEY
-from bot.state.imports import is_of_token, scanned
+from bot.state.imports import is_filled_by_scan, is_token_installation
 from bot.state.model import State
 
 TIMEOUT = 5.0
@@ -27,7 +27,7 @@ def bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
 
 def find_staleness(report: Mapping[str, Any] | None, state: State) -> str | None:
     """Say why what the log knows may be out of date. A scan, and a look at the past, show their time anyway."""
-    if report is None or scanned(state):
+    if report is None or is_filled_by_scan(state):
         return None
     if report is STOPPED:
         return f"ecos is not running, and its log ends at {when(state.recorded_at)}."
@@ -56,7 +56,7 @@ def has_token(state: State, report: Mapping[str, Any]) -> bool:
     """Whether ecos runs with a user's token, or last did."""
     if report.get("running"):
         return bool(report.get("polling", {}).get("token"))
-    return any(map(is_of_token, state.installations))
+    return any(map(is_token_installation, state.installations))
 
 
 def served(state: State) -> tuple[str, ...]:

@@ -11,7 +11,7 @@ from bot.github.objects import instant
 from bot.github.own.attribution import text_in
 from bot.orchestrator.say.wording import minute
 from bot.record.snapshots import RepositorySnapshot
-from bot.state.imports import scan_installation
+from bot.state.imports import make_scan_installation_id
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Instant, IssueRef
 
@@ -51,7 +51,7 @@ async def _find_writes(
     async with reader.connect(attributed=False) as github:
         try:
             for repo in repositories:
-                call = changes.COMMENTS.call(scan_installation(repo.owner), repo.name)
+                call = changes.COMMENTS.call(make_scan_installation_id(repo.owner), repo.name)
                 answer = await github.send(call)
                 for comment in changes.COMMENTS.page(answer):
                     text = text_in(comment.json)

@@ -12,7 +12,7 @@ from bot.orchestrator.inputs import adoption
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.proposal import previews
 from bot.orchestrator.scan_view import counting_unknown
-from bot.state.views import ref_of
+from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.vocabulary import IssueRef
 
@@ -51,4 +51,4 @@ def preview(session: Session, ledger: Opened, answers: Answers) -> Preview:
         return Preview(None, None, adopted)
     home = state.repositories[item.repo].snapshot
     render = renderer(item, Audience(state, audience.words, ledger.pages, home, audience.now))
-    return Preview(ref_of(state, item), render(None) if render else None, adopted)
+    return Preview(get_issue_ref(state, item), render(None) if render else None, adopted)

@@ -14,7 +14,7 @@ from bot.features.awareness.ranking import signals, silenced, silencing
 from bot.features.awareness.signal import FIGURES
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day, minute
-from bot.state.views import ref_of
+from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Instant
 
@@ -79,9 +79,9 @@ def _build_data(entry: Entry, more: int, audience: Audience) -> dict[str, object
     signal = entry.signal
     return {
         "rule": entry.rule,
-        "item": ref_of(state, entry.item) if entry.item else None,
+        "item": get_issue_ref(state, entry.item) if entry.item else None,
         "since": entry.since,
-        "evidence": [ref_of(state, item) for item in signal.evidence] if signal else [],
+        "evidence": [get_issue_ref(state, item) for item in signal.evidence] if signal else [],
         "figures": dict(zip(FIGURES[signal.rule], signal.figures, strict=True)) if signal else {},
         "text": describe(entry, audience),
         "more": more,

@@ -37,8 +37,8 @@ from bot.record.draft import CrewFault, PapersChecked, SyncOutcome
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received
-from bot.state.repo_settings import masters_in_order
-from bot.state.views import ref_of
+from bot.state.repo_settings import list_masters_in_order
+from bot.state.views import get_issue_ref
 from bot.text.escape import quoted
 from bot.text.section import section_in, without_sections
 from bot.vocabulary import Language
@@ -223,11 +223,11 @@ def research_command(environment: Mapping[str, str], domain: str | None, issue: 
 
 def _citing(environment: Mapping[str, str]) -> Iterator[str]:
     with opened(environment) as found:
-        for item in dict.fromkeys(masters_in_order(found.state)):
+        for item in dict.fromkeys(list_masters_in_order(found.state)):
             known = found.state.items.get(item)
             text = without_sections(found.history.text(known.body)) if known and known.body else ""
             if references(text) or unread(text):
-                yield str(ref_of(found.state, item))
+                yield str(get_issue_ref(found.state, item))
 
 
 def _sync(environment: Mapping[str, str], words: list[str], issue: str) -> Reply:

@@ -13,7 +13,7 @@ from bot.lab.sandbox.mermaid import draw
 from bot.orchestrator.say import mermaid, replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.message import GraphShown
-from bot.state.views import ref_of
+from bot.state.views import get_issue_ref
 from bot.system.private_files import make_private
 from bot.vocabulary import IssueId
 
@@ -57,7 +57,7 @@ def graph_command(
 def _graph(center: IssueId, audience: Audience) -> dict[str, object]:
     """All of it, also where the picture is cut short."""
     items = (center, *mermaid.neighbourhood(center, audience))
-    names = {item: ref_of(audience.state, item) for item in items}
+    names = {item: get_issue_ref(audience.state, item) for item in items}
     nodes = [
         {
             "item": name,

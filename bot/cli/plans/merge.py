@@ -15,7 +15,7 @@ from bot.errors import Outage, UserMistake
 from bot.features.merging.arguments import OFF, ListMerge, MergeList, RequestMerge, Row, Shown
 from bot.features.merging.operations import LIST, REQUEST
 from bot.features.merging.policy_key import turn_on_merging
-from bot.state.feature_tables.merges import Stage
+from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
 
 PAUSE = 1.0
@@ -127,7 +127,7 @@ def _follow(environment: Mapping[str, str], item: str) -> MergeList:
 
 
 def _report(listed: MergeList, ended: MergeList) -> int:
-    merged = [row for row in ended.request if row.stage == Stage.MERGED]
+    merged = [row for row in ended.request if row.stage == MergeStage.MERGED]
     message = f"Merged {len(merged)} of {counted(len(ended.request), 'pull request')}."
     if len(merged) < len(ended.request):
         message += " To go on, run this command again."
@@ -136,7 +136,7 @@ def _report(listed: MergeList, ended: MergeList) -> int:
 
 def _show_outcome(listed: MergeList, requested: tuple[Row, ...], message: str) -> int:
     """Print the result, and return the exit code."""
-    is_complete = all(row.stage == Stage.MERGED for row in requested)
+    is_complete = all(row.stage == MergeStage.MERGED for row in requested)
     result = {
         "ok": is_complete,
         "item": listed.item,

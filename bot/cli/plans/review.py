@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.cli.output.formatting import show
 from bot.features.checks.plan import SHORT
 from bot.features.checks.review import Json
-from bot.state.feature_tables.merges import Stage
+from bot.state.feature_tables.merges import MergeStage
 
 
 def show_review(review: Json) -> None:
@@ -45,9 +45,9 @@ def _describe_pull(pull: Json) -> Iterator[str]:
 
 
 def _describe_merge(merge: Json, name: str) -> str:
-    if merge["stage"] == Stage.MERGED:
+    if merge["stage"] == MergeStage.MERGED:
         return "It is merged. ecos has not read the result yet."
-    if merge["stage"] == Stage.WAITING:
+    if merge["stage"] == MergeStage.WAITING:
         return f"@{merge['by']} asked to merge it: {name} {merge['words']}"
     return f"The merge that @{merge['by']} asked for has stopped: {name} {merge['words']}"
 

@@ -22,10 +22,17 @@ from bot.orchestrator.say.log_text import when
 from bot.orchestrator.why.sentences import Sentences
 from bot.orchestrator.why.waits import STOPPED, waits
 from bot.record.message import StatusShown
-from bot.state.imports import scanned
-from bot.state.reach import find_out_of_reach
-from bot.state.repo_settings import masters
-from bot.state.views import ItemStatus, Overview, item_status, overview, parked, ref_of
+from bot.state.imports import is_filled_by_scan
+from bot.state.reach import find_unreachable_repos
+from bot.state.repo_settings import find_master_issues
+from bot.state.views import (
+    ItemStatus,
+    Overview,
+    build_item_status,
+    build_overview,
+    get_issue_ref,
+    list_parked_causes,
+)
 from bot.system.terminal import program_name
 from bot.vocabulary import IssueId, RepoId
 from bot.work.plan import compute_progress
@@ -70,7 +77,7 @@ def status_command(
         if wants_json():
             show_result(_document(found, report) | {"plans": plain(_report(found).plans())})
             return
-        first, *rows = _overview(overview(found.state), found, report)
+        first, *rows = _overview(build_overview(found.state), found, report)
         shown = (line for line, notable in rows if whole or notable)
         show("\n".join((first[0], *shown)))
         show_plans(_report(found).plans(), unfold=everything)
@@ -91,7 +98,7 @@ def _document(found: Opened, report: Mapping[str, Any] | None) -> Any:
         "privacy": list_privacy_warnings(found.state, found.history.text),
         "mistakes": dict(mistaken_files(found.state)),
     }
-    return _with_words(plain(overview(found.state)) | plain(more), found)
+    return _with_words(plain(build_overview(found.state)) | plain(more), found)
 
 
 def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) -> Iterator[Line]:
@@ -99,7 +106,7 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
         f"ecos knows {_count(now.items, 'item')} in {_count(now.repositories, 'repository')}",
         True,
     )
-    if scanned(found.state):
+    if is_filled_by_scan(found.state):
         yield from _of_scan(now, found)
         return
     nobody = unserved(found.state, report or {})
@@ -115,11 +122,11 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
     yield f"  links       {now.links}, {now.confirmed} of them confirmed", False
     installed = f"{_count(now.installed, 'repository')} that ecos is installed in"
     yield f"  imported    {now.imported} of {installed}", now.imported < now.installed
-    for repo in sorted(find_out_of_reach(found.state)):
+    for repo in sorted(find_unreachable_repos(found.state)):
         name = found.state.repositories[repo].snapshot.name
         yield f"  hidden      {name} is out of the token's reach: see `ecos doctor`", True
     yield f"  undecided   {now.waiting}, and {now.parked} parked", bool(now.parked)
-    for row in parked(found.state):
+    for row in list_parked_causes(found.state):
         yield f"              {row.cause}: {row.parked}", True
     for wait in (*waits(found.state, found.history, report), *_describe_next_round(found)):
         yield f"  waits       {wait}", True
@@ -151,8 +158,8 @@ def _describe_next_round(found: Opened, item: IssueId | None = None) -> Iterator
     for issue, plan in map_next_round(found.audience().work).items():
         if item in (None, issue, plan):
             yield (
-                f"{ref_of(found.state, issue)} begins in the next round, since two pull requests would wait "
-                f"for each other: merge those of {ref_of(found.state, plan)}"
+                f"{get_issue_ref(found.state, issue)} begins in the next round, since two pull requests would wait "
+                f"for each other: merge those of {get_issue_ref(found.state, plan)}"
             )
 
 
@@ -160,8 +167,8 @@ def _of_scan(now: Overview, found: Opened) -> Iterator[Line]:
     repositories = f"{_count(now.installed, 'repository')}, of {', '.join(served(found.state))}"
     yield f"  scanned     {now.imported} of {repositories}", now.imported < now.installed
     yield f"  links       {now.links}, {now.confirmed} of them count", False
-    yield f"  plans       {len(masters(found.state))}", False
-    for row in parked(found.state):
+    yield f"  plans       {len(find_master_issues(found.state))}", False
+    for row in list_parked_causes(found.state):
         yield f"  parked      {row.cause}: {row.parked}", True
     yield f"  as of       {when(now.recorded_at)}: `ecos scan` reads what changed since", True
 
@@ -172,7 +179,7 @@ def _row(found: Opened, item: IssueId) -> ItemStatus:
         for cause in found.state.waiting
         if (lane := lane_of(received(found.history, cause))) is not None
     }
-    return item_status(found.state, item, concerns)
+    return build_item_status(found.state, item, concerns)
 
 
 def _item_document(found: Opened, item: IssueId) -> Any:
@@ -193,7 +200,8 @@ def _show_item(found: Opened, item: IssueId, whole: bool) -> None:
     row = _row(found, item)
     audience = found.audience()
     is_plan = bool(row.seen) and (
-        item in masters(found.state) or bool(compute_progress(item, audience.work).pieces)
+        item in find_master_issues(found.state)
+        or bool(compute_progress(item, audience.work).pieces)
     )
     if is_plan:
         show_roll_up(_report(found).roll_up(item), whole=whole)
@@ -212,7 +220,7 @@ def _rest(row: ItemStatus, found: Opened) -> Iterator[str]:
     for cause in row.waiting:
         reason = f"parked: {cause.parked}" if cause.parked else "not decided yet"
         yield f"waiting: {cause.cause}, received as entry {cause.received}; {reason}"
-    name = ref_of(found.state, row.item) or row.item
+    name = get_issue_ref(found.state, row.item) or row.item
     if row.links:
         yield f"who linked what, and where: {program_name()} why '{name}'"
     changed = f"last changed by entry {row.changed}" if row.changed else "not yet in the log"
@@ -228,7 +236,7 @@ def _with_words(document: Any, found: Opened) -> Any:
         case {"repo": int(repo), "number": int(number), **rest} if not rest:
             item = IssueId(RepoId(repo), number)
             seen = found.state.items.get(item)
-            ref = ref_of(found.state, item)
+            ref = get_issue_ref(found.state, item)
             title = None if seen is None else found.history.text(seen.title)
             return {**document, "ref": plain(ref), "title_words": title}
         case {"text": str(text), "start": int(start), "end": int(end)}:

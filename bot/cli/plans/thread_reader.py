@@ -37,7 +37,7 @@ from bot.record.link import Link
 from bot.record.payload import FilesRead
 from bot.record.policy import OWNERS_HOME, PATHS, ConfigFile, FileKind, FilePlace, Levels
 from bot.record.text import SALT_BYTES, Place
-from bot.state.repo_settings import settings_for
+from bot.state.repo_settings import resolve_settings
 from bot.vocabulary import (
     CheckLevel,
     DeliveryId,
@@ -157,7 +157,7 @@ class ThreadReader:
     def _onward(self, item: IssueId) -> Iterator[IssueId]:
         """Also closed issues: only their threads say whether they were dropped."""
         state = self.rehearsal.state
-        for link in state.links_at(item):
+        for link in state.list_links_in_effect(item):
             known = state.items.get(link.target)
             telling = known is not None and (known.kind is ItemKind.ISSUE or known.is_open_pull)
             if link.source == item and link.relation in _FOLLOWED and telling:
@@ -207,7 +207,7 @@ class ThreadReader:
     def _look_up(self, home: RepositorySnapshot, words: str) -> None:
         """Look up the repositories that ``words`` may name, as far as they belong to the ecosystem."""
         state = self.rehearsal.state
-        aliases = settings_for(state, home).aliases
+        aliases = resolve_settings(state, home).aliases
         names = dict[RepoName, None]()
         for owner, name in (*_NAMED.findall(words), *_BARE.findall(words)):
             short = () if owner else aliases

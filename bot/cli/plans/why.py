@@ -23,7 +23,7 @@ from bot.record.payload import (
     Decided,
     Received,
 )
-from bot.state.views import ref_of
+from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId
 
 
@@ -66,9 +66,9 @@ def _explain_item(item: IssueId, subject: str, found: Opened) -> None:
     if not causes and item not in found.state.items:
         raise UserMistake(f"ecos does not know {subject}; check the number")
     if wants_json():
-        links = [(link, found.state.links[link]) for link in found.state.links_at(item)]
+        links = [(link, found.state.links[link]) for link in found.state.list_links_in_effect(item)]
         keys = [cause for cause, _, _ in causes]
-        show_result({"item": ref_of(found.state, item), "causes": keys, "links": links})
+        show_result({"item": get_issue_ref(found.state, item), "causes": keys, "links": links})
         return
     show_markdown(replies.reply((StatusShown(item), WhyShown(item)), found.audience()))
     say = Sentences(found.audience())

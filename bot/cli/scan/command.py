@@ -33,8 +33,8 @@ from bot.config.variables import DATA_DIR, data_dir, texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Policy, selects
-from bot.state.repo_settings import masters
-from bot.state.views import ref_of
+from bot.state.repo_settings import find_master_issues
+from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
 from bot.system.terminal import renamed
@@ -176,8 +176,8 @@ def _open(found: Opened, port: int, plans: Sequence[IssueId]) -> None:
     from bot.cli.scan import web  # noqa: PLC0415 only --web needs the server
 
     ref = (
-        ref_of(found.state, plans[0])
-        if len(plans) == 1 and plans[0] in masters(found.state)
+        get_issue_ref(found.state, plans[0])
+        if len(plans) == 1 and plans[0] in find_master_issues(found.state)
         else None
     )
     with suppress(KeyboardInterrupt), asyncio.Runner(loop_factory=new_event_loop) as runner:

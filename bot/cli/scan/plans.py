@@ -32,9 +32,9 @@ from bot.orchestrator.sync.import_pulls import PullImporter
 from bot.orchestrator.sync.import_relations import Relations
 from bot.orchestrator.sync.part_titles import log_all_matches
 from bot.record.inbound import RepositorySnapshot
-from bot.state.feature_tables.plans import TRACKED
+from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
-from bot.state.views import ref_of
+from bot.state.views import get_issue_ref
 from bot.text.mentions import Mention, most_mentions
 from bot.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
 from bot.work.plan import find_remaining_items
@@ -78,7 +78,7 @@ class PlanReader:
             )
             read |= due
             view = counting_unknown(scanner.state)
-            view.tables = view.tables.set(TRACKED.name, Map(dict.fromkeys(plans, True)))
+            view.tables = view.tables.set(TRACKED_MASTERS.name, Map(dict.fromkeys(plans, True)))
             work = build_work_for_readers(view, None)
             due = {one for plan in plans for one in find_remaining_items(plan, work)} - read
         for repo, entries in self._entries.items():
@@ -110,7 +110,7 @@ class PlanReader:
 
     async def _thread(self, item: IssueId, is_plan: bool) -> None:
         """Read what ``item`` names and what names it, then its own texts."""
-        ref = ref_of(self._scanner.state, item)
+        ref = get_issue_ref(self._scanner.state, item)
         if ref is None or await self._item(ref) is None:
             return
         found = self._found[item]
@@ -224,12 +224,12 @@ async def _around(work: Import, item: ItemRead) -> list[ItemRead]:
 
 def _related(item: IssueId, state: State) -> set[IssueId]:
     """The items to which a body, or GitHub itself, gives ``item`` more than a mention."""
-    records = ((one, state.links[one]) for one in state.links_at(item))
+    records = ((one, state.links[one]) for one in state.list_links_in_effect(item))
     return {
         other_end(link, item)
         for link, record in records
         if link.relation is not Relation.RELATES
-        if record.native.theirs or any(not one.origin.comment for one in record.proofs)
+        if record.native.is_made_by_others or any(not one.origin.comment for one in record.proofs)
     }
 
 

@@ -21,11 +21,11 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import day
 from bot.record.link import Link
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.claims import taken
+from bot.state.feature_tables.claims import find_taken_reason
 from bot.state.imports import SCANS
 from bot.state.model import State
-from bot.state.repo_settings import masters
-from bot.state.views import parked, ref_of
+from bot.state.repo_settings import find_master_issues
+from bot.state.views import get_issue_ref, list_parked_causes
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 from bot.work.activity import PlanActivity, assess_activity, sort_plans_by_activity
 from bot.work.order import RankedItem, find_open_items, group_by_status
@@ -70,7 +70,7 @@ class Report:
                 "links": len(self._links()),
                 "ready": len(ready),
                 "blocked": len(blocked),
-                "parked": len(parked(state)),
+                "parked": len(list_parked_causes(state)),
             },
             "plans": self.plans(),
             "plan_files": self._list_plan_files(),
@@ -83,7 +83,11 @@ class Report:
     def plans(self) -> list[Data]:
         """Return all plans, the live ones first, by recent progress."""
         state = self._state
-        plans = (one for one in masters(state) if one.repo in self._repos and one in state.items)
+        plans = (
+            one
+            for one in find_master_issues(state)
+            if one.repo in self._repos and one in state.items
+        )
         activities = {plan: assess_activity(plan, self._audience.work) for plan in plans}
         return [self._plan(plan, activities[plan]) for plan in sort_plans_by_activity(activities)]
 
@@ -154,7 +158,7 @@ class Report:
         return sorted(
             link
             for link, record in self._state.links.items()
-            if record.stands
+            if record.is_in_effect
             and (link.source.repo in self._repos or link.target.repo in self._repos)
         )
 
@@ -180,7 +184,7 @@ class Report:
             "source": self._name(link.source),
             "relation": link.relation,
             "target": self._name(link.target),
-            "confirmed": self._state.links[link].confirmed,
+            "confirmed": self._state.links[link].is_confirmed,
         }
 
     def _plan(self, item: IssueId, activity: PlanActivity) -> Data:
@@ -200,7 +204,7 @@ class Report:
         return self._item(item) | {"waits_for": [self._name(one.item) for one in blockers]}
 
     def _taken(self, item: IssueId) -> Data:
-        held = taken(item, self._state)
+        held = find_taken_reason(item, self._state)
         return self._item(item) | {"by": held.by if held else ""}
 
     def _ended(self, pieces: Iterable[Sequence[IssueId]]) -> list[Data]:
@@ -210,4 +214,4 @@ class Report:
         return not self._audience.open(item), -self._state.items[item].updated_at, item
 
     def _name(self, item: IssueId) -> str:
-        return str(ref_of(self._state, item))
+        return str(get_issue_ref(self._state, item))

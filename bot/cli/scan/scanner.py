@@ -35,16 +35,16 @@ from bot.record.inbound import (
 )
 from bot.record.payload import FilesRead, ParkedChoice, Received, Unparked
 from bot.record.policy import OWNERS_HOME, FileKind, FilePlace
-from bot.state.deliveries import LATE
-from bot.state.feature_tables.plans import ENTRIES
-from bot.state.imports import SCANS, Scan, scan_installation
+from bot.state.deliveries import MAX_WEBHOOK_DELAY
+from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.imports import SCANS, Scan, make_scan_installation_id
 from bot.state.model import State
-from bot.state.repo_settings import all_aliases
+from bot.state.repo_settings import list_all_aliases
 from bot.vocabulary import Instant, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 
 REPOSITORIES = 8
 """So many are read at a time, so that the pages in memory stay few."""
-STALE = LATE
+STALE = MAX_WEBHOOK_DELAY
 """An import that an earlier scan began so long ago is followed by one of what changed since."""
 _SHORT_NAME = re.compile(r"(?<![\w.-])([\w.-]{1,100})`?[ \u00a0\u202f]?#[1-9]")
 
@@ -97,7 +97,7 @@ class Scanner:
             if not unknown:
                 return
             names = {name.casefold() for text in texts for name in _SHORT_NAME.findall(text)}
-            aliases = (one for one in all_aliases(self.state) if one.alias.casefold() in names)
+            aliases = (one for one in list_all_aliases(self.state) if one.alias.casefold() in names)
             names |= {one.repo.name.casefold() for one in aliases}
             for snapshot in unknown:
                 if snapshot.name.name.casefold() in names:
@@ -137,7 +137,9 @@ class Scanner:
             owner = Actor(one.snapshot.owner, one.snapshot.name.owner)
             owners.setdefault(owner, []).append(one.snapshot)
         for owner, own in owners.items():
-            installation = InstallationRead(scan_installation(owner.id), owner, suspended=False)
+            installation = InstallationRead(
+                make_scan_installation_id(owner.id), owner, suspended=False
+            )
             for piece in survey.news(survey.Found(installation, (*own,), (*gone,)), self.state):
                 await self.say(piece)
 
@@ -225,7 +227,7 @@ class Scanner:
 
         @cache
         def listed(plan: IssueId) -> set[IssueId]:
-            known = ENTRIES.of(self.state).get(plan)
+            known = PLAN_ENTRIES.of(self.state).get(plan)
             return {
                 one for row in (known.entries if known else ()) for one in row.items + row.requires
             }
@@ -282,7 +284,7 @@ class Scanner:
         if importer.lists.unread:
             self.refused[repo] = min(importer.lists.unread)
             return
-        await self.end(importer.entries, Instant(self._began(repo) - LATE))
+        await self.end(importer.entries, Instant(self._began(repo) - MAX_WEBHOOK_DELAY))
         await importer.end()
 
     def _began(self, repo: RepoId) -> Instant:

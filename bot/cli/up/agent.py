@@ -11,7 +11,7 @@ from bot.features.claims.barriers import policy_barrier
 from bot.runner.agents.launch import Job
 from bot.runner.agents.profiles import Profile, load_profile, load_profiles, own_profiles
 from bot.runner.git.program import check_git
-from bot.state.views import ref_of
+from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, RepoName
 from bot.work.status import is_workable
 
@@ -77,7 +77,7 @@ def describe_agent_issues(ledger: Opened) -> Iterator[str]:
     yield f"An agent takes {which} when they are ready, and those on which you press Run:"
     for item in issues[:LISTED]:
         title = one_line(audience.title_words(item) or "")
-        yield f"  {ref_of(ledger.state, item)}  {title}  ({audience.work.get_status(item).value})"
+        yield f"  {get_issue_ref(ledger.state, item)}  {title}  ({audience.work.get_status(item).value})"
     if issues[LISTED:]:
         yield f"  and {len(issues[LISTED:])} more"
 

@@ -17,7 +17,7 @@ from bot.config.settings import Settings
 from bot.crews.missing import check_crewai
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.running import Running
-from bot.state.feature_tables.standing_back import STANDS_BACK
+from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE
 from bot.system.event_loop import new_event_loop
 from bot.system.files import remove_file
 from bot.system.private_files import write_private
@@ -31,7 +31,7 @@ _PORTS = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
 
 def run_together(terminal: Terminal, agent: str | None, *, in_browser: bool) -> None:
     """Run until Ctrl-C. A port that the user has not chosen is any free one."""
-    hide_routine_logs(STANDS_BACK)
+    hide_routine_logs(STANDING_BACK_MESSAGE)
     environment = terminal.settings()
     ports = {name: environment.get(name, "").strip() or "0" for name in _PORTS}
     settings = prepare_settings({**environment, **ports, "ECOS_POLL": "yes"}, None)

@@ -41,6 +41,6 @@ def _due(replica: Replica) -> Iterator[str]:
     state = replica.state
     for cause, inbound in replica.inbounds.items():
         source = source_of(inbound)
-        suspended = source is not None and state.suspended(source.installation)
+        suspended = source is not None and state.is_suspended(source.installation)
         if state.waiting[cause].parked is None and not suspended:
             yield cause

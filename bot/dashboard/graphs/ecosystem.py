@@ -15,7 +15,7 @@ from bot.dashboard.graphs.drawing import (
     repository_texts,
 )
 from bot.dashboard.page import Data, Viewer
-from bot.state.repo_settings import masters_in_order
+from bot.state.repo_settings import list_masters_in_order
 from bot.vocabulary import IssueId, RepoId
 from bot.work.graph import find_reachable
 from bot.work.plan import compute_progress
@@ -33,7 +33,7 @@ class Map:
         self._viewer = viewer
         self._state = viewer.audience.state
         self._work = work = viewer.audience.work
-        self._plans = [*filter(work.is_open, dict.fromkeys(masters_in_order(self._state)))]
+        self._plans = [*filter(work.is_open, dict.fromkeys(list_masters_in_order(self._state)))]
         self._waits = [
             (one.item, item)
             for item in sorted(filter(work.is_open, work.find_items_with_dependencies()))

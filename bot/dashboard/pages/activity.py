@@ -53,7 +53,10 @@ def _start(viewer: Viewer, store: Store, before: str) -> Position:
     if not before:
         return Index(maxsize), 0
     found = store.find(before) if before.isascii() else None
-    if not found or not store.after((found[0], found[1] - 1))[0].change.needs <= viewer.sees:
+    if (
+        not found
+        or not store.after((found[0], found[1] - 1))[0].change.required_repos <= viewer.sees
+    ):
         raise UserMistake(
             message("`before` is no event that you can see: leave it out to get the newest")
         )

@@ -8,9 +8,9 @@ from bot.dashboard.translation import message
 from bot.features.claims.teams.offers import OFFERS, Offer
 from bot.features.sessions.tools.view import entry
 from bot.record.session import Note, NoteKind, SessionId
-from bot.state.feature_tables.agents import all_agents
+from bot.state.feature_tables.agents import list_all_agents
 from bot.state.feature_tables.claims import CLAIMS, Claim
-from bot.state.feature_tables.sessions import SESSIONS, Session, board
+from bot.state.feature_tables.sessions import SESSIONS, Session, build_task_board
 from bot.vocabulary import IssueId
 
 PAD = 20_000
@@ -28,7 +28,7 @@ async def _agents(viewer: Viewer, request: Request) -> Data:
     )
     held = Counter(str(one.holder) for _, one in claims)
     offered = Counter(one.worker for _, one in offers)
-    idle = [one.name for one in all_agents(state)] if viewer.operator else []
+    idle = [one.name for one in list_all_agents(state)] if viewer.operator else []
     return {
         "workers": paged(
             request,
@@ -51,7 +51,7 @@ def claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> Data:
         "work_status": viewer.audience.work.get_status(item).value,
         "pull_request": viewer.item(pull) if pull else None,
         "last_seen": iso(claim.seen),
-        "until": iso(claim.until),
+        "until": iso(claim.expires_at),
     }
 
 
@@ -67,7 +67,7 @@ def _head(viewer: Viewer, name: SessionId, session: Session) -> Data:
         "sync_strategy": session.strategy.value,
         "participants": [one.name for one in session.participants],
         "opened": iso(session.opened),
-        "ends": iso(session.ends),
+        "ends": iso(session.ends_at),
     }
 
 
@@ -82,7 +82,9 @@ async def _session(viewer: Viewer, request: Request) -> Data:
         f"{kind}s": [one for one in reversed(contents.notes) if one.kind is kind]
         for kind in (NoteKind.DECISION, NoteKind.FINDING, NoteKind.NOTE)
     }
-    lists["tasks"] = sorted(board(contents.notes), key=lambda one: one.kind is NoteKind.DONE)
+    lists["tasks"] = sorted(
+        build_task_board(contents.notes), key=lambda one: one.kind is NoteKind.DONE
+    )
     return {
         **_head(viewer, name, session),
         **{key: paged(request, key, notes, _note) for key, notes in lists.items()},

@@ -31,7 +31,7 @@ LINES = 100
 
 def reads_all(viewer: Viewer, parts: Parts) -> bool:
     """Whether the viewer sees every repository, or would if none were out of reach."""
-    would_see = viewer.audience.state.with_out_of_reach().repositories
+    would_see = viewer.audience.state.include_unreachable_repos().repositories
     return all(repo in would_see for repo in parts.state.repositories)
 
 

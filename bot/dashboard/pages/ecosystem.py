@@ -8,7 +8,7 @@ from bot.dashboard.graphs.ecosystem import Map
 from bot.dashboard.page import Data, NotFound, Page, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 
 
 async def map_page(viewer: Viewer, request: Request) -> Data:
@@ -24,7 +24,7 @@ async def map_page(viewer: Viewer, request: Request) -> Data:
         return await cache.get(repo, viewer, lambda one: Map(one).of_repository(repo), "map")
     if address:
         named = items_named("#".join(address.replace("#", "/").rsplit("/", 1)), state)
-        plans = [one for one in named if one in masters(state) and one in state.items]
+        plans = [one for one in named if one in find_master_issues(state) and one in state.items]
         if len(plans) > 1 or not re.search("[#/][0-9]+$", address):
             raise UserMistake(message("Name the plan as OWNER/REPOSITORY/NUMBER."))
         if not plans:

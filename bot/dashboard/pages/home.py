@@ -31,10 +31,10 @@ from bot.orchestrator.say.plan_order import Step, is_pull, order_of
 from bot.orchestrator.say.wording import day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import is_agents, issue_of, repair_of
-from bot.state.feature_tables.runs import failed_runs
+from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull
+from bot.state.feature_tables.runs import list_failed_head_runs
 from bot.state.model import State
-from bot.state.repo_settings import masters_in_order
+from bot.state.repo_settings import list_masters_in_order
 from bot.vocabulary import HOUR, DraftId, IssueId
 from bot.work.activity import PlanActivity, assess_activity, sort_plans_by_activity
 
@@ -144,7 +144,7 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     """Computes the plans before the signals: a renewal can pause between two plans, but not during the signals."""
     audience = viewer.audience
     state = viewer.audience.state
-    known = filter(audience.state_of, dict.fromkeys(masters_in_order(state)))
+    known = filter(audience.state_of, dict.fromkeys(list_masters_in_order(state)))
     activities = {master: assess_activity(master, audience.work) for master in known}
     ordered = (Plan(master, viewer) for master in sort_plans_by_activity(activities))
     plans = {plan: _summary(plan, activities[plan.master], twin=twin) for plan in ordered}
@@ -203,7 +203,7 @@ def _claims(viewer: Viewer) -> Data:
     held = sorted(
         (claim.began, item, claim)
         for item, claim in CLAIMS.of(state).items()
-        if claim.holder.agent and claim.until and not _is_run(item, state)
+        if claim.holder.agent and claim.expires_at and not _is_run(item, state)
     )
     now = viewer.audience.now or state.recorded_at
     rows = [
@@ -227,17 +227,17 @@ def _review(step: Step, viewer: Viewer) -> Data:
     """``waits_for``: what must be done or merged first. ``unread``: dependencies that ecos cannot resolve."""
     state = viewer.audience.state
     pull = step.item
-    issue = issue_of(pull, state) if is_agents(pull, state) else None
+    issue = find_issue_for_repair(pull, state) if is_agent_pull(pull, state) else None
     return {
         "item": viewer.item(pull),
         "issue": viewer.item(issue) if issue and viewer.audience.readable(issue) else None,
-        "by": repair_of(pull, state).maker or f"@{state.items[pull].author.login}",
+        "by": get_repair_state(pull, state).maker or f"@{state.items[pull].author.login}",
         "since": iso(state.items[pull].created_at),
         "waits_for": [viewer.item(one) for one in step.first[:2]],
         "waits": len(step.first),
         "unread": step.unread,
-        "failing": bool(failed_runs(pull, state)),
-        "approved": bool(repair_of(pull, state).approvers),
+        "failing": bool(list_failed_head_runs(pull, state)),
+        "approved": bool(get_repair_state(pull, state).approvers),
     }
 
 

@@ -19,8 +19,12 @@ from bot.github.own.seal import seal_in
 from bot.record.observed import STAND_IN
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.claims import Stage, deciding_pull
-from bot.state.feature_tables.repairs import is_agents, issue_of, open_requests
+from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
+from bot.state.feature_tables.repairs import (
+    find_issue_for_repair,
+    is_agent_pull,
+    list_open_repair_requests,
+)
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.text.hidden import without_hidden
 from bot.text.markdown.strip import without_markup
@@ -40,7 +44,9 @@ async def _show_issue(viewer: Viewer, request: Request) -> Data:
     reasons = (
         render_reason(reason, audience.short, language, audience.words)
         for reason in standing.reasons
-        if not (reason.taken and reason.taken.stage is Stage.IN_REVIEW)  # The status says that.
+        if not (
+            reason.taken and reason.taken.stage is ClaimStage.IN_REVIEW
+        )  # The status says that.
     )
     has_work = bool(list_issues_to_request(item, work))
     buttons = await offer_buttons(viewer, item, has_work_to_run=has_work)
@@ -108,14 +114,14 @@ async def _needs_approval(viewer: Viewer, item: IssueId, parts: Parts) -> bool:
 
 def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> Data | None:
     state = viewer.audience.state
-    pull = deciding_pull(item, state)
+    pull = find_closing_pull(item, state)
     if pull is None or not viewer.audience.readable(pull.id):
         return None
-    is_repairable = is_agents(pull.id, state) and issue_of(pull.id, state) == item
+    is_repairable = is_agent_pull(pull.id, state) and find_issue_for_repair(pull.id, state) == item
     is_here = pull.is_open_pull and pull.id.repo == item.repo
     return {
         "item": viewer.item(pull.id),
-        "changes_asked": pull.is_open_pull and any(open_requests(pull.id, state)),
+        "changes_asked": pull.is_open_pull and any(list_open_repair_requests(pull.id, state)),
         "wishes": _list_own_wishes(viewer, pull.id),
         "may_ask": may_triage and is_repairable and is_here,
         "longest": LONGEST_ANSWER,
@@ -125,7 +131,7 @@ def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> Data |
 def _list_own_wishes(viewer: Viewer, pull: IssueId) -> list[str]:
     """List the changes that the viewer asked for and that still wait. Others may have written in hidden threads."""
     wishes = []
-    for request in open_requests(pull, viewer.audience.state):
+    for request in list_open_repair_requests(pull, viewer.audience.state):
         wish = request.wish
         is_own = wish and viewer.user and wish.by.login == viewer.user.login
         if wish and is_own and (text := viewer.audience.words(wish.words.text)):

@@ -27,7 +27,7 @@ from bot.features.awareness.ranking import signals_of
 from bot.features.awareness.signal import NEEDS, Signal
 from bot.orchestrator.runtime.recovery import recorded_at
 from bot.orchestrator.say.wording import day
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import Index, Instant, IssueId
 
 VIEWS = ("tree", "board", "graph")
@@ -211,7 +211,7 @@ def _asked(viewer: Viewer, request: Request) -> tuple[IssueId, Instant | None]:
     """The master issue, and the time if that is past."""
     item = viewer.find(**request.path)
     moment = request.query.get("at", "")
-    if item not in masters(viewer.audience.state):
+    if item not in find_master_issues(viewer.audience.state):
         raise NotFound
     if not moment:
         return item, None

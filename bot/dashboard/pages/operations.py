@@ -19,7 +19,7 @@ from bot.messaging.bus.queue import JobRow
 from bot.messaging.jsonrpc import Nothing
 from bot.orchestrator.why.waits import Wait, waits
 from bot.state.pending import Refusal
-from bot.state.views import WaitingRow, parked
+from bot.state.views import WaitingRow, list_parked_causes
 from bot.vocabulary import IssueId
 
 TIMEOUT = 2.0
@@ -78,7 +78,9 @@ def _backlog(viewer: Viewer, request: Request, report: Mapping[str, Any]) -> Dat
         what = one.what if detailed else one.what.partition(" ")[0]
         return {"item": viewer.item(item), "what": what, "status": one.refused.status}
 
-    causes = [one for one in parked(state) if may_open(one.cause, viewer, request.parts)]
+    causes = [
+        one for one in list_parked_causes(state) if may_open(one.cause, viewer, request.parts)
+    ]
     refused = viewer.audience.state.refused
     items = sorted(filter(viewer.audience.readable, refused))
     refusals = [(item, one) for item in items for one in refused[item]]

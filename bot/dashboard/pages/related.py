@@ -15,7 +15,7 @@ from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
 from bot.orchestrator.say.audience import other_end
 from bot.orchestrator.say.item_terms import age_order
 from bot.record.link import Link
-from bot.state.visibility import may_link
+from bot.state.visibility import may_link_items
 from bot.text.words import keys
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
@@ -71,7 +71,9 @@ def _similar(item: IssueId, other: IssueId, score: float, viewer: Viewer) -> Dat
     state = viewer.audience.state
     ends = (viewer.item(item), viewer.item(other))
     linked = any(other_end(link, item) == other for link in viewer.audience.shown(item))
-    offered = not linked and (may_link(state, item, other) or may_link(state, other, item))
+    offered = not linked and (
+        may_link_items(state, item, other) or may_link_items(state, other, item)
+    )
     pair = " ".join(f"{one['repository']}/{one['number']}" for one in ends) if offered else None
     return {"other": ends[1], "score": round(score, 3), "linked": linked, "pair": pair}
 
@@ -119,7 +121,7 @@ async def _answer(viewer: Viewer, request: Request) -> None:
 async def _place(viewer: Viewer, source: IssueId, target: IssueId) -> IssueId:
     """The end where the viewer could write ``/ecos link``. The decision asks GitHub again."""
     for here, there in ((source, target), (target, source)):
-        named = may_link(viewer.audience.state, here, there)
+        named = may_link_items(viewer.audience.state, here, there)
         if named and (await viewer.role(here.repo)).covers(Permission.TRIAGE):
             return here
     raise Forbidden(_NO_RIGHT)

@@ -14,21 +14,21 @@ from bot.features.claims.runs.comment.feature import TEXTS
 from bot.features.claims.runs.limits import bookings, budget_of
 from bot.frozen import replace
 from bot.record.policy import Agent
-from bot.state.feature_tables.agents import agent_named
+from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
-    ACCOUNTS,
     AGENT_RUNS,
-    DOLLAR,
-    Attempt,
+    MICROS_PER_DOLLAR,
+    PROFILE_ACCOUNTS,
+    AgentAttempt,
     Booking,
-    Need,
+    InterventionReason,
     Run,
-    Use,
-    booking_of,
-    need_of,
-    used_today,
+    Usage,
+    find_booking,
+    find_intervention_reason,
+    get_usage_today,
 )
-from bot.state.feature_tables.holds import open_question
+from bot.state.feature_tables.holds import find_open_question
 from bot.vocabulary import IssueId, Permission
 from bot.work.status import is_workable
 
@@ -62,17 +62,19 @@ async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
     state = viewer.audience.state
     triage = await viewer.may(Permission.TRIAGE, item.repo)
     run = AGENT_RUNS.of(state)[item]
-    need = need_of(item, state)
+    need = find_intervention_reason(item, state)
     last = _current(run.attempts[-1], parts) if run.attempts else None
     at_work = run.is_running
     workable = is_workable(item, state)
-    total = run.total + Use(time=last.time, cost=last.cost or 0) if last and at_work else run.total
-    if need is Need.STOPPED and workable:
+    total = (
+        run.total + Usage(time=last.time, cost=last.cost or 0) if last and at_work else run.total
+    )
+    if need is InterventionReason.STOPPED and workable:
         how = "stopping" if at_work else "stopped"
     elif at_work:
         how = "running"
     else:
-        how = "asking" if open_question(item, state) else "ended"
+        how = "asking" if find_open_question(item, state) else "ended"
     return {
         "item": viewer.item(item),
         "target": target(viewer, item),
@@ -83,7 +85,7 @@ async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
         "profile": last.profile if last else "",
         "attempts": last.number if last else 0,
         "seconds": total.time // 1000,
-        "dollars": total.cost / DOLLAR if await _sees_cost(viewer, item) else None,
+        "dollars": total.cost / MICROS_PER_DOLLAR if await _sees_cost(viewer, item) else None,
         "pull_request": _pull(viewer, run),
         "question": await question(viewer, item),
         "may_stop": triage and workable and how == "running",
@@ -95,9 +97,9 @@ async def _sees_cost(viewer: Viewer, item: IssueId) -> bool:
     return viewer.operator or await viewer.may(Permission.WRITE, item.repo)
 
 
-def _current(attempt: Attempt, parts: Parts) -> Attempt:
+def _current(attempt: AgentAttempt, parts: Parts) -> AgentAttempt:
     """With the time and cost so far, if it runs."""
-    if attempt.ending or not (booking := booking_of(attempt.profile, attempt.token, parts.state)):
+    if attempt.ending or not (booking := find_booking(attempt.profile, attempt.token, parts.state)):
         return attempt
     booking = _reported(booking, parts)
     return replace(attempt, time=booking.time, cost=booking.cost)
@@ -111,7 +113,7 @@ def _reported(booking: Booking, parts: Parts) -> Booking:
     return booking
 
 
-def _result(viewer: Viewer, attempt: Attempt) -> str:
+def _result(viewer: Viewer, attempt: AgentAttempt) -> str:
     """In the words of the run's comment."""
     texts = TEXTS[viewer.audience.state.policy.language]
     return str(texts.result(ending=attempt.ending or "", turn=bool(attempt.repairs)))
@@ -135,7 +137,7 @@ async def _runs(viewer: Viewer, request: Request) -> Data:
     held = {
         item
         for item in others
-        if (runs[item].need is Need.STOPPED or open_question(item, state))
+        if (runs[item].need is InterventionReason.STOPPED or find_open_question(item, state))
         and is_workable(item, state)
     }
     lists = {
@@ -155,8 +157,8 @@ async def _runs(viewer: Viewer, request: Request) -> Data:
 async def _profiles(viewer: Viewer, parts: Parts) -> list[Data]:
     """GitHub is asked about one repository of each. To ask about all takes many calls, so that waits for a pause."""
     rows = []
-    for name in sorted(ACCOUNTS.of(parts.state)):
-        if (agent := agent_named(name, parts.state)) and sees_profile(viewer, agent, parts):
+    for name in sorted(PROFILE_ACCOUNTS.of(parts.state)):
+        if (agent := find_agent_by_name(name, parts.state)) and sees_profile(viewer, agent, parts):
             owns = owns_profile(viewer, agent, parts)
             pauses = owns or await viewer.may(Permission.WRITE, homes_of(agent, parts)[0])
             if pauses or viewer.operator:
@@ -170,13 +172,14 @@ def _profile(viewer: Viewer, parts: Parts, agent: Agent, *, owns: bool, pauses: 
     account = budget.account
     pause = budget.pause
     use = sum(
-        (_reported(one, parts).use for one in account.running), used_today(account, budget.now)
+        (_reported(one, parts).usage for one in account.running),
+        get_usage_today(account, budget.now),
     )
     most = budget.limits.get("daily_dollars")
     today = {
         "seconds": use.time // 1000,
-        "dollars": use.cost / DOLLAR,
-        "most_dollars": None if most is None else most / DOLLAR,
+        "dollars": use.cost / MICROS_PER_DOLLAR,
+        "most_dollars": None if most is None else most / MICROS_PER_DOLLAR,
     }
     return {
         "name": agent.name,
@@ -212,14 +215,16 @@ async def describe_run(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
     }
 
 
-def _attempt(viewer: Viewer, attempt: Attempt, *, with_cost: bool) -> Data:
+def _attempt(viewer: Viewer, attempt: AgentAttempt, *, with_cost: bool) -> Data:
     return {
         "number": attempt.number,
         "repair": bool(attempt.repairs),
         "profile": attempt.profile,
         "began": iso(attempt.began),
         "seconds": attempt.time // 1000,
-        "dollars": attempt.cost / DOLLAR if with_cost and attempt.cost is not None else None,
+        "dollars": attempt.cost / MICROS_PER_DOLLAR
+        if with_cost and attempt.cost is not None
+        else None,
         "estimated": with_cost and attempt.estimated,
         "ending": attempt.ending.value if attempt.ending else None,
         "result": _result(viewer, attempt),

@@ -13,7 +13,7 @@ from bot.dashboard.page import Data, Page, Request, Viewer, iso
 from bot.dashboard.paging import ROWS, number
 from bot.dashboard.titles import Titles
 from bot.dashboard.translation import message
-from bot.state.feature_tables.claims import taken
+from bot.state.feature_tables.claims import find_taken_reason
 from bot.vocabulary import IssueId, ItemKind, ItemState
 
 
@@ -67,7 +67,7 @@ def _row(item: IssueId, viewer: Viewer) -> Data:
     audience = viewer.audience
     shown = viewer.item(item)
     known = audience.state.items[item]
-    held = taken(item, audience.state)
+    held = find_taken_reason(item, audience.state)
     is_plan = item in audience.work.masters
     return {
         "item": shown,

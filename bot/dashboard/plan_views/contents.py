@@ -9,8 +9,8 @@ from bot.dashboard.filters import Filters, searchable
 from bot.dashboard.page import Data
 from bot.dashboard.plan import INDIRECT, Plan, some
 from bot.record.fact import PlanEntry
-from bot.state.feature_tables.claims import Stage, taken
-from bot.state.feature_tables.runs import failing
+from bot.state.feature_tables.claims import ClaimStage, find_taken_reason
+from bot.state.feature_tables.runs import list_latest_failed_runs
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
 from bot.work.plan import PlanProgress, compute_progress, has_own_work_items, is_pull_request
@@ -98,7 +98,7 @@ class Contents:
             return {"item": None, "task": self.words(part), "status": status and status.value}
         state = self.work.state
         found = self.progress.get(part)
-        held = taken(part, state) if self.work.is_open(part) else None
+        held = find_taken_reason(part, state) if self.work.is_open(part) else None
         pull = held.pull if held else None
         blockers = (one.item for one in self.work.find_blockers(part))
         author = self.work.is_open(part) and is_pull_request(part, self.work)
@@ -107,7 +107,8 @@ class Contents:
             "status": self.work.get_status(part).value,
             "by": f"@{state.items[part].author.login}" if author else held.by if held else "",
             "pull": viewer.item(pull) if pull else None,
-            "failing": self.work.is_open(part) and bool(failing(state, pull or part)),
+            "failing": self.work.is_open(part)
+            and bool(list_latest_failed_runs(state, pull or part)),
             "waits_for": some(
                 [one for one in blockers if not is_dropped(one, state)], viewer, most=2
             ),
@@ -129,7 +130,7 @@ class Contents:
                     ReasonKind.UPSTREAM,
                 )
                 or reason.why is ReasonKind.IMPLEMENTATION_MERGED
-                or (reason.taken and reason.taken.stage in (Stage.STUCK, Stage.MERGED))
+                or (reason.taken and reason.taken.stage in (ClaimStage.STUCK, ClaimStage.MERGED))
             ):
                 audience = self.plan.audience
                 return str(

@@ -13,7 +13,7 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.checks.review import describe_review
 from bot.github.files.comparison import Commit
-from bot.state.feature_tables.merges import Stage
+from bot.state.feature_tables.merges import MergeStage
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, Permission, RepoId, Visibility
 
@@ -62,7 +62,7 @@ async def _prepare_row(row: Data, pull: IssueId, viewer: Viewer) -> None:
     row["may_ask"] = row["repairable"] and await viewer.may(Permission.TRIAGE, pull.repo)
     row["may_merge"] = is_served and await viewer.may(Permission.WRITE, pull.repo)
     stage = row["merge"] and row["merge"]["stage"]
-    row["is_being_merged"] = stage in (Stage.WAITING, Stage.MERGED)
+    row["is_being_merged"] = stage in (MergeStage.WAITING, MergeStage.MERGED)
     row.update(diff=None, other_commits=[], more_commits=0)
     for delivery in _list_deliveries(row):
         delivery.update(diff=None, merges=False, replaced=False)

@@ -9,7 +9,7 @@ from bot.dashboard.starting.plan_files import build_file_rows, list_visible_file
 from bot.features.plan_finder.report import list_gaps
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId
 from bot.work.plan import compute_progress
 from bot.work.reasons import Status
@@ -72,7 +72,7 @@ async def _build_rows(items: Sequence[IssueId], viewer: Viewer) -> list[Data]:
 
 def _find_checklists(work: Work) -> Iterator[IssueId]:
     """Find the open issues that list work, and are neither a plan nor a part of one."""
-    listed = (item for item, entries in ENTRIES.of(work.state).items() if not entries.by_bot)
+    listed = (item for item, entries in PLAN_ENTRIES.of(work.state).items() if not entries.by_bot)
     for item in _sort_newest_first(listed, work):
         is_apart = item not in work.masters and not work.find_containing_items(item)
         if (

@@ -10,8 +10,8 @@ from bot.features.drafts.table import OPEN, find_progress, open_at
 from bot.messaging.access import Access
 from bot.messaging.tokens import OPERATOR
 from bot.record.draft import Purpose
-from bot.state.feature_tables.joint_runs import runs_together
-from bot.state.feature_tables.run_requests import is_requested
+from bot.state.feature_tables.joint_runs import has_active_joint_run
+from bot.state.feature_tables.run_requests import is_run_requested
 from bot.vocabulary import IssueId, Permission, RepoId
 from bot.work.reasons import Status
 from bot.work.status import Work, is_workable
@@ -23,7 +23,7 @@ def list_issues_to_request(item: IssueId, work: Work) -> list[IssueId]:
         issue
         for issue in list_issues_to_run(item, work)
         if work.get_status(issue) in (Status.READY, Status.BLOCKED)
-        and not is_requested(issue, "", work.state)
+        and not is_run_requested(issue, "", work.state)
     ]
 
 
@@ -35,7 +35,7 @@ async def may_run(viewer: Viewer, repo: RepoId) -> bool:
 async def offer_together(viewer: Viewer, item: IssueId) -> bool | None:
     """Tell whether the plan ``item`` runs together. Return ``None`` if it is no plan, or the viewer may not choose."""
     if is_plan(item, viewer.audience.work) and await may_run(viewer, item.repo):
-        return runs_together(item, viewer.audience.state)
+        return has_active_joint_run(item, viewer.audience.state)
     return None
 
 

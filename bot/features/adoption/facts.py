@@ -4,7 +4,7 @@ from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record.fact import WritingAllowed
 from bot.record.kind import kind
 from bot.record.link import Provenance
-from bot.state.feature_tables.adoption import STOPPED, Stop
+from bot.state.feature_tables.adoption import ADOPTION_STOPS, Stop
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -37,13 +37,15 @@ class AdoptionStopped(WritingAllowed):
 
 def _adopt(branch: State, fact: Adopted, index: Index, now: Instant) -> None:
     ADOPTED.put(branch, fact.installation, index, index)
-    STOPPED.discard(branch, fact.installation)
+    ADOPTION_STOPS.discard(branch, fact.installation)
     if fact.item is not None:
         ADOPTED_IN.put(branch, fact.installation, (fact.item, fact.at), index)
 
 
 def _stop(branch: State, fact: AdoptionStopped, index: Index, now: Instant) -> None:
-    STOPPED.put(branch, fact.installation, Stop(index, fact.provenance.by == OPERATOR), index)
+    ADOPTION_STOPS.put(
+        branch, fact.installation, Stop(index, fact.provenance.by == OPERATOR), index
+    )
     ADOPTED.discard(branch, fact.installation)
     ADOPTED_IN.discard(branch, fact.installation)
 

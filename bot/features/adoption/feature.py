@@ -5,13 +5,13 @@ from bot.features.adoption.facts import ADOPTED, ADOPTED_IN, FOLDS
 from bot.features.adoption.leaving import WRITE, left
 from bot.features.adoption.texts import SENTENCES, WORDINGS
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.adoption import STOPPED
+from bot.state.feature_tables.adoption import ADOPTION_STOPS
 
 ADOPTION = Feature(
     rows=ROWS,
     meanings=MEANINGS,
     folds=FOLDS,
-    tables=(ADOPTED, ADOPTED_IN, STOPPED),
+    tables=(ADOPTED, ADOPTED_IN, ADOPTION_STOPS),
     allowed=(ADOPTED,),
     wordings=WORDINGS,
     sentences=SENTENCES,

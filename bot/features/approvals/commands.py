@@ -18,7 +18,12 @@ from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import Hindrance
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.approvals import EDITS, SETTLING, Approval, TextApproved
+from bot.state.feature_tables.approvals import (
+    EDITS,
+    MIN_TIME_FROM_EDIT_TO_APPROVAL,
+    Approval,
+    TextApproved,
+)
 from bot.state.model import State
 from bot.text.templates import Texts
 from bot.vocabulary import IssueId, Permission
@@ -46,7 +51,10 @@ class ApprovalRefused(Message):
 
 
 def approve(item: IssueId, approval: Approval, state: State) -> TextApproved | ApprovalRefused:
-    raced = any(edit.voids(approval.by.id, approval.at) for edit in EDITS.of(state).get(item, ()))
+    raced = any(
+        edit.invalidates_approval(approval.by.id, approval.at)
+        for edit in EDITS.of(state).get(item, ())
+    )
     return ApprovalRefused() if raced else TextApproved(item, approval)
 
 
@@ -67,7 +75,9 @@ def _confirmed(message: ApprovalConfirmed, audience: Audience) -> str:
 
 
 def _refused(message: ApprovalRefused, audience: Audience) -> str:
-    return TEXTS[audience.language].refused(by_agent=message.by_agent, minutes=SETTLING // 60_000)
+    return TEXTS[audience.language].refused(
+        by_agent=message.by_agent, minutes=MIN_TIME_FROM_EDIT_TO_APPROVAL // 60_000
+    )
 
 
 ROW = CommandSpec(

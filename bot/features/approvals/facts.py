@@ -6,11 +6,11 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import (
     APPROVALS,
     BOT_EDITS,
-    DESCRIPTION,
+    DESCRIPTION_PLACEHOLDER_TIME,
     BotEdit,
-    Edit,
+    DescriptionEdit,
     TextApproved,
-    note_edit,
+    record_description_edit,
 )
 from bot.state.fold.facts import Fold
 from bot.state.model import State
@@ -24,7 +24,7 @@ class TextEdited(Fact):
     item: IssueId
     by: Actor
     at: Instant
-    comment: Instant = DESCRIPTION
+    comment: Instant = DESCRIPTION_PLACEHOLDER_TIME
 
 
 def _approve(branch: State, fact: TextApproved, index: Index, now: Instant) -> None:
@@ -32,8 +32,8 @@ def _approve(branch: State, fact: TextApproved, index: Index, now: Instant) -> N
 
 
 def _edit(branch: State, fact: TextEdited, index: Index, now: Instant) -> None:
-    if fact.comment == DESCRIPTION:
-        note_edit(branch, fact.item, Edit(fact.at, fact.by.id), index)
+    if fact.comment == DESCRIPTION_PLACEHOLDER_TIME:
+        record_description_edit(branch, fact.item, DescriptionEdit(fact.at, fact.by.id), index)
     edits = BOT_EDITS.of(branch).get(fact.item, ())
     edit = BotEdit(fact.comment, fact.by)
     if fact.by.bot and edit not in edits:
@@ -45,7 +45,11 @@ def _approved(fact: TextApproved, log: LogText) -> str:
 
 
 def _edited(fact: TextEdited, log: LogText) -> str:
-    what = "the text of" if fact.comment == DESCRIPTION else "somebody else's comment at"
+    what = (
+        "the text of"
+        if fact.comment == DESCRIPTION_PLACEHOLDER_TIME
+        else "somebody else's comment at"
+    )
     return f"{fact.by.login} edited {what} {log.item(fact.item)}"
 
 

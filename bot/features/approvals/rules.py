@@ -11,15 +11,15 @@ from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import (
     APPROVALS,
-    DESCRIPTION,
+    DESCRIPTION_PLACEHOLDER_TIME,
     EDITS,
     Approval,
-    Edit,
+    DescriptionEdit,
     TextApproved,
-    approval_of,
-    bot_editors,
+    find_current_approval,
+    list_bot_editors,
 )
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.text.skills import label_digest, name_digest
 from bot.vocabulary import ItemKind, Permission
@@ -41,7 +41,7 @@ def edited(inbound: Inbound, situation: Situation) -> Decision:
         return Decision((TextEdited(item.id, editor, comment.updated_at, comment.created_at),))
     if inbound.change is not ItemChange.EDITED:
         return NOTHING
-    noted = Edit(item.updated_at) in EDITS.of(state).get(item.id, ())
+    noted = DescriptionEdit(item.updated_at) in EDITS.of(state).get(item.id, ())
     if noted and editor.id == item.author.id and item.id not in APPROVALS.of(state):
         return NOTHING
     return Decision((TextEdited(item.id, editor, item.updated_at),))
@@ -59,13 +59,19 @@ def labelled(inbound: Inbound, situation: Situation) -> Decision:
     def has_rights(person: Actor) -> bool:
         return not person.bot and situation.right(person.id, item.id.repo).covers(Permission.TRIAGE)
 
-    if item.id not in state.items or not has_rights(approver) or approval_of(item.id, state):
+    if (
+        item.id not in state.items
+        or not has_rights(approver)
+        or find_current_approval(item.id, state)
+    ):
         return NOTHING
     outcome = approve(item.id, Approval(approver, item.updated_at, label_digest(label)), state)
     if isinstance(outcome, TextApproved):
         return Decision((outcome,))
-    needed = not has_rights(item.author) or bot_editors(item.id, DESCRIPTION, state)
-    muted = silent_until(item.id, state) > situation.now
+    needed = not has_rights(item.author) or list_bot_editors(
+        item.id, DESCRIPTION_PLACEHOLDER_TIME, state
+    )
+    muted = get_silence_end(item.id, state) > situation.now
     if needed and not muted and reply_limit.has_room(item.id, situation):
         return Decision((), (Reply(item.id, (outcome,)),))
     return NOTHING

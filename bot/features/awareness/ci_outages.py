@@ -12,10 +12,15 @@ from bot.frozen import replace
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import BASE_FAULTS
 from bot.record.snapshots import RunSnapshot
-from bot.state.feature_tables.branches import BRANCHES, based_on
-from bot.state.feature_tables.claims import closers
-from bot.state.feature_tables.repairs import is_agents
-from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs, needs_person_to_rerun
+from bot.state.feature_tables.branches import BRANCHES, list_base_pulls
+from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.feature_tables.runs import (
+    Blame,
+    blame_failure,
+    list_failed_head_runs,
+    needs_person_to_rerun,
+)
 from bot.state.model import State
 from bot.text.plain import shortened
 from bot.text.templates import Markdown
@@ -28,15 +33,20 @@ LONGEST_NAME = 60
 def find_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
     """Find the signals about the pull requests that close ``items``."""
     state = work.state
-    pulls = {pull for item in items for pull in closers(item, state) if pull.repo in work.watched}
+    pulls = {
+        pull
+        for item in items
+        for pull in find_closing_items(item, state)
+        if pull.repo in work.watched
+    }
     causes = defaultdict[tuple[Concern, Hashable], list[tuple[IssueId, RunSnapshot]]](list)
     # The line about the runner says already that these bases fail.
     sightings = work.runner_faults.values()
     named_by_runners = {seen.item.repo for seen in sightings if seen.attempt.ending in BASE_FAULTS}
     for pull in sorted(pulls):
-        if not is_agents(pull, state):
+        if not is_agent_pull(pull, state):
             continue
-        for run in failed_runs(pull, state):
+        for run in list_failed_head_runs(pull, state):
             rule = _find_rule(pull, run, state)
             if rule and not (rule is Concern.BASE_FAILS and pull.repo in named_by_runners):
                 base = pull.repo, BRANCHES.of(state)[pull].base
@@ -64,7 +74,9 @@ def _find_rule(pull: IssueId, run: RunSnapshot, state: State) -> Concern | None:
     match blame_failure(run):
         case Blame.NOT_STARTED:
             return Concern.CI_NOT_STARTED
-        case Blame.BASE_FAILS if not any(is_agents(base, state) for base in based_on(pull, state)):
+        case Blame.BASE_FAILS if not any(
+            is_agent_pull(base, state) for base in list_base_pulls(pull, state)
+        ):
             return Concern.BASE_FAILS
         case Blame.BASE_PASSED | Blame.DEPENDENCY_MERGED if needs_person_to_rerun(run):
             return Concern.RERUN
@@ -76,7 +88,11 @@ def describe_check(signal: Signal, audience: Audience) -> dict[str, object]:
     """Return the values of the sentence: the repository, the check's name, and the page on which to act."""
     pull = signal.item
     state = audience.state
-    runs = (run for run in failed_runs(pull, state) if _find_rule(pull, run, state) is signal.rule)
+    runs = (
+        run
+        for run in list_failed_head_runs(pull, state)
+        if _find_rule(pull, run, state) is signal.rule
+    )
     run = next(runs, None)
     if run is None:  # The cause ended before the digest was written.
         page = f"pull/{pull.number}/checks"

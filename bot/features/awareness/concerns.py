@@ -10,11 +10,22 @@ from bot.features.awareness.signal import Concern, Signal
 from bot.orchestrator.say.audience import other_end
 from bot.record.link import Link
 from bot.record.snapshots import USUAL_PRIORITY, ItemSnapshot
-from bot.state.cycles import components, cycle_through
-from bot.state.feature_tables.approvals import awaits_approval
-from bot.state.feature_tables.claims import LAPSES, MOST_LAPSES, Stage, closers, marked
-from bot.state.feature_tables.holds import excess_releases, open_question
-from bot.state.feature_tables.repairs import causes, failures, is_given_up, repair_of
+from bot.state.cycles import find_cycle_through_link, find_strongly_connected_components
+from bot.state.feature_tables.approvals import needs_approval
+from bot.state.feature_tables.claims import (
+    EXPIRED_CLAIM_COUNTS,
+    MAX_EXPIRED_CLAIMS,
+    ClaimStage,
+    find_closing_items,
+    get_stored_marks,
+)
+from bot.state.feature_tables.holds import find_open_question, list_excess_release_times
+from bot.state.feature_tables.repairs import (
+    get_repair_state,
+    is_repair_given_up,
+    list_repair_causes,
+    list_repairable_failures,
+)
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant, IssueId, ItemKind, Relation, RepoId
 from bot.work.endings import is_dropped
 from bot.work.order import is_in_backlog
@@ -34,7 +45,7 @@ SCOPE_SHARE = 0.2
 
 def held(item: IssueId, work: OpenWork) -> Signal | None:
     """An agent's open question or proposal, or that agents kept giving ``item`` back."""
-    if question := open_question(item, work.state):
+    if question := find_open_question(item, work.state):
         rule = Concern.NOT_PLANNED if question.not_planned else Concern.QUESTION
         since = question.at
         return Signal(
@@ -45,7 +56,7 @@ def held(item: IssueId, work: OpenWork) -> Signal | None:
             figures=(),
             weight=1 + len(work.around(item).dependents),
         )
-    if times := excess_releases(item, work.state):
+    if times := list_excess_release_times(item, work.state):
         weight = 1 + len(work.around(item).dependents)
         return Signal(
             rule=Concern.GIVEN_BACK,
@@ -73,11 +84,15 @@ def runner(item: IssueId, work: OpenWork) -> Signal | None:
 
 def unrepaired(item: IssueId, work: OpenWork) -> Signal | None:
     """The signal for the issue of a pull request that agents will not repair any more."""
-    for pull in sorted(closers(item, work.state)):
-        if pull.repo in work.seen and is_given_up(pull, work.state):
-            since = min(cause.at for cause in causes(pull, work.state) + failures(pull, work.state))
+    for pull in sorted(find_closing_items(item, work.state)):
+        if pull.repo in work.seen and is_repair_given_up(pull, work.state):
+            since = min(
+                cause.at
+                for cause in list_repair_causes(pull, work.state)
+                + list_repairable_failures(pull, work.state)
+            )
             weight = 1 + len(work.around(item).dependents)
-            times = repair_of(pull, work.state).attempts
+            times = get_repair_state(pull, work.state).attempts
             return Signal(
                 rule=Concern.UNREPAIRED,
                 item=item,
@@ -92,16 +107,18 @@ def unrepaired(item: IssueId, work: OpenWork) -> Signal | None:
 def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
     """One signal for each group of items that wait for one another, as blockers or as parts."""
     steps = cache(work.model.list_awaited_items)
-    for group in components(filter(steps, items), steps, {}):
+    for group in find_strongly_connected_components(filter(steps, items), steps, {}):
         if len(group) == 1 or not any(one in items for one in group):
             continue
         members = {*group}
         first = min(group, key=lambda one: (one.repo not in work.watched, one))
         within = {item: [one for one in steps(item) if one in members] for item in group}
-        path = cycle_through(Link(first, Relation.DEPENDS_ON, within[first][0]), within.__getitem__)
+        path = find_cycle_through_link(
+            Link(first, Relation.DEPENDS_ON, within[first][0]), within.__getitem__
+        )
         assert path is not None, "all members reach one another"
         links = [work.link(one, other) for one, other in pairwise(path)]
-        since = max(work.state.links[link].since for link in links)
+        since = max(work.state.links[link].began_at for link in links)
         of_parts = all(other in work.model.find_parts(one) for one, other in pairwise(path))
         others = (path[::-1] if of_parts else path)[1:-1]
         yield Signal(
@@ -120,7 +137,7 @@ def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
     links = work.model.find_parts(parent)
     if not (parts := sorted(filter(work.audience.open, links))):
         return None
-    linked = min(work.state.links[links[one]].since for one in parts)
+    linked = min(work.state.links[links[one]].began_at for one in parts)
     since = max(work.since(parent), linked)
     return Signal(
         rule=Concern.CLOSED_PARENT,
@@ -204,7 +221,7 @@ def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
 
 
 def unapproved(item: IssueId, work: OpenWork) -> Signal | None:
-    if not awaits_approval(item, work.state) or not is_in_backlog(item, work.model):
+    if not needs_approval(item, work.state) or not is_in_backlog(item, work.model):
         return None
     if work.has_worker(item) or _is_held(item, work):
         return None
@@ -216,12 +233,12 @@ def unapproved(item: IssueId, work: OpenWork) -> Signal | None:
 def unowned(item: IssueId, work: OpenWork) -> Signal | None:
     around = work.around(item)
     reasons = work.model.explain_status(item).reasons
-    if any(one.taken is None or one.taken.stage is not Stage.STUCK for one in reasons):
+    if any(one.taken is None or one.taken.stage is not ClaimStage.STUCK for one in reasons):
         return None
     waiting = around.dependents
-    lapses = LAPSES.of(work.state).get(item, 0)
-    urgent = marked(item, work.state).marks.priority < USUAL_PRIORITY
-    if not waiting and not urgent and lapses < MOST_LAPSES:
+    lapses = EXPIRED_CLAIM_COUNTS.of(work.state).get(item, 0)
+    urgent = get_stored_marks(item, work.state).marks.priority < USUAL_PRIORITY
+    if not waiting and not urgent and lapses < MAX_EXPIRED_CLAIMS:
         return None
     wanted = min((work.linked(one, item) for one in waiting), default=0)
     since = Instant(max(work.ready(item), 0 if urgent else wanted) + GRACE)
@@ -259,8 +276,8 @@ def scope(master: IssueId, work: OpenWork) -> Signal | None:
     start = work.now - SCOPE_DAYS * DAY
     joined = dict.fromkeys(work.of_master(master), FOREVER)
     for link in work.state.links_of.get(master, ()):
-        if (one := other_end(link, master)) in joined and work.state.links[link].confirmed:
-            joined[one] = min(joined[one], work.state.links[link].since)
+        if (one := other_end(link, master)) in joined and work.state.links[link].is_confirmed:
+            joined[one] = min(joined[one], work.state.links[link].began_at)
     added = sorted((at, one) for one, at in joined.items() if at > start)
     before = len(joined) - len(added)
     enough = max(SCOPE_ITEMS, before * SCOPE_SHARE)

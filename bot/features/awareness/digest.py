@@ -17,10 +17,10 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Received
-from bot.state.events import state_of
-from bot.state.feature_tables.plans import DIGESTS
-from bot.state.feature_tables.silence import silent_until
-from bot.state.visibility import may_know
+from bot.state.events import get_item_state
+from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
+from bot.state.feature_tables.silence import get_silence_end
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import DAY, HOUR, Instant, IssueId, ItemState
 
 MONDAY = 4 * DAY + 7 * HOUR
@@ -39,19 +39,19 @@ def digested(inbound: Inbound, situation: Situation) -> Decision:
     item = inbound.item
     state = situation.known
     now = situation.now
-    if DIGESTS.of(state).get(item) != inbound.due:
+    if DIGEST_DUE_TIMES.of(state).get(item) != inbound.due:
         return NOTHING
     planned = DigestPlanned(item, next_digest(max(now, inbound.due) + DAY))
-    may_write = adopted(item.repo, state) and silent_until(item, state) <= now
+    may_write = adopted(item.repo, state) and get_silence_end(item, state) <= now
     lines = tuple(  # a repository may have been hidden since they were computed
         line
         for line in inbound.lines
         if all(
-            may_know(state, one.repo, item.repo)
+            may_readers_know(state, one.repo, item.repo)
             for one in (line.signal.item, *line.signal.evidence)
         )
     )
-    if lines and may_write and state_of(state, item) is ItemState.OPEN:
+    if lines and may_write and get_item_state(state, item) is ItemState.OPEN:
         return Decision((planned,), (Reply(item, (DigestShown(lines),)),))
     return Decision((planned,))
 
@@ -67,10 +67,10 @@ def _lines(audience: Audience) -> tuple[Line, ...]:
 class DigestWriter(FeatureWorker):
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(DIGESTS.of)
+        changed = context.watch(DIGEST_DUE_TIMES.of)
         while True:
             waiting = {one.item for one in context.inbounds.values() if isinstance(one, DigestDue)}
-            digests = DIGESTS.of(context.state).items()
+            digests = DIGEST_DUE_TIMES.of(context.state).items()
             planned = [(due, item) for item, due in digests if item not in waiting]
             at = Instant(max(min(planned)[0], context.since + CATCHING_UP)) if planned else None
             if at is None or at > context.now:

@@ -5,8 +5,8 @@ from bot.record.fact import IdleObserved
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
-from bot.state.feature_tables.activity import IDLE, Idle
-from bot.state.feature_tables.plans import DIGESTS
+from bot.state.feature_tables.activity import IDLE_PERIODS, IdlePeriod
+from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
@@ -51,13 +51,13 @@ def _silence(branch: State, fact: RuleSilenced, index: Index, now: Instant) -> N
 
 def _plan(branch: State, fact: DigestPlanned, index: Index, now: Instant) -> None:
     if fact.due is None:
-        DIGESTS.drop(branch, fact.item, index)
+        DIGEST_DUE_TIMES.drop(branch, fact.item, index)
     else:
-        DIGESTS.put(branch, fact.item, fact.due, index)
+        DIGEST_DUE_TIMES.put(branch, fact.item, fact.due, index)
 
 
 def _idle(branch: State, fact: IdleObserved, index: Index, now: Instant) -> None:
-    IDLE.put(branch, fact.item, Idle(fact.since, fact.until), index)
+    IDLE_PERIODS.put(branch, fact.item, IdlePeriod(fact.since, fact.until), index)
 
 
 FOLDS = (Fold(RuleSilenced, _silence), Fold(DigestPlanned, _plan), Fold(IdleObserved, _idle))

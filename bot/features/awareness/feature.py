@@ -6,14 +6,14 @@ from bot.features.awareness.facts import FOLDS
 from bot.features.awareness.signal import QUIET
 from bot.features.awareness.texts import SENTENCES, WORDINGS
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.activity import IDLE
-from bot.state.feature_tables.plans import DIGESTS
+from bot.state.feature_tables.activity import IDLE_PERIODS
+from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 
 AWARENESS = Feature(
     rows=ROWS,
     meanings=MEANINGS,
     folds=FOLDS,
-    tables=(QUIET, DIGESTS, IDLE),
+    tables=(QUIET, DIGEST_DUE_TIMES, IDLE_PERIODS),
     wordings=WORDINGS,
     sentences=SENTENCES,
     rules=(digested,),

@@ -18,14 +18,19 @@ from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
 from bot.record.draft import EXPIRY
-from bot.state.feature_tables.agents import agent_named
-from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS, Need, need_of
+from bot.state.feature_tables.agents import find_agent_by_name
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    PROFILE_ACCOUNTS,
+    InterventionReason,
+    find_intervention_reason,
+)
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.merges import find_merge
-from bot.state.feature_tables.repairs import repair_of
-from bot.state.feature_tables.standing_back import stands_back
+from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.repairs import get_repair_state
+from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.model import State
-from bot.state.reach import find_out_of_reach
+from bot.state.reach import find_unreachable_repos
 from bot.text.templates import Markdown
 from bot.vocabulary import DraftId, Instant, IssueId, Language
 from bot.work.status import is_workable
@@ -72,10 +77,10 @@ def find_needs(
     needed = [signal for signal in found if signal.rule in NEEDS]
     entries = [_wrap_signal(signal, work) for signal in needed]
     if within is None:
-        if lost := find_out_of_reach(state.with_out_of_reach()):
+        if lost := find_unreachable_repos(state.include_unreachable_repos()):
             key = _build_key(Wait.OUT_OF_REACH, *sorted(lost))
             entries.insert(0, Entry(key, Wait.OUT_OF_REACH))
-        if stands_back(state):
+        if is_standing_back(state):
             entries.insert(0, Entry(Wait.STANDS_BACK.value, Wait.STANDS_BACK))
         entries += _find_paused_profiles(work)
         pulls = {item.id for item in work.model.all_open_items if item.is_open_pull}
@@ -128,9 +133,9 @@ def describe(
         text = say.stands_back()
     elif entry.rule is Wait.OUT_OF_REACH:
         # The dashboard's state lacks these repositories, so it only counts them.
-        homes = (state.repositories[repo] for repo in find_out_of_reach(state))
+        homes = (state.repositories[repo] for repo in find_unreachable_repos(state))
         names = sorted(str(home.snapshot.name) for home in homes)
-        count = len(find_out_of_reach(state.with_out_of_reach()))
+        count = len(find_unreachable_repos(state.include_unreachable_repos()))
         text = say.out_of_reach(name=names[0] if names else "", count=count)
     elif entry.item is None:
         budget = budget_of(entry.name, state, audience.now or state.recorded_at)
@@ -159,9 +164,9 @@ def _describe_review(
     """Say that ``pull`` waits for a review, or what has become of the request to merge it."""
     say = TEXTS[language]
     item = audience.name(pull) + audience.title(pull)
-    merge = find_merge(pull, audience.state)
+    merge = find_merge_request(pull, audience.state)
     if merge is None:
-        approved = bool(repair_of(pull, audience.state).approvers)
+        approved = bool(get_repair_state(pull, audience.state).approvers)
         return say.review(item=item, approved=approved, address=address)
     request, pinned = merge
     words = describe_stage(pinned.stage, language)
@@ -172,7 +177,7 @@ def _describe_review(
 
 def _build_review_key(pull: IssueId, state: State) -> str:
     """Build the key, which is a new one when a merge has stopped: that needs the user again."""
-    match find_merge(pull, state):
+    match find_merge_request(pull, state):
         case request, pinned if pinned.has_stopped:
             return _build_key(Wait.REVIEW, pull, request.entry)
         case _:
@@ -197,7 +202,7 @@ def find_proposals(
 
 def is_stopped(item: IssueId, state: State) -> bool:
     """Tell whether a person stopped the run of ``item``, and its agent has ended."""
-    if need_of(item, state) is not Need.STOPPED:
+    if find_intervention_reason(item, state) is not InterventionReason.STOPPED:
         return False
     return is_workable(item, state) and not AGENT_RUNS.of(state)[item].is_running
 
@@ -212,11 +217,13 @@ def _find_paused_profiles(work: OpenWork) -> Iterator[Entry]:
     """Find the profiles that are paused or at a limit of the day, unless their fault has the signal ``runner``."""
     attempts = [sighting.attempt for sighting in work.runner_faults.values()]
     reported = {attempt.profile for attempt in attempts if attempt.ending in PROFILE_FAULTS}
-    for name in sorted(ACCOUNTS.of(work.state)):
+    for name in sorted(PROFILE_ACCOUNTS.of(work.state)):
         budget = budget_of(name, work.state, work.now)
         pause = budget.pause
         is_paused = pause and not pause.only and not (pause.cause and name in reported)
-        if (is_paused or (budget.spent_limit and not pause)) and agent_named(name, work.state):
+        if (is_paused or (budget.spent_limit and not pause)) and find_agent_by_name(
+            name, work.state
+        ):
             yield Entry(_build_key(Wait.PAUSED, name), Wait.PAUSED, name=name)
 
 

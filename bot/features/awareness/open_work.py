@@ -8,9 +8,9 @@ from bot.features.awareness.runner_faults import Sighting, find_runner_faults
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
-from bot.state.cycles import components
-from bot.state.feature_tables.activity import moved_at
-from bot.state.feature_tables.claims import CLAIMS, marked
+from bot.state.cycles import find_strongly_connected_components
+from bot.state.feature_tables.activity import get_last_activity_time
+from bot.state.feature_tables.claims import CLAIMS, get_stored_marks
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.endings import is_done
@@ -106,7 +106,7 @@ class OpenWork:
         """The chain with the most dependencies, then the most items. Links within a cycle do not count."""
         chains = self._chains
         tops = self.awaited(master)
-        for group in components(tops, self.awaited, self._numbered):
+        for group in find_strongly_connected_components(tops, self.awaited, self._numbered):
             chains.update({item: self._chain(item) for item in group})
         path = sorted(tops, key=lambda one: (chains[one][:2], one))[:1]
         if not path or not chains[path[0]][0]:
@@ -137,7 +137,7 @@ class OpenWork:
         return links.get(awaited) or next(same)
 
     def linked(self, item: IssueId, awaited: IssueId) -> Instant:
-        return self.state.links[self.link(item, awaited)].since
+        return self.state.links[self.link(item, awaited)].began_at
 
     def ready(self, item: IssueId) -> Instant:
         """Since when an item without blockers can start."""
@@ -148,14 +148,20 @@ class OpenWork:
         around = self.around(item)
         claim = CLAIMS.of(self.state).get(item)
         parts = self.of_master(item) if item in self.masters else around.parts + around.closed_parts
-        updated = max(moved_at(self.state.items[one], self.state) for one in (item, *parts))
+        updated = max(
+            get_last_activity_time(self.state.items[one], self.state) for one in (item, *parts)
+        )
         return max(updated, claim.seen) if claim else updated
 
     def has_worker(self, item: IssueId) -> bool:
         """Whether ``item`` is claimed or assigned. For a pull request, its author counts."""
         state = self.state
         is_pull = state.items[item].is_open_pull
-        return is_pull or item in CLAIMS.of(state) or bool(marked(item, state).marks.assignees)
+        return (
+            is_pull
+            or item in CLAIMS.of(state)
+            or bool(get_stored_marks(item, state).marks.assignees)
+        )
 
     def habit(self, item: IssueId) -> int | None:
         """The days within which the repository closes most items of this kind; ``None`` if there are too few."""

@@ -8,8 +8,8 @@ from bot.features.awareness.open_work import Habits, OpenWork
 from bot.features.awareness.signal import FIGURES, QUIET, Concern, Line, Quiet, Signal
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.holds import HOLDS, open_question
-from bot.state.feature_tables.run_requests import lacks_label
+from bot.state.feature_tables.holds import HOLD_TABLES, find_open_question
+from bot.state.feature_tables.run_requests import lacks_required_label
 from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Instant, IssueId, Language
@@ -51,7 +51,7 @@ def signals(audience: Audience, habits: Habits | None = None) -> list[Signal]:
     planned = work.under(work.masters & items)
     linked = {one for one in items if one in audience.state.links_of}
     parents = {one for item in linked for one in work.around(item).parents}
-    tables = (table.of(audience.state) for table in (*HOLDS, AGENT_RUNS))
+    tables = (table.of(audience.state) for table in (*HOLD_TABLES, AGENT_RUNS))
     held = {item for table in tables for item in table if item in items}
     held.update(work.runner_faults)
     found = _found(linked | held, planned, parents, work)
@@ -180,7 +180,7 @@ def sentence(
         evidence = evidence[1:]
     if signal.rule is Concern.UNAPPROVED:
         label = audience.state.policy.agent_rules.label
-        values["label"] = label if lacks_label(signal.item, audience.state) else ""
+        values["label"] = label if lacks_required_label(signal.item, audience.state) else ""
     if signal.rule is Concern.RUNNER:
         shown_by = evidence[0] if evidence else signal.item
         run = AGENT_RUNS.of(audience.state).get(shown_by)
@@ -191,7 +191,7 @@ def sentence(
     if signal.rule in ci_outages.RULES:
         values |= ci_outages.describe_check(signal, audience)
     if signal.rule in _ASKED:
-        question = open_question(signal.item, audience.state)
+        question = find_open_question(signal.item, audience.state)
         words = audience.words(question.text) if question else None
         values["asker"] = str(question.by) if question else ""
         values["words"] = Markdown(quoted(words) if words else "")

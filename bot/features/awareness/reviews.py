@@ -4,9 +4,14 @@ from collections.abc import Iterable
 
 from bot.features.awareness.open_work import OpenWork
 from bot.orchestrator.say.plan_order import order_of
-from bot.state.feature_tables.merges import find_merge
-from bot.state.feature_tables.repairs import causes, is_agents, is_given_up, open_requests
-from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
+from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.repairs import (
+    is_agent_pull,
+    is_repair_given_up,
+    list_open_repair_requests,
+    list_repair_causes,
+)
+from bot.state.feature_tables.runs import Blame, blame_failure, list_failed_head_runs
 from bot.state.model import State
 from bot.vocabulary import IssueId
 from bot.work.reasons import Status
@@ -30,7 +35,7 @@ def find_reviews(items: Iterable[IssueId], work: OpenWork) -> list[IssueId]:
         known = state.items[pull]
         closes = work.model.get_neighbours(pull).closes
         unplanned = planned.isdisjoint((pull, *closes))
-        return not is_agents(pull, state), unplanned, known.author.bot, -known.created_at, pull
+        return not is_agent_pull(pull, state), unplanned, known.author.bot, -known.created_at, pull
 
     ranked = sorted(pulls, key=rank)
     order = order_of(ranked[:ORDERED], work.audience, rank)
@@ -47,18 +52,22 @@ def _awaits_review(pull: IssueId, work: OpenWork) -> bool:
     known = state.items.get(pull)
     if known is None or not known.is_open_pull or pull.repo not in work.watched:
         return False
-    if find_merge(pull, state):
+    if find_merge_request(pull, state):
         return True
-    if is_agents(pull, state):
-        if causes(pull, state) or is_given_up(pull, state) or _waits_for_ci(pull, state):
+    if is_agent_pull(pull, state):
+        if (
+            list_repair_causes(pull, state)
+            or is_repair_given_up(pull, state)
+            or _waits_for_ci(pull, state)
+        ):
             return False
     elif known.draft and not known.author.bot:
         return False
-    sent_back = any(request.reviewer for request in open_requests(pull, state))
+    sent_back = any(request.reviewer for request in list_open_repair_requests(pull, state))
     return not sent_back and work.model.get_status(pull) is not Status.ON_HOLD
 
 
 def _waits_for_ci(pull: IssueId, state: State) -> bool:
     """Tell whether a check did not start, or failed because of the base. The cause has a line of its own."""
-    blames = {blame_failure(run) for run in failed_runs(pull, state)}
+    blames = {blame_failure(run) for run in list_failed_head_runs(pull, state)}
     return bool(blames - {Blame.WORK, Blame.DEPENDENCY_UNMERGED})

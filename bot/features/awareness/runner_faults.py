@@ -4,9 +4,14 @@ from collections.abc import Collection, Iterator
 
 from bot.frozen import dataclass
 from bot.record.clients import BASE_FAULTS, NOT_STARTED, Ending
-from bot.state.feature_tables.attempts import ACCOUNTS, AGENT_RUNS, Attempt, account_of
-from bot.state.feature_tables.repairs import pull_to_repair
-from bot.state.feature_tables.run_requests import is_requested, lacks_label
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    PROFILE_ACCOUNTS,
+    AgentAttempt,
+    get_profile_account,
+)
+from bot.state.feature_tables.repairs import find_pull_to_repair
+from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.order import is_in_backlog
@@ -22,7 +27,7 @@ class Sighting:
     """The ``attempt`` at ``item`` that showed a fault."""
 
     item: IssueId
-    attempt: Attempt
+    attempt: AgentAttempt
 
 
 def find_runner_faults(
@@ -59,9 +64,9 @@ def _find_newest_sightings(work: Work, repos: Collection[RepoId]) -> dict[Fault,
     return newest
 
 
-def _find_fault(item: IssueId, attempt: Attempt, state: State) -> Fault | None:
+def _find_fault(item: IssueId, attempt: AgentAttempt, state: State) -> Fault | None:
     """Find the fault that ended ``attempt``, unless it is over."""
-    account = account_of(attempt.profile, state)
+    account = get_profile_account(attempt.profile, state)
     if account.pause and account.pause.cause and account.pause.cause is attempt.ending:
         return attempt.profile, account.pause.cause, None
     for backoff in account.backoffs:
@@ -71,8 +76,8 @@ def _find_fault(item: IssueId, attempt: Attempt, state: State) -> Fault | None:
 
 
 def _list_failing_bases(state: State, now: Instant) -> Iterator[tuple[str, Ending, RepoId]]:
-    for profile in sorted(ACCOUNTS.of(state)):
-        for backoff in account_of(profile, state).backoffs:
+    for profile in sorted(PROFILE_ACCOUNTS.of(state)):
+        for backoff in get_profile_account(profile, state).backoffs:
             if backoff.repo and backoff.cause in BASE_FAULTS and backoff.is_in_force(now):
                 yield profile, backoff.cause, backoff.repo
 
@@ -95,9 +100,11 @@ def _find_waiting_issue(profile: str, repo: RepoId, work: Work) -> IssueId | Non
     for item in sorted(known.id for known in work.all_open_items if known.id.repo == repo):
         if not is_in_backlog(item, work):
             continue
-        if lacks_label(item, state) and not is_requested(item, profile, state):
+        if lacks_required_label(item, state) and not is_run_requested(item, profile, state):
             continue
         status = work.get_status(item)
-        if status is Status.READY or (status is Status.IN_REVIEW and pull_to_repair(item, state)):
+        if status is Status.READY or (
+            status is Status.IN_REVIEW and find_pull_to_repair(item, state)
+        ):
             return item
     return None

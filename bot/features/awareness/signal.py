@@ -3,7 +3,7 @@
 from enum import StrEnum
 
 from bot.frozen import dataclass
-from bot.state.tables import FeatureTable, unless_newer
+from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.vocabulary import Instant, IssueId
 
 
@@ -103,5 +103,5 @@ class Quiet:
     by: str
 
 
-QUIET = FeatureTable("quiet", IssueId, tuple[Quiet, ...], carried=unless_newer)
+QUIET = FeatureTable("quiet", IssueId, tuple[Quiet, ...], carried=prefer_new_item_row)
 """The rules that are silenced at an item. Expired entries are not removed."""

@@ -10,7 +10,7 @@ from bot.orchestrator.say.wording import day, end_of, listed, minute
 from bot.record.fact import IdleObserved
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import FOREVER, Instant, IssueId
 
@@ -51,7 +51,7 @@ def _silence(message: SilenceConfirmed, audience: Audience) -> str:
     return say.silence_confirmed(
         rule=message.rule,
         name=name,
-        master=message.item in masters(audience.state),
+        master=message.item in find_master_issues(audience.state),
         until=end_of(message.until),
         undo=f"/ecos unsilence {message.rule} {audience.short(message.item)}",
     )

@@ -25,15 +25,15 @@ from bot.record.kind import kind
 from bot.record.link import Link, Origin
 from bot.record.message import Message
 from bot.state import table
-from bot.state.feature_tables.agents import is_mute
+from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.claims import closed_by, is_promised
-from bot.state.feature_tables.joint_runs import MEMBERS, has_state, list_members
-from bot.state.feature_tables.silence import silent_until
-from bot.state.keys import item_key
+from bot.state.feature_tables.claims import is_declared_by_done, list_issues_closed_by
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, has_state, list_pull_members
+from bot.state.feature_tables.silence import get_silence_end
+from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.state.repo_settings import closes_issues
-from bot.state.visibility import may_know
+from bot.state.repo_settings import should_close_issues
+from bot.state.visibility import may_readers_know
 from bot.text.links import in_pull_request
 from bot.text.templates import Texts
 from bot.vocabulary import Instant, IssueId, ItemState, Permission, Relation
@@ -80,9 +80,11 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
         if not _is_unchanged(issue, at, state) or not adoption.adopted(issue.repo, state):
             continue
         yield CloseMerged(issue, at)
-        speaks = silent_until(issue, state) <= situation.now and not _by_github(pull, issue, state)
+        speaks = get_silence_end(issue, state) <= situation.now and not _by_github(
+            pull, issue, state
+        )
         if speaks and reply_limit.has_room(issue, situation):
-            named = pull if may_know(state, pull.repo, issue.repo) else None
+            named = pull if may_readers_know(state, pull.repo, issue.repo) else None
             yield Reply(issue, (ClosedByMerge(named),))
 
 
@@ -94,7 +96,7 @@ def _stated_closings(
         work = build_work_for_readers(state, None)
         for issue in seen.issues:
             record = state.links.get(Link(inbound.item.id, Relation.CLOSES, issue))
-            unlinked = record is not None and not record.stands
+            unlinked = record is not None and not record.is_in_effect
             if (
                 issue in state.items
                 and not unlinked
@@ -107,14 +109,16 @@ def _promised(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
     """The pull requests named in ``done`` that are newly named or newly on the default branch, with their issues."""
     before = changes.before
     after = changes.after
-    links = {*table.changed(before.links, after.links)}
-    for pull in {*changes.faces, *BRANCHES.changed(before, after)}:
-        links.update(Link(pull, Relation.CLOSES, issue) for issue in closed_by(pull, after))
+    links = {*table.find_changed_keys(before.links, after.links)}
+    for pull in {*changes.faces, *BRANCHES.find_changed_keys(before, after)}:
+        links.update(
+            Link(pull, Relation.CLOSES, issue) for issue in list_issues_closed_by(pull, after)
+        )
 
     def holds(link: Link, state: State) -> bool:
         pull = state.items.get(link.source)
         merged = pull is not None and pull.state is ItemState.MERGED
-        return merged and is_promised(link, state) and is_done(link.source, state)
+        return merged and is_declared_by_done(link, state) and is_done(link.source, state)
 
     for link in sorted(one for one in links if one.relation is Relation.CLOSES):
         if holds(link, after) and not holds(link, before):
@@ -125,9 +129,12 @@ def _list_joined(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
     """List the issues whose commit is newly on the default branch, if their pull request's description lacks them."""
     before = changes.before
     after = changes.after
-    members = (MEMBERS.of(after).get(issue) for issue in MEMBERS.changed(before, after))
+    members = (
+        JOINT_RUN_MEMBERS.of(after).get(issue)
+        for issue in JOINT_RUN_MEMBERS.find_changed_keys(before, after)
+    )
     newly_joined = {member.pull for member in members if member and member.pull}
-    for pull in sorted({*changes.faces, *BRANCHES.changed(before, after), *newly_joined}):
+    for pull in sorted({*changes.faces, *BRANCHES.find_changed_keys(before, after), *newly_joined}):
         landed_before = _list_landed_members(pull, before)
         for issue in _list_landed_members(pull, after):
             if issue not in landed_before and not _by_github(pull, issue, after):
@@ -136,7 +143,7 @@ def _list_joined(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
 
 def _list_landed_members(pull: IssueId, state: State) -> list[IssueId]:
     has_landed = has_state(pull, ItemState.MERGED, state) and is_done(pull, state)
-    return list(list_members(pull, state)) if has_landed else []
+    return list(list_pull_members(pull, state)) if has_landed else []
 
 
 def _by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
@@ -153,7 +160,9 @@ def _is_unchanged(issue: IssueId, at: Instant, state: State) -> bool:
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     for pull in carried_by(inbound, state):
-        yield from map(item_key, (*closed_by(pull, state), *list_members(pull, state)))
+        yield from map(
+            make_item_key, (*list_issues_closed_by(pull, state), *list_pull_members(pull, state))
+        )
 
 
 async def _ask(asked: Asked, asking: Asking) -> Answers:
@@ -166,7 +175,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     homes = {
         repo: (one.installation, one.snapshot.name)
         for repo, one in state.repositories.items()
-        if one.installation is not None and closes_issues(state, one.snapshot)
+        if one.installation is not None and should_close_issues(state, one.snapshot)
     }
     named = await _left_by_github(merge, asked, asking) if homes else []
     issues = [one for one in named if one.repo in homes][:MOST]
@@ -179,7 +188,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     }
     issues = [one for one in issues if rights[one.repo].covers(Permission.TRIAGE)]
     asked.wanted.update(
-        item_key(one) for issue in issues for one in find_status_inputs(issue, state)
+        make_item_key(one) for issue in issues for one in find_status_inputs(issue, state)
     )
     return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
 
@@ -195,7 +204,7 @@ async def _left_by_github(merge: ItemWritten, asked: Asked, asking: Asking) -> l
     if body is None:
         return []
     grammar = name_lookup.grammar_of(state, asked.app, where)
-    mute = (body,) if is_mute(merge.item.author, merge.item.id.repo, state) else ()
+    mute = (body,) if is_unregistered_bot(merge.item.author, merge.item.id.repo, state) else ()
     look = TextRequest((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
     reading = (await asking.look(look)).readings.get(body, SILENT)
     named = set[IssueId]()

@@ -31,7 +31,7 @@ def _infer_for_pull(clues: PullClues, situation: Situation) -> LinksInferred | N
     pull = state.items.get(clues.pull.id)
     if pull is None or pull.title not in clues.titles:
         return None  # The title was erased, or a newer one is about to arrive.
-    earlier = [*graph.inferred_proofs(state, pull.id)]
+    earlier = [*graph.find_inferred_proofs(state, pull.id)]
     earlier_rights = {proof.provenance.right for _, proof in earlier}
     current_right = situation.right(pull.author.id, pull.id.repo)
     right = max((current_right, *earlier_rights), key=attrgetter("value"))
@@ -89,5 +89,8 @@ def _describe(fact: LinksInferred, log: LogText) -> str:
     return f"the pull request of {who(fact.provenance)} implies {links}"
 
 
-FOLD = Fold(LinksInferred, lambda branch, fact, index, now: graph.infer_links(branch, fact, index))
+FOLD = Fold(
+    LinksInferred,
+    lambda branch, fact, index, now: graph.replace_inferred_links(branch, fact, index),
+)
 SENTENCE = LogDescription(LinksInferred, _describe)

@@ -22,11 +22,11 @@ from bot.record.kind import kind
 from bot.record.listed import PageListed
 from bot.record.observed import HeadSeen
 from bot.record.snapshots import Branches
-from bot.state.events import state_of
+from bot.state.events import get_item_state
 from bot.state.feature_tables.branches import BRANCHES, BranchesObserved
-from bot.state.feature_tables.claims import closed_by
+from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.fold.facts import Fold
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, IssueRef, ItemKind, ItemState
 
@@ -58,13 +58,13 @@ def observed(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _kept(item: IssueId, branches: Branches, state: State) -> Branches | None:
-    is_open = state_of(state, item) is ItemState.OPEN
+    is_open = get_item_state(state, item) is ItemState.OPEN
     if branches.merged_at:
         return branches if branches.base or is_open else None
     if is_open:
         return branches
     # A late webhook may show a merged pull request as open, so the stored branches stay.
-    is_merged = state_of(state, item) is ItemState.MERGED
+    is_merged = get_item_state(state, item) is ItemState.MERGED
     return BRANCHES.of(state).get(item) if is_merged else None
 
 
@@ -129,7 +129,7 @@ def unknown(item: IssueId, audience: Audience) -> LookDue | None:
     """A lookup for an open pull request that closes issues, if its base is still unknown."""
     state = audience.state
     lacks = state.items[item].is_open_pull and item not in BRANCHES.of(state)
-    needed = lacks and item.repo not in state.imports and closed_by(item, state)
+    needed = lacks and item.repo not in state.imports and list_issues_closed_by(item, state)
     return LookDue(item) if needed else None
 
 
@@ -153,7 +153,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         ref = IssueRef(one.repository, one.item.id.number)
         if (branches := await branches_of(send, one.installation, ref)) is not None:
             found.append(BranchesSeen(one.item.id, branches))
-            asked.wanted.update(map(item_key, closed_by(one.item.id, asked.state)))
+            asked.wanted.update(map(make_item_key, list_issues_closed_by(one.item.id, asked.state)))
     return tuple(found), ()
 
 
@@ -188,4 +188,4 @@ def _sentence(fact: BranchesObserved, log: LogText) -> str:
 
 FOLD = Fold(BranchesObserved, _fold)
 SENTENCE = LogDescription(BranchesObserved, _sentence)
-NEEDS = Needs(lambda inbound, state: map(item_key, carried_by(inbound, state)), ask=_ask)
+NEEDS = Needs(lambda inbound, state: map(make_item_key, carried_by(inbound, state)), ask=_ask)

@@ -18,7 +18,7 @@ from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.observed import Hindrance
 from bot.record.text import Span
 from bot.state import keys
-from bot.state.feature_tables.waivers import WAIVED
+from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
 from bot.text.escape import QUOTE_LIMIT
 from bot.vocabulary import Instant, IssueId, ItemKind, Permission
@@ -84,11 +84,11 @@ def waived(
 
 def reads(item: IssueId, state: State) -> Iterator[str]:
     """The keys that :func:`waived` reads besides that of ``item``."""
-    return map(keys.item_key, find_merge_inputs(item, state))
+    return map(keys.make_item_key, find_merge_inputs(item, state))
 
 
 def withdrawn(item: IssueId, by: Provenance, known: State) -> tuple[WaiverWithdrawn, ...]:
-    return (WaiverWithdrawn(item, by),) if item in WAIVED.of(known) else ()
+    return (WaiverWithdrawn(item, by),) if item in WAIVERS.of(known) else ()
 
 
 def _waive(command: Waive, speaker: Speaker, situation: Situation) -> Answer:

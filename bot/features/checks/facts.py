@@ -11,7 +11,7 @@ from bot.record.kind import kind
 from bot.record.link import Provenance
 from bot.record.text import Span
 from bot.state import graph
-from bot.state.feature_tables.waivers import WAIVED, Waiver
+from bot.state.feature_tables.waivers import WAIVERS, Waiver
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -88,11 +88,11 @@ class QueueChanged(Fact):
 
 def _waive(branch: State, fact: DependenciesWaived, index: Index, now: Instant) -> None:
     waiver = Waiver(fact.targets, fact.provenance, fact.at, fact.reason, fact.body)
-    WAIVED.put(branch, fact.item, waiver, index)
+    WAIVERS.put(branch, fact.item, waiver, index)
 
 
 def _withdraw(branch: State, fact: WaiverWithdrawn, index: Index, now: Instant) -> None:
-    WAIVED.drop(branch, fact.item, index)
+    WAIVERS.drop(branch, fact.item, index)
 
 
 def _want(branch: State, fact: CheckWanted, index: Index, now: Instant) -> None:
@@ -100,7 +100,7 @@ def _want(branch: State, fact: CheckWanted, index: Index, now: Instant) -> None:
         own = branch.own.get((fact.item, aspect))
         if own is not None:
             branch.own = branch.own.set((fact.item, aspect), replace(own, text=""))
-            graph.touch(branch, fact.item, index)
+            graph.bump_item_version(branch, fact.item, index)
 
 
 def _queue(branch: State, fact: QueueChanged, index: Index, now: Instant) -> None:

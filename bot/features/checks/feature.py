@@ -15,15 +15,15 @@ from bot.orchestrator.feature import Feature
 from bot.orchestrator.rules.command_table import LinkGuard
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
-from bot.state.feature_tables.waivers import WAIVED
-from bot.state.kept import Kept
+from bot.state.feature_tables.waivers import WAIVERS
+from bot.state.kept import MaintainedAspect
 
 CHECKS = Feature(
     rows=(*ROWS, PLAN),
     meanings=(*MEANINGS, PLAN_MEANING),
     link_guards=(LinkGuard(link_guards.guarded, link_guards.keys_for, link_guards.places_for),),
     folds=FOLDS,
-    tables=(WAIVED, QUEUED),
+    tables=(WAIVERS, QUEUED),
     wordings=(*WORDINGS, PLAN_WORDING, link_guards.WORDING, regrouping.WORDING),
     sentences=SENTENCES,
     writes=tuple(
@@ -43,7 +43,10 @@ CHECKS = Feature(
         )
         for aspect in (CHECK, QUEUE_CHECK)
     ),
-    kept=tuple(Kept(aspect, lambda done: done.text is not None) for aspect in (CHECK, QUEUE_CHECK)),
+    kept=tuple(
+        MaintainedAspect(aspect, lambda done: done.text is not None)
+        for aspect in (CHECK, QUEUE_CHECK)
+    ),
     rules=(asked,),
     needs=(NEEDS,),
     works=(FurtherChecks,),

@@ -17,7 +17,7 @@ from bot.record.action import Refresh
 from bot.record.inbound import Inbound, LookDue, SweepDue, TextDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
-from bot.state.cycles import find_cycles, onward
+from bot.state.cycles import find_cycles, make_successor_function
 from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, is_on_side_branch
 from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, Relation, RepoId
@@ -110,7 +110,7 @@ def _in_cycles(items: set[IssueId], state: State) -> Iterator[IssueId]:
 
 
 def _steps(state: State, item: IssueId) -> Iterator[IssueId]:
-    for target in onward(state, Relation.DEPENDS_ON)(item):
+    for target in make_successor_function(state, Relation.DEPENDS_ON)(item):
         known = state.items.get(target)
         if known is not None and known.state is ItemState.OPEN:
             yield target

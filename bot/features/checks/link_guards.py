@@ -18,8 +18,8 @@ from bot.record.link import Link, LinkDeclined
 from bot.record.message import Message
 from bot.state import keys
 from bot.state.model import State
-from bot.state.repo_settings import level_of
-from bot.state.visibility import may_know
+from bot.state.repo_settings import get_check_level
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import CheckLevel, IssueId, ItemKind, ItemState, Permission, Relation, RepoId
 from bot.work.graph import find_reachable, list_proofs_from_source
 from bot.work.grounds import find_merge_inputs
@@ -50,7 +50,7 @@ def held(link: Link, where: RepoId, state: State) -> list[IssueId]:
 def _find_held_below(regrouped: Sequence[IssueId], where: RepoId, state: State) -> list[IssueId]:
     """Find the gated pull requests that wait, and that a new role of the ``regrouped`` items could free."""
     if not regrouped or not any(
-        level_of(state, repo) is CheckLevel.GATE for repo in state.repositories
+        get_check_level(state, repo) is CheckLevel.GATE for repo in state.repositories
     ):
         return []
     pulls = _select_gated(find_items_below(regrouped, state), where, state)
@@ -61,9 +61,9 @@ def _select_gated(items: Iterable[IssueId], where: RepoId, state: State) -> list
     return [
         pull
         for pull in dict.fromkeys(items)
-        if level_of(state, pull.repo) is CheckLevel.GATE
+        if get_check_level(state, pull.repo) is CheckLevel.GATE
         and state.repositories[pull.repo].installation is not None
-        and may_know(state, pull.repo, where)
+        and may_readers_know(state, pull.repo, where)
         and (known := state.items.get(pull)) is not None
         and known.kind is ItemKind.PULL_REQUEST
         and known.state is not ItemState.MERGED
@@ -73,7 +73,7 @@ def _select_gated(items: Iterable[IssueId], where: RepoId, state: State) -> list
 def _waiting(link: Link, state: State) -> Iterator[IssueId]:
     """The items that wait because of ``link``, their parts, and the pull requests that close these."""
     record = state.links.get(link)
-    if record is None or not (record.confirmed or list_proofs_from_source(link, state)):
+    if record is None or not (record.is_confirmed or list_proofs_from_source(link, state)):
         return
     work = build_work_for_readers(state, None)
     for start in _waiters(link, work):
@@ -115,14 +115,14 @@ def keys_for(
     """The keys that a decision reads if it may remove ``links``, or give ``regrouped`` another role."""
     if below := _find_held_below(regrouped, where, state):
         for start in (*regrouped, *below):
-            yield from map(keys.item_key, find_merge_inputs(start, state))
+            yield from map(keys.make_item_key, find_merge_inputs(start, state))
     for link in links:
         pulls = held(link, where, state)
         if not pulls:
             continue
         inputs = (item for pull in pulls for item in find_merge_inputs(pull, state))
         for item in (link.source, link.target, *inputs):
-            yield keys.item_key(item)
+            yield keys.make_item_key(item)
 
 
 def places_for(

@@ -13,7 +13,7 @@ from bot.orchestrator.say.plan_order import Step, is_pull, merge_order
 from bot.orchestrator.say.wording import listed
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted
-from bot.state.cycles import Path
+from bot.state.cycles import ItemPath
 from bot.text.mentions import Mention
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, Permission
@@ -98,12 +98,12 @@ def _step(step: Step, audience: Audience, *, free: bool = False) -> str:
     )
 
 
-def _path(path: Path, audience: Audience) -> Markdown:
+def _path(path: ItemPath, audience: Audience) -> Markdown:
     more = [Markdown("…")] if len(path) > NAMES else []
     return Markdown(" → ").join([*map(audience.name, path[:NAMES]), *more])
 
 
-def _half(path: Path, audience: Audience) -> Markdown:
+def _half(path: ItemPath, audience: Audience) -> Markdown:
     """The open rest of a partly merged cycle, in merge order: each item needs the next one on the path."""
     left = [one for one in reversed(path) if audience.open(one)]
     names = Markdown(", ").join(map(audience.name, left[:NAMES]))

@@ -43,7 +43,9 @@ def find_items_below(regrouped: Iterable[IssueId], state: State) -> Iterator[Iss
     ):
         yield item
         yield from (
-            link.source for link in state.links_at(item) if link.relation is Relation.CLOSES
+            link.source
+            for link in state.list_links_in_effect(item)
+            if link.relation is Relation.CLOSES
         )
 
 

@@ -105,10 +105,10 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     match inbound:
         case CheckAsked(source) if source.repository is not None:
             for pull in _pulls(inbound, source.repository.id, state):
-                yield keys.item_key(pull)
+                yield keys.make_item_key(pull)
                 yield from reads(pull, state)
         case ItemWritten(item=written, head=str(head)):
-            yield from map(keys.item_key, on_commit(written.id.repo, head, state))
+            yield from map(keys.make_item_key, on_commit(written.id.repo, head, state))
         case _:
             pass
     lane = lane_of(inbound)
@@ -122,11 +122,11 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
             closers = {*closing(link.source, state)}
             changed |= {link.source, *closers}
             if closers:
-                yield keys.item_key(link.source)
+                yield keys.make_item_key(link.source)
     for item in beside(changed, state):
         commit = state.heads.get(item, "")
         before = merging(item, state) if item in QUEUED.of(state) else ()
-        yield from map(keys.item_key, (item, *on_commit(item.repo, commit, state), *before))
+        yield from map(keys.make_item_key, (item, *on_commit(item.repo, commit, state), *before))
 
 
 def _people(inbound: Inbound, state: State) -> Iterator[Actor]:

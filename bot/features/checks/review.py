@@ -10,10 +10,15 @@ from bot.orchestrator.say.plan_order import Step, merge_order
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.deliveries import DELIVERIES, Delivery
-from bot.state.feature_tables.merges import find_merge
-from bot.state.feature_tables.repairs import is_agents, issue_of, open_requests, repair_of
-from bot.state.feature_tables.runs import Blame, blame_failure, head_runs
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.merges import find_merge_request
+from bot.state.feature_tables.repairs import (
+    find_issue_for_repair,
+    get_repair_state,
+    is_agent_pull,
+    list_open_repair_requests,
+)
+from bot.state.feature_tables.runs import Blame, blame_failure, list_head_runs
 from bot.state.model import State
 from bot.text.markdown.strip import without_markup
 from bot.vocabulary import IssueId, Language, TextId
@@ -55,14 +60,14 @@ def _describe_pull(step: Step, audience: Audience, language: Language, *, is_sto
     """``is_stopped``: merging the pull requests before it is not enough."""
     pull = step.item
     state = audience.state
-    runs = head_runs(pull, state)
+    runs = list_head_runs(pull, state)
     branches = BRANCHES.of(state).get(pull)
     head = find_head(pull, state)
     delivered = _list_delivered_commits(pull, state)
     is_tested = any(head in commits for commits in delivered)
     return {
         "item": audience.describe(pull),
-        "by": repair_of(pull, state).maker or f"@{state.items[pull].author.login}",
+        "by": get_repair_state(pull, state).maker or f"@{state.items[pull].author.login}",
         "head": head or None,
         "has_untested_commits": bool(head and delivered) and not is_tested,
         "has_unread_push": any(head in commits and head != commits[-1] for commits in delivered),
@@ -75,8 +80,8 @@ def _describe_pull(step: Step, audience: Audience, language: Language, *, is_sto
         "stopped": is_stopped,
         "waits_for": [_describe_wait(wait, audience) for wait in step.waits],
         "unknown_dependencies": step.unread,
-        "changes_requested": bool(open_requests(pull, state)),
-        "repairable": is_agents(pull, state) and issue_of(pull, state) is not None,
+        "changes_requested": bool(list_open_repair_requests(pull, state)),
+        "repairable": is_agent_pull(pull, state) and find_issue_for_repair(pull, state) is not None,
         "issues": [
             _describe_issue(issue, pull, audience) for issue in _list_issues(pull, audience)
         ],
@@ -87,14 +92,14 @@ def _list_delivered_commits(pull: IssueId, state: State) -> list[list[str]]:
     """List the commits that runners pushed to ``pull``: for each issue that has some, the oldest first."""
     by_issue = (
         [delivery.commit for delivery in deliveries if delivery.pull == pull]
-        for deliveries in DELIVERIES.of(state).values()
+        for deliveries in RUNNER_DELIVERIES.of(state).values()
     )
     return [commits for commits in by_issue if commits]
 
 
 def _describe_merge(pull: IssueId, state: State, language: Language) -> Json | None:
     """Describe the request to merge ``pull``. ``words`` follow the name of the pull request."""
-    found = find_merge(pull, state)
+    found = find_merge_request(pull, state)
     if found is None:
         return None
     request, pinned = found
@@ -131,7 +136,7 @@ def _list_issues(pull: IssueId, audience: Audience) -> list[IssueId]:
 
 
 def _describe_issue(issue: IssueId, pull: IssueId, audience: Audience) -> Json:
-    deliveries = DELIVERIES.of(audience.state).get(issue, ())
+    deliveries = RUNNER_DELIVERIES.of(audience.state).get(issue, ())
     return {
         "item": audience.describe(issue),
         "criteria": audience.tasks(issue, compute_progress(issue, audience.work).criteria),

@@ -35,11 +35,11 @@ from bot.record.inbound import (
 from bot.record.link import Origin
 from bot.state import table as window
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.waivers import WAIVED
-from bot.state.imports import SCANS, progress
+from bot.state.feature_tables.waivers import WAIVERS
+from bot.state.imports import SCANS, get_import_progress
 from bot.state.model import State
-from bot.state.repo_settings import level_of
-from bot.state.visibility import may_know
+from bot.state.repo_settings import get_check_level
+from bot.state.visibility import may_readers_know
 from bot.text.templates import Markdown
 from bot.vocabulary import CheckLevel, Duration, Instant, IssueId, ItemKind, Relation
 from bot.work.closing import determine_issue_closers
@@ -65,7 +65,7 @@ def wanted(action: Refresh, audience: Audience) -> CheckRun | None:
     pulls = _merging(action, commit, state)
     merged = pulls if action.aspect == QUEUE_CHECK else ()
     found = [findings(one, audience, merged) for one in pulls]
-    level = level_of(state, item.repo)
+    level = get_check_level(state, item.repo)
     own = state.own.get((item, action.aspect))
     kept = own.details.get(CheckKept) if own else None
     written = kept is not None and kept.commit == commit
@@ -106,8 +106,10 @@ def rested(action: Refresh, context: Context) -> Instant:
     """A check waits until an import has read its pull request for links: before that, it would pass."""
     state = context.state
     item = action.item
-    known = progress(state, item.repo)
-    unread = known is not None and BODIES not in known.read and item.number in known.bodies
+    known = get_import_progress(state, item.repo)
+    unread = (
+        known is not None and BODIES not in known.finished_lists and item.number in known.bodies
+    )
     unasked = item.repo in state.imports and item.repo in SCANS.of(state)
     return Instant(context.now + LOOK_AGAIN if unread or unasked else 0)
 
@@ -169,22 +171,22 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
     before = changed.before
     after = changed.after
     yield from changed.again
-    for table in (WAIVED, QUEUED):
-        yield from table.changed(before, after)
-    yield from (one for one in BRANCHES.changed(before, after) if one in after.heads)
-    for origin in window.changed(before.statements, after.statements):
+    for table in (WAIVERS, QUEUED):
+        yield from table.find_changed_keys(before, after)
+    yield from (one for one in BRANCHES.find_changed_keys(before, after) if one in after.heads)
+    for origin in window.find_changed_keys(before.statements, after.statements):
         if _says(before, origin) != _says(after, origin):
             yield origin.item
-    heads = {*window.changed(before.heads, after.heads)}
+    heads = {*window.find_changed_keys(before.heads, after.heads)}
     yield from heads
     for item in heads:
         yield from _sharing(item, before)  # They no longer share their commit with ``item``.
-    for item in window.changed(before.items, after.items):
+    for item in window.find_changed_keys(before.items, after.items):
         was = before.items.get(item)
         now = after.items.get(item)
         if now is not None and (was is None or was.body != now.body):
             yield item
-    for item, aspect in window.changed(before.own, after.own):
+    for item, aspect in window.find_changed_keys(before.own, after.own):
         if aspect in (CHECK, QUEUE_CHECK):
             yield item
     for moved in changed.moved:
@@ -201,7 +203,7 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
                     yield one
     if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
         for (item, aspect), own in after.own.items():
-            hidden = not all(may_know(after, repo, item.repo) for repo in own.names)
+            hidden = not all(may_readers_know(after, repo, item.repo) for repo in own.names)
             if aspect in (CHECK, QUEUE_CHECK) and hidden:
                 yield item
 

@@ -4,8 +4,8 @@ from collections.abc import Iterable
 
 from bot.frozen import replace
 from bot.record.snapshots import BaseRun, RunSnapshot
-from bot.state.feature_tables.branches import BRANCHES, based_on
-from bot.state.feature_tables.runs import RUNS, home
+from bot.state.feature_tables.branches import BRANCHES, list_base_pulls
+from bot.state.feature_tables.runs import CI_RUNS, make_repository_item_id
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
 
@@ -23,10 +23,10 @@ def has_side_base(pull: IssueId, state: State) -> bool:
 
 def list_base_runs(pull: IssueId, state: State) -> list[RunSnapshot]:
     """Return the newest results on the base. Those of a side branch are known only through its pull request."""
-    table = RUNS.of(state)
+    table = CI_RUNS.of(state)
     if has_side_base(pull, state):
-        return [run for below in based_on(pull, state) for run in table.get(below, ())]
-    return [run for run in table.get(home(pull.repo), ()) if run.on_default]
+        return [run for below in list_base_pulls(pull, state) for run in table.get(below, ())]
+    return [run for run in table.get(make_repository_item_id(pull.repo), ()) if run.on_default]
 
 
 def compare_with_base(run: RunSnapshot, base_runs: Iterable[RunSnapshot]) -> RunSnapshot:

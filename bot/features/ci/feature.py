@@ -4,11 +4,11 @@ from bot.features.ci import rerun, results
 from bot.features.ci.descriptions import DESCRIPTIONS
 from bot.features.ci.worker import ResultWatcher
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.runs import RUNS
+from bot.state.feature_tables.runs import CI_RUNS
 
 CI = Feature(
     folds=results.FOLDS,
-    tables=(RUNS,),
+    tables=(CI_RUNS,),
     sentences=DESCRIPTIONS,
     writes=(rerun.WRITE,),
     receipts=(rerun.RECEIPT,),

@@ -20,11 +20,11 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.record.snapshots import RunKind
-from bot.state.feature_tables.repairs import is_agents
-from bot.state.feature_tables.runs import RUNS, Blame, blame_failure, failed_runs
-from bot.state.fold.receipts import Receipt
+from bot.state.feature_tables.repairs import is_agent_pull
+from bot.state.feature_tables.runs import CI_RUNS, Blame, blame_failure, list_failed_head_runs
+from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
-from bot.state.pending import Pending
+from bot.state.pending import PendingAction
 from bot.vocabulary import Index, Instant, IssueId
 
 AFTER_MERGE = 3_000
@@ -52,9 +52,9 @@ class Rerun(Action):
 def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
     """Return the runs of ``pull`` to start again, each with its time."""
     planned: dict[RerunDue, Instant] = {}
-    if not is_agents(pull, state) or not adopted(pull.repo, state):
+    if not is_agent_pull(pull, state) or not adopted(pull.repo, state):
         return planned
-    for run in failed_runs(pull, state):
+    for run in list_failed_head_runs(pull, state):
         if run.kind is not RunKind.WORKFLOW:
             continue
         blame = blame_failure(run)
@@ -102,20 +102,22 @@ def _read_attempt(body: object) -> int:
     return parse(body, WorkflowRun, "a workflow run").run_attempt
 
 
-def _note_answer(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _note_answer(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
     action = pending.action
     assert isinstance(action, Rerun), "the receipt is for no other action"
-    if runs := RUNS.of(branch).get(action.item):
+    if runs := CI_RUNS.of(branch).get(action.item):
         noted = (
             replace(run, rerun_refused=done.status >= 400)
             if (run.id, run.attempt) == (action.run, action.attempt)
             else run
             for run in runs
         )
-        RUNS.put(branch, action.item, tuple(noted), index)
+        CI_RUNS.put(branch, action.item, tuple(noted), index)
 
 
-RECEIPT = Receipt(Rerun, _note_answer)
+RECEIPT = ReceiptHandler(Rerun, _note_answer)
 WRITE = WriteKind(
     action=Rerun,
     target=place("rerun"),

@@ -23,10 +23,14 @@ from bot.record.inbound import (
 )
 from bot.record.kind import kind
 from bot.state import keys
-from bot.state.feature_tables.branches import based_on
-from bot.state.feature_tables.claims import closed_by
-from bot.state.feature_tables.joint_runs import MEMBERS, find_time_of_basis, list_needed_pulls
-from bot.state.feature_tables.runs import RUNS, RunObserved, home
+from bot.state.feature_tables.branches import list_base_pulls
+from bot.state.feature_tables.claims import list_issues_closed_by
+from bot.state.feature_tables.joint_runs import (
+    JOINT_RUN_MEMBERS,
+    find_last_dependency_merge_time,
+    list_needed_pulls,
+)
+from bot.state.feature_tables.runs import CI_RUNS, RunObserved, make_repository_item_id
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
@@ -54,7 +58,7 @@ class ResultsDue(FeatureInbound):
 def _store_run(branch: State, fact: RunObserved, index: Index | None, now: Instant) -> None:
     item = fact.item
     run = fact.run
-    known = RUNS.of(branch).get(item, ())
+    known = CI_RUNS.of(branch).get(item, ())
     newest = [run, *(other for other in known if _line(other) != _line(run))]
     if item.number:
         newest = [other for other in newest if other.commit == run.commit]
@@ -63,15 +67,15 @@ def _store_run(branch: State, fact: RunObserved, index: Index | None, now: Insta
         last = max((other.at for other in on_default), default=0)
         early = sorted((other for other in newest if not other.on_default), key=lambda run: run.at)
         newest = [*(other for other in on_default if other.at > last - UNUSED), *early[-EARLY:]]
-    RUNS.put(branch, item, tuple(sorted(newest, key=_line)), index)
+    CI_RUNS.put(branch, item, tuple(sorted(newest, key=_line)), index)
 
 
 def _drop_runs(branch: State, fact: RunsOutdated, index: Index, now: Instant) -> None:
     """Move the runs to the repository: the pull request may be reopened, or get that commit back."""
-    for run in RUNS.of(branch).get(fact.item, ()):
+    for run in CI_RUNS.of(branch).get(fact.item, ()):
         if not run.on_default:
-            _store_run(branch, RunObserved(home(fact.item.repo), run), None, now)
-    RUNS.drop(branch, fact.item, index)
+            _store_run(branch, RunObserved(make_repository_item_id(fact.item.repo), run), None, now)
+    CI_RUNS.drop(branch, fact.item, index)
 
 
 FOLDS = (Fold(RunObserved, _store_run), Fold(RunsOutdated, _drop_runs))
@@ -94,13 +98,13 @@ def _place_run(run: RunSnapshot, ran: WorkflowRan, state: State) -> Iterator[Fac
     for item in _find_places(ran, state):
         if item in state.items and item not in state.heads:
             yield HeadObserved(item, run.commit)
-        if _is_newer(run, RUNS.of(state).get(item, ())):
+        if _is_newer(run, CI_RUNS.of(state).get(item, ())):
             yield RunObserved(item, _adapt_to_pull(run, item, state) if item.number else run)
 
 
 def update_results(pull: IssueId, state: State) -> tuple[Fact, ...]:
     """Return the facts that bring the results of ``pull`` up to date with its newest commit and its base."""
-    table = RUNS.of(state)
+    table = CI_RUNS.of(state)
     head = state.heads.get(pull)
     stored = table.get(pull, ())
     facts: list[Fact] = []
@@ -110,7 +114,7 @@ def update_results(pull: IssueId, state: State) -> tuple[Fact, ...]:
     if head is None:
         return tuple(facts)
     runs = {_line(run): run for run in stored}
-    for holder in (home(pull.repo), *_find_pulls(pull.repo, head, state)):
+    for holder in (make_repository_item_id(pull.repo), *_find_pulls(pull.repo, head, state)):
         for run in table.get(holder, ()):
             if run.commit == head and _is_newer(run, runs.values()):
                 runs[_line(run)] = _adapt_to_pull(run, pull, state)
@@ -130,7 +134,7 @@ def _adapt_to_pull(run: RunSnapshot, pull: IssueId, state: State) -> RunSnapshot
 
 def _note_basis(run: RunSnapshot, pull: IssueId, state: State) -> RunSnapshot:
     """Note in a failure when the pull requests were merged that ``pull`` was built on."""
-    return replace(run, basis=find_time_of_basis(pull, state)) if run.failed else run
+    return replace(run, basis=find_last_dependency_merge_time(pull, state)) if run.failed else run
 
 
 def _is_newer(run: RunSnapshot, known: Iterable[RunSnapshot]) -> bool:
@@ -156,7 +160,7 @@ def _find_places(ran: WorkflowRan, state: State) -> list[IssueId]:
         item = state.items.get(pull)
         if pull not in state.heads and item is not None and item.state is ItemState.OPEN:
             pulls.append(pull)
-    return pulls if pulls and not ran.run.on_default else [*pulls, home(repo)]
+    return pulls if pulls and not ran.run.on_default else [*pulls, make_repository_item_id(repo)]
 
 
 def _line(run: RunSnapshot) -> tuple[int, bool, str]:
@@ -169,19 +173,19 @@ def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
     match inbound:
         case WorkflowRan():
             for place in _find_places(inbound, state):
-                read += place, home(place.repo), *based_on(place, state)
+                read += place, make_repository_item_id(place.repo), *list_base_pulls(place, state)
         case ItemWritten(item=item, head=str(head)) if state.heads.get(item.id) != head:
-            read.append(home(item.id.repo))
+            read.append(make_repository_item_id(item.id.repo))
         case ResultsDue(pull):
             twins = _find_pulls(pull.repo, state.heads.get(pull, ""), state)
-            read += home(pull.repo), *twins, *based_on(pull, state)
+            read += make_repository_item_id(pull.repo), *twins, *list_base_pulls(pull, state)
         case _:
             pass
-    if MEMBERS.of(state):  # Only pull requests of joint runs build on others.
+    if JOINT_RUN_MEMBERS.of(state):  # Only pull requests of joint runs build on others.
         for pull in filter(None, (lane_of(inbound), *read)):
             if needed := list_needed_pulls(pull, state):
-                read += *needed, *closed_by(pull, state)
-    return map(keys.item_key, read)
+                read += *needed, *list_issues_closed_by(pull, state)
+    return map(keys.make_item_key, read)
 
 
 NEEDS = Needs(_list_keys, ask=examine_failure)

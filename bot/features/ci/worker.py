@@ -8,9 +8,9 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
-from bot.state.feature_tables.joint_runs import MEMBERS
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.repairs import REPAIRS
-from bot.state.feature_tables.runs import RUNS, failed_runs
+from bot.state.feature_tables.runs import CI_RUNS, list_failed_head_runs
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId
 
@@ -34,9 +34,9 @@ class ResultWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(RUNS.of)
+        changed = context.watch(CI_RUNS.of)
         context.watch(REPAIRS.of, changed)
-        context.watch(MEMBERS.of, changed)
+        context.watch(JOINT_RUN_MEMBERS.of, changed)
         context.watch(lambda state: state.heads, changed)
         context.watch(lambda _: context.upgrading, changed)
         while True:
@@ -82,12 +82,12 @@ class ResultWatcher(FeatureWorker):
 def _find_candidates(state: State) -> list[IssueId]:
     """Find the pull requests that fail, or whose newest commit has results elsewhere."""
     holders = Counter[tuple[int, str]]()
-    for item, runs in RUNS.of(state).items():
+    for item, runs in CI_RUNS.of(state).items():
         holders.update({(item.repo, run.commit) for run in runs})
     candidates = []
     for pull, head in state.heads.items():
-        own_runs = RUNS.of(state).get(pull, ())
+        own_runs = CI_RUNS.of(state).get(pull, ())
         own = int(any(run.commit == head for run in own_runs))
-        if holders[pull.repo, head] > own or failed_runs(pull, state):
+        if holders[pull.repo, head] > own or list_failed_head_runs(pull, state):
             candidates.append(pull)
     return sorted(candidates)

@@ -10,7 +10,7 @@ from bot.features.claims.facts import ClaimExtended
 from bot.features.claims.inbounds import ClaimInterrupted
 from bot.features.claims.messages import ClaimEnding
 from bot.record.action import Reply
-from bot.state.feature_tables.claims import CLAIMS, Claim, Stage
+from bot.state.feature_tables.claims import CLAIMS, Claim, ClaimStage
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId
 
@@ -20,7 +20,7 @@ Period = tuple[Instant, Instant]
 def extension(interrupted: ClaimInterrupted, state: State) -> tuple[ClaimExtended, ...]:
     """Time before the last sign of life does not count, and none counts twice."""
     claim = CLAIMS.of(state).get(interrupted.item)
-    if claim is None or claim.until is None:
+    if claim is None or claim.expires_at is None:
         return ()
     upto = _counted(claim)
     lost = 0
@@ -37,9 +37,9 @@ def missed(item: IssueId, state: State, absences: Iterable[Period]) -> tuple[Per
     if home is not None and home.absence is not None and home.absence.ended is not None:
         absences = (*absences, (home.absence.began, home.absence.ended))
     periods = tuple(period for period in absences if period[1] > _counted(claim))
-    if not periods or claim.until is None:
+    if not periods or claim.expires_at is None:
         return ()
-    unwarned = claim.stage is Stage.ENDING and _is_warning_unsent(item, state)
+    unwarned = claim.stage is ClaimStage.ENDING and _is_warning_unsent(item, state)
     return periods if claim.holder.agent or unwarned else ()
 
 

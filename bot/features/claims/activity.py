@@ -23,18 +23,18 @@ from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten,
 from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
-from bot.state.events import state_of
+from bot.state.events import get_item_state
 from bot.state.feature_tables.claims import (
     CLAIMS,
-    Marked,
-    Stage,
-    closers,
-    deciding_pull,
-    marked,
+    ClaimStage,
+    StoredMarks,
+    find_closing_items,
+    find_closing_pull,
+    get_stored_marks,
 )
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, IssueRef, ItemKind, ItemState, Relation
 
 LINKED = 50
@@ -82,7 +82,7 @@ def _looked_up(situation: Situation) -> Iterator[Fact]:
     """Record "not planned" for a fetched issue, so that a dropped one does not count as done."""
     for seen in situation.observed.items:
         if seen.item is not None and situation.known.items.get(seen.item.id) == seen.item:
-            known = marked(seen.item.id, situation.known)
+            known = get_stored_marks(seen.item.id, situation.known)
             if known.marks.not_planned != seen.not_planned:
                 marks = replace(known.marks, not_planned=seen.not_planned)
                 yield MarksObserved(seen.item.id, replace(known, marks=marks))
@@ -91,8 +91,8 @@ def _looked_up(situation: Situation) -> Iterator[Fact]:
 def _given_up(written: CommentWritten, state: State) -> Iterator[Fact]:
     """If a comment's webhook is the first to show an issue as dropped, record that, so it never counts as done."""
     item = written.item.id
-    known = marked(written.item.id, state)
-    closed = state_of(state, item) is ItemState.CLOSED and written.item.updated_at >= known.at
+    known = get_stored_marks(written.item.id, state)
+    closed = get_item_state(state, item) is ItemState.CLOSED and written.item.updated_at >= known.at
     if written.not_planned and closed and not known.marks.not_planned:
         yield MarksObserved(item, replace(known, marks=replace(known.marks, not_planned=True)))
 
@@ -103,7 +103,7 @@ def _concerned(item: ItemSnapshot, state: State) -> list[IssueId]:
         return [item.id]
     links = (one for one in state.links_of.get(item.id, ()) if one.source == item.id)
     named = dict.fromkeys(one.target for one in links if one.relation is not Relation.DEPENDS_ON)
-    return [one for one in named if may_know(state, item.id.repo, one.repo)][:LINKED]
+    return [one for one in named if may_readers_know(state, item.id.repo, one.repo)][:LINKED]
 
 
 def _pushed_for(pushed: Pushed) -> list[IssueId]:
@@ -114,7 +114,7 @@ def _pushed_for(pushed: Pushed) -> list[IssueId]:
 def _alive(items: list[IssueId], by: Actor, state: State) -> Iterator[Fact]:
     for item in items:
         claim = CLAIMS.of(state).get(item)
-        if claim is not None and claim.holder.has_account(by.login):
+        if claim is not None and claim.holder.has_login(by.login):
             yield ClaimRenewed(item)
 
 
@@ -125,7 +125,7 @@ def _addressed(items: list[IssueId], written: CommentWritten, state: State) -> I
     for item in items:
         claim = CLAIMS.of(state).get(item)
         if claim is not None and origin.item in (item, claim.pull):
-            own = claim.holder.has_account(by.login) and (by.bot or not claim.holder.agent)
+            own = claim.holder.has_login(by.login) and (by.bot or not claim.holder.agent)
             if not own:
                 yield HolderAddressed(item, origin, by.login)
 
@@ -134,30 +134,30 @@ def _issue(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
     state = situation.known
     item = written.item.id
     claim = CLAIMS.of(state).get(item)
-    known = marked(item, state)
-    closed = state_of(state, item) is not ItemState.OPEN
+    known = get_stored_marks(item, state)
+    closed = get_item_state(state, item) is not ItemState.OPEN
     person = claim.holder.login if claim and not claim.holder.agent else None
     now = _marked(written, known, person, situation)
     if closed:
         now = replace(now, ours=())  # Whoever stays assigned holds the issue if it is reopened.
     if now != known:
         yield MarksObserved(item, now)
-    if (closed or now.theirs) and has_lapses(item, state):
+    if (closed or now.manual_assignees) and has_lapses(item, state):
         yield LapsesCleared(item)
     if claim is None:
         return
-    if closed or (claim.stage is Stage.DONE and written.change is ItemChange.REOPENED):
-        pull = deciding_pull(item, state) if closed else None
+    if closed or (claim.stage is ClaimStage.DONE and written.change is ItemChange.REOPENED):
+        pull = find_closing_pull(item, state) if closed else None
         yield ClaimEnded(item, End.MERGED if pull and not pull.is_open_pull else End.CLOSED)
-    elif now.theirs:
+    elif now.manual_assignees:
         yield ClaimEnded(item, End.ASSIGNED)
     elif person is not None and person not in now.ours:  # somebody unassigned the holder
         yield ClaimEnded(item, End.REMOVED)
 
 
 def _marked(
-    written: ItemWritten, known: Marked, holder: str | None, situation: Situation
-) -> Marked:
+    written: ItemWritten, known: StoredMarks, holder: str | None, situation: Situation
+) -> StoredMarks:
     """The newest marks. An assignment is ecos's if ecos made it last, or is about to make it for the ``holder``."""
     login = written.assignee
     marks = written.marks
@@ -174,9 +174,9 @@ def _marked(
     by_ecos = written.source.sender.id == situation.me
     stands = login in known.marks.assignees
     if login and stands and login in marks.assignees and (current or not by_ecos):
-        return known.owning(login, by_ecos)
+        return known.set_assigned_by_ecos(login, by_ecos)
     if login and current and not stands:
-        return known.owning(login, by_ecos and login == holder)
+        return known.set_assigned_by_ecos(login, by_ecos and login == holder)
     return known
 
 
@@ -184,17 +184,17 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     match inbound:
         case CommentWritten() | ItemWritten():
             if inbound.item.kind is ItemKind.PULL_REQUEST:
-                yield from map(item_key, _concerned(inbound.item, state))
+                yield from map(make_item_key, _concerned(inbound.item, state))
             elif inbound.item.state is not ItemState.OPEN and inbound.item.id in CLAIMS.of(state):
-                yield from map(item_key, closers(inbound.item.id, state))
+                yield from map(make_item_key, find_closing_items(inbound.item.id, state))
         case Pushed():
-            yield from map(item_key, _pushed_for(inbound))
+            yield from map(make_item_key, _pushed_for(inbound))
         case StaffingChanged(offers):
-            yield from (item_key(one.item) for one in offers)
+            yield from (make_item_key(one.item) for one in offers)
         case WorkCalled() | ClaimDue():
-            yield from map(item_key, closers(inbound.item, state))
+            yield from map(make_item_key, find_closing_items(inbound.item, state))
             if isinstance(inbound, WorkCalled) and inbound.pull is not None:
-                yield item_key(inbound.pull)
+                yield make_item_key(inbound.pull)
         case _:
             pass
 
@@ -203,7 +203,7 @@ async def _ask(asked: Asked, asking: Asking) -> tuple[tuple[Detail, ...], tuple[
     written = asked.inbound
     if not isinstance(written, ItemWritten) or asked.own is None or not written.source.repository:
         return (), ()
-    known = marked(written.item.id, asked.state)
+    known = get_stored_marks(written.item.id, asked.state)
     if known.at != written.item.updated_at or written.marks in (None, known.marks):
         return (), ()
     ref = IssueRef(written.source.repository.name, written.item.id.number)

@@ -7,10 +7,10 @@ from typing import ClassVar
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.record.policy import AgentRules
-from bot.state.feature_tables.agents import PROFILES, profiles
-from bot.state.feature_tables.approvals import awaits_approval
-from bot.state.feature_tables.claims import TERMINAL, Holder, marked
-from bot.state.feature_tables.run_requests import is_requested, lacks_label
+from bot.state.feature_tables.agents import PROFILES, build_roster
+from bot.state.feature_tables.approvals import needs_approval
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder, get_stored_marks
+from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.state.model import State
 from bot.text.skills import digest
 from bot.vocabulary import IssueId
@@ -40,12 +40,12 @@ class Barriers:
     """For one worker, in one state. People and the terminal have none. ``capacity`` is ``None`` without a limit."""
 
     def __init__(self, worker: Holder, state: State) -> None:
-        is_agent = worker.agent and worker != TERMINAL
+        is_agent = worker.agent and worker != TERMINAL_HOLDER
         self.rules = rules = state.policy.agent_rules if is_agent else AgentRules()
         self._state = state
         self._screens = rules.label or rules.approve_filed
         self._agent = worker.agent
-        profile = profiles(state).get(worker.agent) if rules.obey_roster else None
+        profile = build_roster(state).get(worker.agent) if rules.obey_roster else None
         self.capacity = profile.capacity if profile else None
         self._own = {digest(skill) for skill, _ in profile.skills} if profile else set()
         self._named = {*skill_names(state)} if rules.obey_roster else set()
@@ -95,13 +95,13 @@ class RunnerBarriers(Barriers):
 
 def policy_barrier(item: IssueId, state: State, agent: str = "") -> Barrier | None:
     """What keeps ``agent`` from ``item`` whatever its skills. Without a name, that of any agent."""
-    if lacks_label(item, state) and not is_requested(item, agent, state):
+    if lacks_required_label(item, state) and not is_run_requested(item, agent, state):
         return Barrier.NO_LABEL
     return _find_approval_barrier(item, state)
 
 
 def _find_approval_barrier(item: IssueId, state: State) -> Barrier | None:
-    return Barrier.UNAPPROVED if awaits_approval(item, state) else None
+    return Barrier.UNAPPROVED if needs_approval(item, state) else None
 
 
 def skill_names(state: State) -> dict[str, str]:
@@ -112,5 +112,5 @@ def skill_names(state: State) -> dict[str, str]:
 
 def required_skills(item: IssueId, named: Collection[str], state: State) -> frozenset[str]:
     """Digests. A plain label counts if it is among the ``named`` skills."""
-    marks = marked(item, state).marks
+    marks = get_stored_marks(item, state).marks
     return frozenset((*marks.skills, *(label for label in marks.labels if label in named)))

@@ -29,9 +29,9 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import MistakeKind, MistakeNoted, NotRun
 from bot.record.observed import Hindrance
 from bot.record.snapshots import Actor, RepositorySnapshot
-from bot.state.feature_tables.agents import Consent, agent_named
+from bot.state.feature_tables.agents import Consent, find_agent_by_name
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.text.skills import label_digest
@@ -170,7 +170,9 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     claim = CLAIMS.of(state).get(item)
     if verb is Verb.RELEASE and claim and claim.holder.agent and speaker.is_before(claim.began):
         return Answer(NotRun(Hindrance.OVERRULED, verb.value))
-    if claim and claim.holder.has_name_of(by):  # A comment does not name the agent's instance.
+    if claim and claim.holder.is_same_agent_or_person(
+        by
+    ):  # A comment does not name the agent's instance.
         by = replace(by, instance=claim.holder.instance)
     token = claim.token if claim and claim.holder.is_same(by) else None
     duration = command.duration if isinstance(command, Claim) else None
@@ -179,7 +181,7 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     call = WorkCalled(
         item, Verb.RENEW if verb is Verb.CLAIM and token else verb, by, token, duration
     )
-    its_user = claim is not None and claim.holder.has_account(by.login)
+    its_user = claim is not None and claim.holder.has_login(by.login)
     done = act(call, state, situation.now, maintainer=its_user or right.covers(Permission.MAINTAIN))
     if isinstance(done, WorkRefused):
         return Answer(done)
@@ -197,7 +199,7 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
 
 def _barrier(call: WorkCalled, situation: Situation) -> Barrier | None:
     """For an agent's bot account. A decision sees only the claims of its item, so other capacities are not checked."""
-    state = situation.known.branch()
+    state = situation.known.create_branch()
     state.app = situation.observed.app  # A slice of the state does not include the App.
     barriers = Barriers(call.by, state)
     return Barrier.PAUSED if barriers.capacity == 0 else barriers.at(call.item)
@@ -206,7 +208,7 @@ def _barrier(call: WorkCalled, situation: Situation) -> Barrier | None:
 def _reads(command: OnIssue, here: IssueId | None, state: State) -> Iterator[str]:
     home = state.repositories.get(here.repo) if here else None
     item = item_named(command.target, here, home.snapshot, state) if here and home else None
-    return map(item_key, find_status_inputs(item, state) if item else ())
+    return map(make_item_key, find_status_inputs(item, state) if item else ())
 
 
 def _elsewhere(
@@ -233,7 +235,7 @@ def _describe_consent(command: Agent) -> Subject:
 
 
 def _consent(command: Agent, speaker: Speaker, situation: Situation) -> Answer:
-    agent = agent_named(command.name, situation.known)
+    agent = find_agent_by_name(command.name, situation.known)
     by = speaker.provenance
     if speaker.origin is None:
         return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="agent"))

@@ -8,7 +8,7 @@ from bot.record.comment import anchor
 from bot.record.fact import Fact
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Scalar, Transition
-from bot.state.feature_tables.claims import CLAIMS, Stage
+from bot.state.feature_tables.claims import CLAIMS, ClaimStage
 from bot.work.events import compute_work_transition
 
 CHANGED = "claim.changed"
@@ -52,9 +52,9 @@ def _of_fact(fact: Fact, step: Transition) -> Iterator[Change]:
     data = {"holder": str(claim.holder)}
     match fact:
         case ItemClaimed():
-            yield Change(CHANGED, item, data=data | {"status": Stage.CLAIMED.value})
+            yield Change(CHANGED, item, data=data | {"status": ClaimStage.CLAIMED.value})
         case ClaimStaged(_, status) | ClaimEnded(_, status):
-            inbox = None if status in (Stage.DONE, End.RELEASED) else claim.holder.inbox
+            inbox = None if status in (ClaimStage.DONE, End.RELEASED) else claim.holder.inbox
             yield Change(CHANGED, item, data=data | {"status": status.value}, inbox=inbox)
         case HolderAddressed(_, origin, login):
             data |= {"by": login, "comment": anchor(origin.comment)}

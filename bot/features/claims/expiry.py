@@ -14,20 +14,20 @@ from bot.record.inbound import Inbound
 from bot.record.leaving import ThreadLeft
 from bot.record.message import Message
 from bot.record.payload import Received
-from bot.state.feature_tables.agents import agent_named, user_of
+from bot.state.feature_tables.agents import find_agent_by_name, find_consenting_user
 from bot.state.feature_tables.claims import (
     CLAIMS,
-    TERMINAL,
+    TERMINAL_HOLDER,
     Claim,
+    ClaimStage,
     Holder,
-    Stage,
-    closers,
-    deciding_pull,
+    find_closing_items,
+    find_closing_pull,
 )
-from bot.state.feature_tables.repairs import is_unrepaired
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.repairs import has_unrepaired_cause
+from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
-from bot.state.pending import is_ahead
+from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import DAY, Duration, Instant, IssueId
 from bot.work.status import is_workable
 
@@ -52,7 +52,7 @@ def checked(inbound: Inbound, situation: Situation) -> Decision:
     now = situation.now
     facts = changes(inbound, state, now)
     message = _notice(facts[0], CLAIMS.of(state)[item], now) if facts else None
-    may_write = adopted(item.repo, state) and silent_until(item, state) <= now
+    may_write = adopted(item.repo, state) and get_silence_end(item, state) <= now
     return Decision(facts, (Reply(item, (message,)),) if message and may_write else ())
 
 
@@ -61,8 +61,10 @@ def _notice(change: Fact, claim: Claim, now: Instant) -> Message | None:
     if claim.holder.agent:
         return None
     match change:
-        case ClaimStaged(stage=Stage.ENDING) if claim.until is not None and now < claim.until:
-            return ClaimEnding(claim.holder.login, claim.until)
+        case ClaimStaged(stage=ClaimStage.ENDING) if (
+            claim.expires_at is not None and now < claim.expires_at
+        ):
+            return ClaimEnding(claim.holder.login, claim.expires_at)
         case ClaimEnded(end=End.EXPIRED | End.UNMERGED as end):
             return ClaimLost(claim.holder.login, expired=end is End.EXPIRED)
         case _:
@@ -74,20 +76,21 @@ def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
     claim = CLAIMS.of(state).get(due.item)
     if claim is None:
         return ()
-    pull = deciding_pull(item, state)
+    pull = find_closing_pull(item, state)
     if pull is not None and not pull.is_open_pull:
         return (ClaimEnded(item, End.MERGED),)
     if not is_workable(item, state):
         return (ClaimEnded(item, End.CLOSED),)
     if not _registered(claim.holder, state):
         return (ClaimEnded(item, End.REMOVED),)
-    if claim.repairs and any(
-        one == claim.pull and is_unrepaired(one, state) for one in closers(item, state)
+    if claim.is_repairing and any(
+        one == claim.pull and has_unrepaired_cause(one, state)
+        for one in find_closing_items(item, state)
     ):
         return _in_time(due, claim, now)
     if pull is not None:
-        in_review = (claim.stage, claim.pull) == (Stage.IN_REVIEW, pull.id)
-        return () if in_review else (ClaimStaged(item, Stage.IN_REVIEW, pull.id),)
+        in_review = (claim.stage, claim.pull) == (ClaimStage.IN_REVIEW, pull.id)
+        return () if in_review else (ClaimStaged(item, ClaimStage.IN_REVIEW, pull.id),)
     if claim.pull is not None:
         return _after_review(item, claim.holder, claim.pull, state)
     return _in_time(due, claim, now)
@@ -97,37 +100,37 @@ def _in_time(due: ClaimDue, claim: Claim, now: Instant) -> tuple[Fact, ...]:
     """What the time changes: first the holder is warned, then the claim expires."""
     item = due.item
     wake = next_time(claim)
-    if is_ahead(claim.seen, now):
+    if is_beyond_clock_skew(claim.seen, now):
         return (ClaimRenewed(item),)
     if wake is None or now < wake:
         return ()
-    if claim.stage is Stage.CLAIMED:
-        return (ClaimStaged(item, Stage.ENDING, claim.pull),)
+    if claim.stage is ClaimStage.CLAIMED:
+        return (ClaimStaged(item, ClaimStage.ENDING, claim.pull),)
     return (ClaimEnded(item, End.EXPIRED),) if due.may_expire else ()
 
 
 def _after_review(item: IssueId, holder: Holder, pull: IssueId, state: State) -> tuple[Fact, ...]:
     """The claim continues if the pull request was somebody else's, or no longer closes ``item``."""
-    closed = state.items.get(pull) if pull in closers(item, state) else None
-    if closed is not None and holder.may_be(closed.author):
+    closed = state.items.get(pull) if pull in find_closing_items(item, state) else None
+    if closed is not None and holder.may_be_author(closed.author):
         return (ClaimEnded(item, End.UNMERGED),)
-    return ClaimStaged(item, Stage.CLAIMED), ClaimRenewed(item)
+    return ClaimStaged(item, ClaimStage.CLAIMED), ClaimRenewed(item)
 
 
 def _registered(holder: Holder, state: State) -> bool:
-    if not holder.agent or holder == TERMINAL:
+    if not holder.agent or holder == TERMINAL_HOLDER:
         return True
-    agent = agent_named(holder.agent, state)
-    return bool(agent and (not agent.user or user_of(agent, state)))
+    agent = find_agent_by_name(holder.agent, state)
+    return bool(agent and (not agent.user or find_consenting_user(agent, state)))
 
 
 def next_time(claim: Claim) -> Instant | None:
     """The holder is warned when a fifth of its time is left."""
-    if claim.stage is Stage.DONE:
+    if claim.stage is ClaimStage.DONE:
         return Instant(claim.seen + DAY)  # The claim ends even if GitHub never closes the issue.
-    if claim.until is None or claim.stage is Stage.ENDING:
-        return claim.until
-    return Instant(claim.until - claim.lasting // 5)
+    if claim.expires_at is None or claim.stage is ClaimStage.ENDING:
+        return claim.expires_at
+    return Instant(claim.expires_at - claim.lasting // 5)
 
 
 class ClaimWatcher(FeatureWorker):
@@ -179,7 +182,9 @@ class ClaimWatcher(FeatureWorker):
                 if not context.has_read(Instant(0) if claim.holder.agent else wake, item.repo):
                     due = ClaimDue(item, may_expire=False)
                     now = Instant(wake - 1)
-                elif claim.stage is Stage.CLAIMED and now - max(wake, claim.extended_at) > LATE:
+                elif (
+                    claim.stage is ClaimStage.CLAIMED and now - max(wake, claim.extended_at) > LATE
+                ):
                     return ClaimInterrupted(item, ((wake, now),))
         return due if changes(due, state, now) else None
 

@@ -10,20 +10,20 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Origin
 from bot.record.policy import Agent
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES, Consent
-from bot.state.feature_tables.approvals import APPROVALS, approval_of
+from bot.state.feature_tables.approvals import APPROVALS, find_current_approval
 from bot.state.feature_tables.claims import (
     CLAIMS,
-    LAPSES,
+    EXPIRED_CLAIM_COUNTS,
     MARKS,
-    TERMINAL,
+    TERMINAL_HOLDER,
     Claim,
+    ClaimStage,
     Holder,
-    Marked,
-    Stage,
-    marked,
+    StoredMarks,
+    get_stored_marks,
 )
 from bot.state.feature_tables.holds import QUESTIONS, RELEASES, Question
-from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_label
+from bot.state.feature_tables.run_requests import RUN_REQUESTS, lacks_required_label
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -82,7 +82,7 @@ class ClaimExtended(Fact):
 @kind("claim-staged")
 class ClaimStaged(Fact):
     item: IssueId
-    stage: Stage
+    stage: ClaimStage
     pull: IssueId | None = None
     how: TextId | None = None
 
@@ -134,7 +134,7 @@ class HolderAddressed(Fact):
 @kind("marks-observed")
 class MarksObserved(Fact):
     item: IssueId
-    marked: Marked
+    marked: StoredMarks
 
 
 @kind("agent-registered")
@@ -162,12 +162,14 @@ def _claim(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None
 
 
 def _own(branch: State, item: IssueId, holder: Holder, ours: bool, index: Index) -> None:
-    MARKS.put(branch, item, marked(item, branch).owning(holder.login, ours), index)
+    MARKS.put(
+        branch, item, get_stored_marks(item, branch).set_assigned_by_ecos(holder.login, ours), index
+    )
 
 
 def _renew(branch: State, fact: ClaimRenewed, index: Index, now: Instant) -> None:
     if claim := CLAIMS.of(branch).get(fact.item):
-        stage = Stage.CLAIMED if claim.stage is Stage.ENDING else claim.stage
+        stage = ClaimStage.CLAIMED if claim.stage is ClaimStage.ENDING else claim.stage
         renewed = replace(claim, lasting=fact.lasting or claim.lasting, seen=now, stage=stage)
         renewed = replace(renewed, extra=Duration(0), extended_at=Instant(0))
         CLAIMS.put(branch, fact.item, renewed, index)
@@ -190,7 +192,7 @@ def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
     if (
         claim
         and fact.end in (End.ASSIGNED, End.CLOSED)
-        and claim.holder.login in marked(fact.item, branch).marks.assignees
+        and claim.holder.login in get_stored_marks(fact.item, branch).marks.assignees
         and not claim.holder.agent
     ):
         # A person who gets help from another assignee, or has finished, stays assigned.
@@ -200,20 +202,22 @@ def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
     if claim and fact.end is End.EXPIRED:
         LAPSED.put(branch, fact.item, claim, index)
     if fact.end is End.EXPIRED:
-        LAPSES.put(branch, fact.item, LAPSES.of(branch).get(fact.item, 0) + 1, index)
-    by_agent = claim is not None and claim.holder.agent and claim.holder != TERMINAL
+        EXPIRED_CLAIM_COUNTS.put(
+            branch, fact.item, EXPIRED_CLAIM_COUNTS.of(branch).get(fact.item, 0) + 1, index
+        )
+    by_agent = claim is not None and claim.holder.agent and claim.holder != TERMINAL_HOLDER
     if fact.given_back and by_agent and branch.policy.agent_rules.max_releases:
         RELEASES.put(branch, fact.item, (*RELEASES.of(branch).get(fact.item, ()), now), index)
 
 
 def _clear(branch: State, fact: LapsesCleared, index: Index, now: Instant) -> None:
-    LAPSES.drop(branch, fact.item, index)
+    EXPIRED_CLAIM_COUNTS.drop(branch, fact.item, index)
     RELEASES.drop(branch, fact.item, index)
     LAPSED.discard(branch, fact.item)
 
 
 def has_lapses(item: IssueId, state: State) -> bool:
-    return item in LAPSES.of(state) or item in RELEASES.of(state)
+    return item in EXPIRED_CLAIM_COUNTS.of(state) or item in RELEASES.of(state)
 
 
 def _note(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
@@ -239,12 +243,16 @@ def _copied(asked: Question, copies: dict[TextId, TextId]) -> Question:
 
 def _mark(branch: State, fact: MarksObserved, index: Index, now: Instant) -> None:
     """An approval ends with its label, whoever sets that again. So does a request to run the issue."""
-    approved = approval_of(fact.item, branch)
-    had_label = not lacks_label(fact.item, branch)
+    approved = find_current_approval(fact.item, branch)
+    had_label = not lacks_required_label(fact.item, branch)
     MARKS.put(branch, fact.item, fact.marked, index)
-    if approved and not approval_of(fact.item, branch):
+    if approved and not find_current_approval(fact.item, branch):
         APPROVALS.drop(branch, fact.item, index)
-    if fact.item in RUN_REQUESTS.of(branch) and had_label and lacks_label(fact.item, branch):
+    if (
+        fact.item in RUN_REQUESTS.of(branch)
+        and had_label
+        and lacks_required_label(fact.item, branch)
+    ):
         RUN_REQUESTS.drop(branch, fact.item, index)
 
 

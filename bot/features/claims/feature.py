@@ -22,8 +22,8 @@ from bot.features.claims.teams import offers
 from bot.features.claims.texts import SENTENCES, WORDINGS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
-from bot.state.feature_tables.claims import HOLDING
-from bot.state.feature_tables.holds import HOLDS
+from bot.state.feature_tables.claims import CLAIM_TABLES
+from bot.state.feature_tables.holds import HOLD_TABLES
 
 CLAIMING = Feature(
     rows=ROWS,
@@ -39,8 +39,8 @@ CLAIMING = Feature(
         *offers.FOLDS,
     ),
     tables=(
-        *HOLDING,
-        *HOLDS,
+        *CLAIM_TABLES,
+        *HOLD_TABLES,
         filing.UNPLACED,
         filing.DISCOVERED,
         NOTES,

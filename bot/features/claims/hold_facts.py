@@ -12,11 +12,16 @@ from bot.record.message import Message
 from bot.record.payload import Done
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import Holder
-from bot.state.feature_tables.holds import QUESTIONS, Answer, Question, last_question
+from bot.state.feature_tables.holds import (
+    QUESTIONS,
+    Question,
+    QuestionAnswer,
+    find_unsettled_question,
+)
 from bot.state.fold.facts import Fold
-from bot.state.fold.receipts import Receipt
+from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
-from bot.state.pending import Pending
+from bot.state.pending import PendingAction
 from bot.vocabulary import CommentId, Index, Instant, IssueId, RepoId, TextId
 
 KEPT_QUESTIONS = 20
@@ -83,7 +88,7 @@ class QuestionAnswered(Fact):
     """The last question has this ``answer``, which may replace an edited one. ``None``: it is open again."""
 
     item: IssueId
-    answer: Answer | None
+    answer: QuestionAnswer | None
 
 
 @kind("question-settled")
@@ -191,7 +196,7 @@ def _answer(branch: State, fact: QuestionAnswered, index: Index, now: Instant) -
 
 
 def settle(branch: State, item: IssueId, index: Index) -> None:
-    if question := last_question(item, branch):
+    if question := find_unsettled_question(item, branch):
         _replace_last(branch, item, replace(question, settled=True), index)
 
 
@@ -200,9 +205,9 @@ def _lift(branch: State, fact: StopLifted, index: Index, now: Instant) -> None:
         AGENT_RUNS.put(branch, fact.item, replace(run, need=None), index)
 
 
-def _posted(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _posted(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     reply = pending.action
-    if isinstance(reply, Reply) and (question := last_question(reply.item, branch)):
+    if isinstance(reply, Reply) and (question := find_unsettled_question(reply.item, branch)):
         posts = (message for message in reply.messages if isinstance(message, QuestionPosted))
         if any(post.text == question.text for post in posts):
             _replace_last(branch, reply.item, replace(question, comment=done.comment), index)
@@ -215,4 +220,4 @@ FOLDS = (
     Fold(QuestionAnswered, _answer),
     Fold(QuestionSettled, lambda branch, fact, index, now: settle(branch, fact.item, index)),
 )
-RECEIPT = Receipt(Reply, _posted)
+RECEIPT = ReceiptHandler(Reply, _posted)

@@ -6,7 +6,7 @@ from bot.features.claims.barriers import policy_barrier
 from bot.features.claims.paths import PATHS, PathsSet, neighbours, overlapping
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Scalar, Transition
-from bot.state.feature_tables.approvals import approval_of
+from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import IssueId
 from bot.work.changes import find_touched_items
@@ -50,7 +50,11 @@ def _admitted(step: Transition) -> list[IssueId]:
         for item in {*find_touched_items(before, step.payload)}
         if item in before.items and item in after.items and not policy_barrier(item, after)
         if policy_barrier(item, before)
-        or (rules.skip_unreadable and approval_of(item, after) and not approval_of(item, before))
+        or (
+            rules.skip_unreadable
+            and find_current_approval(item, after)
+            and not find_current_approval(item, before)
+        )
     )
 
 

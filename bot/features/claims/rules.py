@@ -29,20 +29,24 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkDeclared, Provenance
-from bot.state.feature_tables.attempts import Need, need_of
+from bot.state.feature_tables.attempts import InterventionReason, find_intervention_reason
 from bot.state.feature_tables.claims import (
     CLAIMS,
-    TERMINAL,
+    TERMINAL_HOLDER,
     Claim,
-    Stage,
-    deciding_pull,
-    taken,
+    ClaimStage,
+    find_closing_pull,
+    find_taken_reason,
 )
-from bot.state.feature_tables.holds import Answer, excess_releases, open_question
-from bot.state.feature_tables.joint_runs import find_time_of_basis
-from bot.state.feature_tables.repairs import is_own_branch
+from bot.state.feature_tables.holds import (
+    QuestionAnswer,
+    find_open_question,
+    list_excess_release_times,
+)
+from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
+from bot.state.feature_tables.repairs import is_open_same_repo_pull
 from bot.state.model import State
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import (
     DAY,
     FOREVER,
@@ -72,7 +76,7 @@ def called(inbound: Inbound, situation: Situation) -> Decision:
         return Decision((AgentRegistered(inbound.name, inbound.agent), OperatorAnswered(())))
     if not isinstance(inbound, WorkCalled):
         return NOTHING
-    done = act(inbound, situation.known, situation.now, maintainer=inbound.by == TERMINAL)
+    done = act(inbound, situation.known, situation.now, maintainer=inbound.by == TERMINAL_HOLDER)
     if isinstance(done, WorkRefused):
         return Decision((OperatorAnswered((done,)),))
     actions = (filing.action_for(inbound),) if inbound.verb is Verb.FILE else ()
@@ -85,14 +89,14 @@ def act(
     """The facts that follow from ``call``. A ``maintainer`` may also release the claims of others."""
     done = _facts(call, state, now, maintainer) if call.item in state.items else Reason.NO_WORK
     if isinstance(done, Reason):
-        return WorkRefused(call.item, done, taken(call.item, state))
+        return WorkRefused(call.item, done, find_taken_reason(call.item, state))
     if call.verb is Verb.DONE:
         done += repairs.finished(call, state)
     if call.waits:
         done += repairs.postponed(call.item, state)
     if call.text and call.verb is not Verb.FILE:
         if len(NOTES.of(state).get(call.item, ())) >= MOST_NOTES:
-            return WorkRefused(call.item, Reason.NOTES_FULL, taken(call.item, state))
+            return WorkRefused(call.item, Reason.NOTES_FULL, find_taken_reason(call.item, state))
         return (NoteAdded(call.item, call.by, call.text), *done)
     return done
 
@@ -105,7 +109,7 @@ def forbidden(call: WorkCalled, work: Work, *, is_runner: bool = False) -> WorkR
         closes = claim is not None and claim.pull is None and call.pull is None
         unfinished = (
             closes
-            and deciding_pull(item, work.state) is None
+            and find_closing_pull(item, work.state) is None
             and work.find_reasons_against_closing(item)
         )
         return WorkRefused(item, Reason.UNFINISHED) if unfinished else None
@@ -117,7 +121,7 @@ def forbidden(call: WorkCalled, work: Work, *, is_runner: bool = False) -> WorkR
         and _builds_on_unmerged(call.pull, work.state)
     ):
         return WorkRefused(item, Reason.NOT_READY)
-    in_review = call.pull or (call.token and deciding_pull(item, work.state))
+    in_review = call.pull or (call.token and find_closing_pull(item, work.state))
     wanted = Status.IN_REVIEW if in_review else Status.READY
     if call.verb is not Verb.CLAIM or _is_person(call) or work.get_status(item) is wanted:
         return None
@@ -128,7 +132,7 @@ def forbidden(call: WorkCalled, work: Work, *, is_runner: bool = False) -> WorkR
 
 def _builds_on_unmerged(pull: IssueId, state: State) -> bool:
     """Only a runner has the code that such a pull request of a joint run needs."""
-    return find_time_of_basis(pull, state) == FOREVER
+    return find_last_dependency_merge_time(pull, state) == FOREVER
 
 
 def hindrances(item: IssueId, work: Work) -> list[WorkReason]:
@@ -141,11 +145,15 @@ def hindrances(item: IssueId, work: Work) -> list[WorkReason]:
 
 
 def _is_person(call: WorkCalled) -> bool:
-    return not call.by.agent or call.by == TERMINAL
+    return not call.by.agent or call.by == TERMINAL_HOLDER
 
 
 def holds(call: WorkCalled, claim: Claim | None) -> bool:
-    return claim is not None and claim.holder.has_name_of(call.by) and claim.token == call.token
+    return (
+        claim is not None
+        and claim.holder.is_same_agent_or_person(call.by)
+        and claim.token == call.token
+    )
 
 
 def lapsed(call: WorkCalled, state: State) -> Claim | None:
@@ -159,10 +167,10 @@ def resumable(call: WorkCalled, state: State) -> Claim | None:
     claim = lapsed(call, state)
     if claim is None or (obstacle := _obstacle(call, state, person=False)) is None:
         return claim
-    pull = deciding_pull(call.item, state)
-    if obstacle is not Reason.TAKEN or pull is None or not is_own_branch(pull.id, state):
+    pull = find_closing_pull(call.item, state)
+    if obstacle is not Reason.TAKEN or pull is None or not is_open_same_repo_pull(pull.id, state):
         return None
-    made = claim.precedes(pull.created_at) and claim.holder.may_be(pull.author)
+    made = claim.was_made_by_time(pull.created_at) and claim.holder.may_be_author(pull.author)
     return claim if made or pull.id == claim.pull else None
 
 
@@ -204,7 +212,7 @@ def _facts(
             by = Provenance(call.by.user, call.by.agent, Permission.TRIAGE)
             return (LinkDeclared(Link(call.pull, Relation.CLOSES, item), None, by, now),)
         case Verb.DONE if held:
-            staged = ClaimStaged(item, Stage.DONE, how=call.text if call.posted else None)
+            staged = ClaimStaged(item, ClaimStage.DONE, how=call.text if call.posted else None)
             return () if claim and claim.pull else (ClaimRenewed(item), staged)
         case Verb.RELEASE if held or (claim and maintainer):
             return (ClaimEnded(item, End.RELEASED if held else End.REMOVED, call.waits),)
@@ -221,29 +229,31 @@ def wait_version(item: IssueId, state: State) -> TextId | None:
     """
     if item in CLAIMS.of(state):
         return None
-    if question := open_question(item, state):
+    if question := find_open_question(item, state):
         return question.text
-    return TextId("") if need_of(item, state) is Need.STOPPED else None
+    return (
+        TextId("") if find_intervention_reason(item, state) is InterventionReason.STOPPED else None
+    )
 
 
 def _cleared(call: WorkCalled, state: State, now: Instant) -> Iterator[Fact]:
     """A person's claim or release ends each wait for a person."""
     if has_lapses(call.item, state):
         yield LapsesCleared(call.item)
-    if need_of(call.item, state) is Need.STOPPED:
+    if find_intervention_reason(call.item, state) is InterventionReason.STOPPED:
         yield StopLifted(call.item)
-    if open_question(call.item, state):
-        yield QuestionAnswered(call.item, Answer(call.by.login or str(call.by), now))
+    if find_open_question(call.item, state):
+        yield QuestionAnswered(call.item, QuestionAnswer(call.by.login or str(call.by), now))
 
 
 def _obstacle(call: WorkCalled, state: State, person: bool) -> Reason | None:
     """Why a claim is refused. Even an agent's own claim refuses it: another process may have the same name."""
     if not is_workable(call.item, state):
         return Reason.NO_WORK
-    if not person and call.item in masters(state):
+    if not person and call.item in find_master_issues(state):
         return Reason.MASTER
-    known = taken(call.item, state)
-    on_hold = open_question(call.item, state) or excess_releases(call.item, state)
+    known = find_taken_reason(call.item, state)
+    on_hold = find_open_question(call.item, state) or list_excess_release_times(call.item, state)
     if known is None and on_hold and not person:
         return Reason.NOT_READY
-    return None if known is None or (person and known.stage is Stage.STUCK) else Reason.TAKEN
+    return None if known is None or (person and known.stage is ClaimStage.STUCK) else Reason.TAKEN

@@ -24,20 +24,20 @@ from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.record.leaving import ThreadLeft
 from bot.state import table
-from bot.state.feature_tables.attempts import is_runners_claim
+from bot.state.feature_tables.attempts import is_claimed_by_runner
 from bot.state.feature_tables.claims import (
     CLAIMS,
     MARKS,
     Claim,
-    Stage,
-    deciding_pull,
-    marked,
-    taken,
+    ClaimStage,
+    find_closing_pull,
+    find_taken_reason,
+    get_stored_marks,
 )
-from bot.state.feature_tables.silence import silent_until
-from bot.state.kept import Kept
+from bot.state.feature_tables.silence import get_silence_end
+from bot.state.kept import MaintainedAspect
 from bot.state.model import State
-from bot.state.pending import is_ahead
+from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import Instant, IssueId
 from bot.work.endings import is_done
 from bot.work.status import is_workable
@@ -69,32 +69,38 @@ class Close(Action):
 def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
     before = CLAIMS.of(changes.before)
     after = CLAIMS.of(changes.after)
-    for item in sorted({*table.changed(before, after), *changes.again}):
+    for item in sorted({*table.find_changed_keys(before, after), *changes.again}):
         was = before.get(item)
         now = after.get(item)
         if item not in changes.after.items:
             continue
-        same = was.holder.has_name_of(now.holder) if was and now else was is now
+        same = was.holder.is_same_agent_or_person(now.holder) if was and now else was is now
         if not same or item in changes.again:
             for holder in (one.holder for one in (was, now) if one):
                 yield Refresh(item, CLAIM_LABEL) if holder.agent else Assign(item, holder.login)
-        elif was and now and now.stage is Stage.DONE and now != was:
+        elif was and now and now.stage is ClaimStage.DONE and now != was:
             yield Close(item, situation.now)
         if was and not now and _needs_comment(item, was, changes.after, situation.now):
             yield Reply(item, (FinishPosted(was.holder, was.how),))
-    for item in sorted(MARKS.changed(changes.before, changes.after)):
+    for item in sorted(MARKS.find_changed_keys(changes.before, changes.after)):
         if before.get(item) == after.get(item):  # An assignment may arrive after its claim ended.
-            late = {*marked(item, changes.after).ours} - {*marked(item, changes.before).ours}
+            late = {*get_stored_marks(item, changes.after).ours} - {
+                *get_stored_marks(item, changes.before).ours
+            }
             yield from (Assign(item, login) for login in sorted(late))
     if isinstance(inbound, ThreadLeft):
         # This includes an assignment whose removal is waiting because the thread is muted.
-        yield from (Assign(inbound.item, one) for one in marked(inbound.item, changes.after).ours)
+        yield from (
+            Assign(inbound.item, one) for one in get_stored_marks(inbound.item, changes.after).ours
+        )
 
 
 def _needs_comment(item: IssueId, ended: Claim, state: State, now: Instant) -> bool:
     """Whether `done` closed ``item``, and neither a pull request nor a person's command shows who did."""
-    finished = ended.stage is Stage.DONE and bool(ended.holder.agent) and is_done(item, state)
-    return finished and deciding_pull(item, state) is None and silent_until(item, state) <= now
+    finished = ended.stage is ClaimStage.DONE and bool(ended.holder.agent) and is_done(item, state)
+    return (
+        finished and find_closing_pull(item, state) is None and get_silence_end(item, state) <= now
+    )
 
 
 def _label(task: Task, action: Refresh, audience: Audience) -> Task:
@@ -102,7 +108,7 @@ def _label(task: Task, action: Refresh, audience: Audience) -> Task:
     state = audience.state
     item = action.item
     claim = CLAIMS.of(state).get(item)
-    labelled = bool(claim and claim.holder.agent) and not is_runners_claim(item, state)
+    labelled = bool(claim and claim.holder.agent) and not is_claimed_by_runner(item, state)
     present = labelled and adoption.adopted(item.repo, state)
     return replace(task, plan=Label(LABEL), present=present)
 
@@ -113,8 +119,12 @@ def _assignment(task: Task, action: Assign, audience: Audience) -> Task:
     item = action.item
     claim = CLAIMS.of(state).get(item)
     held = claim is not None and not claim.holder.agent and claim.holder.login == action.login
-    merged = (pull := deciding_pull(item, state)) is not None and not pull.is_open_pull
-    if action.login not in marked(item, state).ours or merged or not is_workable(item, state):
+    merged = (pull := find_closing_pull(item, state)) is not None and not pull.is_open_pull
+    if (
+        action.login not in get_stored_marks(item, state).ours
+        or merged
+        or not is_workable(item, state)
+    ):
         return task
     path = f"{thread_path(task)}/assignees"
     body = {"assignees": [action.login]}
@@ -124,10 +134,10 @@ def _assignment(task: Task, action: Assign, audience: Audience) -> Task:
 
 
 def _closing(task: Task, action: Close, audience: Audience) -> Task:
-    known = taken(action.item, audience.state)
+    known = find_taken_reason(action.item, audience.state)
     if (
         known is None
-        or known.stage is not Stage.DONE
+        or known.stage is not ClaimStage.DONE
         or audience.work.find_reasons_against_closing(action.item)
     ):
         return task
@@ -137,11 +147,13 @@ def _closing(task: Task, action: Close, audience: Audience) -> Task:
 def _after_webhooks(action: Close, context: Context) -> Instant:
     """Delay the closing, so that the webhook of a pull request opened just before `done` arrives first."""
     return Instant(
-        0 if is_ahead(action.at, context.now) else action.at + context.limits.roll_up_gap
+        0
+        if is_beyond_clock_skew(action.at, context.now)
+        else action.at + context.limits.roll_up_gap
     )
 
 
-KEPT = Kept(CLAIM_LABEL, stands)
+KEPT = MaintainedAspect(CLAIM_LABEL, stands)
 WRITES = (
     WriteKind(
         action=Refresh,

@@ -34,7 +34,7 @@ from bot.record.inbound import CheckAsked, Inbound
 from bot.record.policy import OWNERS_HOME, PATHS, Alias, FileKind
 from bot.state import table
 from bot.state.model import State
-from bot.state.repo_settings import aliases_before
+from bot.state.repo_settings import list_overriding_aliases
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Language
 
@@ -67,7 +67,9 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     heads = changes.after.heads
     known = changes.before.heads
     items = {
-        item for item in table.changed(known, heads) if item in known or not is_imported(inbound)
+        item
+        for item in table.find_changed_keys(known, heads)
+        if item in known or not is_imported(inbound)
     }
     if isinstance(inbound, CheckAsked):
         items |= {item for item, head in heads.items() if head == inbound.commit}
@@ -90,8 +92,9 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
     taken = {
         kind: tuple(
             row
-            for row in aliases_before(state, where, kind)
-            if (home := state.meant(row.repo)) and audience.may_name(home.snapshot.id)
+            for row in list_overriding_aliases(state, where, kind)
+            if (home := state.resolve_repository_name(row.repo))
+            and audience.may_name(home.snapshot.id)
         )
         for kind in kinds
     }

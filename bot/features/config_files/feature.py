@@ -5,7 +5,7 @@ from bot.features.config_files.watcher import FileWatcher
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
 from bot.record.action import Refresh
-from bot.state.kept import Kept
+from bot.state.kept import MaintainedAspect
 
 CONFIG_FILES = Feature(
     works=(FileWatcher,),
@@ -25,6 +25,6 @@ CONFIG_FILES = Feature(
             idle=idle,
         ),
     ),
-    kept=(Kept(CHECK, lambda done: done.text is not None),),
+    kept=(MaintainedAspect(CHECK, lambda done: done.text is not None),),
     last_rules=(due,),
 )

@@ -138,7 +138,7 @@ class FileWatcher(FeatureWorker):
             for repo, known in sorted(state.repositories.items()):
                 name = known.snapshot.name
                 place = FilePlace(repo, kind)
-                if known.installation is None or state.is_cut_off(known):
+                if known.installation is None or state.is_inaccessible(known):
                     continue
                 if kind is FileKind.OWNER and name.name.casefold() != OWNERS_HOME:
                     continue

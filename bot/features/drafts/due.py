@@ -15,7 +15,7 @@ from bot.record.draft import Engine, Purpose
 from bot.record.inbound import Inbound, InstallationChanged, ItemTransferred, RepositoryChanged
 from bot.state import table
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import DraftId, IssueId, TextId
 
 
@@ -23,7 +23,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     """Refresh each section that is affected by the changes."""
     known = before.known
     after = changes.after
-    items = sorted(table.changed(known.items, after.items))
+    items = sorted(table.find_changed_keys(known.items, after.items))
     rewritten = [item for item in items if _body(known, item) != _body(after, item)]
     moving = isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred))
     if not (rewritten or moving or changes.again) and known.tables is after.tables:
@@ -41,7 +41,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 def withdrawn(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
     """Close the proposal of an ended draft. Delete it if it may show an erased note, or will be proposed anew."""
     after = changes.after
-    for name in sorted(OPEN.changed(before.known, after)):
+    for name in sorted(OPEN.find_changed_keys(before.known, after)):
         ended = None if name in OPEN.of(after) else OPEN.of(before.known).get(name)
         if ended is None or ended.body is None:
             continue
@@ -70,7 +70,7 @@ def _affected(purpose: Purpose, changes: Changes, rewritten: list[IssueId]) -> l
     found = [
         one for one in changes.again if one in sections.of(after) or (one, aspect) in after.own
     ]
-    if changed := sorted(sections.changed(before, after)):
+    if changed := sorted(sections.find_changed_keys(before, after)):
         found += (
             one
             for one in changed
@@ -87,7 +87,7 @@ def _telling_too_much(purpose: Purpose, state: State) -> Iterator[IssueId]:
     """The sections that name something that may not be named there any more."""
     for item, section in sorted(SECTIONS[purpose].of(state).items(), key=itemgetter(0)):
         if (item, ASPECTS[purpose]) in state.own and not all(
-            may_know(state, repo, item.repo) for repo in section.names
+            may_readers_know(state, repo, item.repo) for repo in section.names
         ):
             yield item
 

@@ -40,14 +40,14 @@ from bot.record.link import Origin
 from bot.record.payload import Done
 from bot.record.text import Place
 from bot.state import graph
-from bot.state.feature_tables.approvals import Edit
+from bot.state.feature_tables.approvals import DescriptionEdit
 from bot.state.feature_tables.sessions import SESSIONS
-from bot.state.feature_tables.spent import spend
-from bot.state.fold.erasing import place_at
+from bot.state.feature_tables.spent import record_model_usage
+from bot.state.fold.erasing import convert_origin_to_place
 from bot.state.fold.facts import Fold
-from bot.state.fold.receipts import Receipt
+from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
-from bot.state.pending import DueErasure, Pending
+from bot.state.pending import DueErasure, PendingAction
 from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId
 
 
@@ -81,7 +81,7 @@ def _step(branch: State, fact: CrewAnswered, index: Index, now: Instant) -> None
         stands=fact.stands or known.stands,
     )
     OPEN.put(branch, fact.draft, stepped, index)
-    spend(branch, fact.spent, fact.booked, now)
+    record_model_usage(branch, fact.spent, fact.booked, now)
 
 
 def _quote(branch: State, fact: NotesQuoted, index: Index, now: Instant) -> None:
@@ -112,7 +112,10 @@ def _draft(branch: State, fact: Drafted, index: Index, now: Instant) -> None:
         return
     edits = known.edits
     if fact.by is not None:
-        edits = (*(one for one in edits if one.by != fact.by.by), Edit(fact.at, fact.by.by))
+        edits = (
+            *(one for one in edits if one.by != fact.by.by),
+            DescriptionEdit(fact.at, fact.by.by),
+        )
     drafted = replace(
         known,
         edits=edits,
@@ -178,7 +181,12 @@ def _end(branch: State, fact: DraftEnded, index: Index, now: Instant) -> None:
     if known.quotes:
         _erase(branch, fact.draft, place_of(fact.draft, known.item), index)
         if known.comment is not None:  # the webhooks of edits contain the notes too
-            _erase(branch, fact.draft, place_at(Origin(known.item, known.comment)), index)
+            _erase(
+                branch,
+                fact.draft,
+                convert_origin_to_place(Origin(known.item, known.comment)),
+                index,
+            )
 
 
 def _handle(branch: State, draft: Draft, index: Index, *, again: bool = False) -> None:
@@ -211,7 +219,7 @@ def _stop(branch: State, fact: AutoUpdateStopped, index: Index, now: Instant) ->
     if section is not None:
         SECTIONS[fact.purpose].put(branch, fact.item, replace(section, auto=None), index)
     _drop_updates(branch, fact.item, fact.purpose, index)
-    graph.touch(branch, fact.item, index)
+    graph.bump_item_version(branch, fact.item, index)
 
 
 def _drop_updates(branch: State, item: IssueId, purpose: Purpose, index: Index) -> None:
@@ -238,7 +246,7 @@ FOLDS = (
 )
 
 
-def _posted(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _posted(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Note where a proposal was written, so that reactions and edits are found there. No decision depends on it."""
     if not isinstance(pending.action, Reply) or done.comment is None:
         return
@@ -249,4 +257,4 @@ def _posted(branch: State, pending: Pending, done: Done, index: Index, now: Inst
             OPEN.put(branch, message.draft, shown, index=None)
 
 
-RECEIPTS = (Receipt(Reply, _posted),)
+RECEIPTS = (ReceiptHandler(Reply, _posted),)

@@ -54,7 +54,7 @@ from bot.record.link import Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted, NotRun
 from bot.record.observed import Hindrance
 from bot.record.text import Span
-from bot.state.feature_tables.sessions import sessions_at
+from bot.state.feature_tables.sessions import list_item_sessions
 from bot.state.model import State
 from bot.vocabulary import DAY, DraftId, Duration, Instant, IssueId, ItemKind, ItemState, Permission
 
@@ -122,7 +122,7 @@ def _docs(
         news = section is not None and section.auto is not None
         facts = (AutoUpdateStopped(item, command.purpose, by),) if news else ()
         return Answer(AutoUpdateEnded(item, news=news), facts)
-    if PURPOSES[command.purpose].of_sessions and not sessions_at(item, situation.known):
+    if PURPOSES[command.purpose].of_sessions and not list_item_sessions(item, situation.known):
         return Answer(NoFindings())
     before = [*open_at(item, situation.known, command.purpose)]
     if speaker.was_answered:

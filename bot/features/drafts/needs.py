@@ -73,7 +73,7 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     for item, section in _sections(state):
         cited_gone = any(cited.item == gone for cited in section.stands)
         if cited_gone or changed.intersection((item.repo, *section.names)):
-            yield keys.item_key(item)
+            yield keys.make_item_key(item)
 
 
 def _sections(state: State) -> Iterator[tuple[IssueId, Section]]:
@@ -83,9 +83,9 @@ def _sections(state: State) -> Iterator[tuple[IssueId, Section]]:
 
 def _keys_about(item: IssueId, state: State) -> Iterator[str]:
     """The keys for a decision on the drafts of ``item``: its own, and those of all items that they cite."""
-    yield keys.item_key(item)
+    yield keys.make_item_key(item)
     for name in open_at(item, state):
-        yield from (keys.item_key(cited.item) for cited in OPEN.of(state)[name].cites)
+        yield from (keys.make_item_key(cited.item) for cited in OPEN.of(state)[name].cites)
 
 
 def judging(command: Approve | Reject, here: IssueId | None, state: State) -> Iterator[str]:
@@ -100,8 +100,8 @@ def judging(command: Approve | Reject, here: IssueId | None, state: State) -> It
 
 def listing(command: Drafts, here: IssueId | None, state: State) -> Iterator[str]:
     if here is None:
-        yield from (keys.item_key(draft.item) for draft in OPEN.of(state).values())
-        yield from (keys.item_key(item) for item, _ in _sections(state))
+        yield from (keys.make_item_key(draft.item) for draft in OPEN.of(state).values())
+        yield from (keys.make_item_key(item) for item, _ in _sections(state))
 
 
 def meant_by(name: DraftId | None, here: IssueId | None, state: State) -> list[DraftId]:
@@ -123,7 +123,7 @@ def places_of(
     """The other repository in which something is to be drafted."""
     if command.issue is not None:
         ref = name_lookup.resolve(command.issue, where, state)
-        known = state.meant(ref.repo) if ref is not None else None
+        known = state.resolve_repository_name(ref.repo) if ref is not None else None
         if known is not None and (where is None or known.snapshot.id != where.id):
             yield known.snapshot.id
 

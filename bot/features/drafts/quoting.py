@@ -5,7 +5,7 @@ from collections.abc import Callable
 from bot.features.drafts.table import HANDLED, SECTIONS, Draft, Handled
 from bot.record.session import SessionId
 from bot.record.text import CREW, Place
-from bot.state.feature_tables.sessions import SESSIONS, Session, sessions_at
+from bot.state.feature_tables.sessions import SESSIONS, Session, list_item_sessions
 from bot.state.model import State
 from bot.vocabulary import CommentId, DraftId, IssueId, TextId
 
@@ -18,7 +18,7 @@ def waits(name: SessionId, session: Session, state: State) -> bool:
 
 def waiting_at(item: IssueId, state: State) -> tuple[SessionId, ...]:
     """The sessions of ``item`` whose findings are still to be proposed, newest first."""
-    return tuple(name for name, one in sessions_at(item, state) if waits(name, one, state))
+    return tuple(name for name, one in list_item_sessions(item, state) if waits(name, one, state))
 
 
 def is_stale(draft: Draft, state: State) -> bool:

@@ -57,7 +57,7 @@ from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
 from bot.state.feature_tables.claims import Holder
 from bot.state.feature_tables.sessions import SESSIONS
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.silence import get_silence_end
 from bot.vocabulary import IssueId, Permission
 
 
@@ -177,7 +177,7 @@ def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decis
     """Propose the draft for approval. An update of a section was approved in advance with ``--auto-update``."""
     name = report.draft
     item = report.item
-    muted = silent_until(item, situation.known) > situation.now
+    muted = get_silence_end(item, situation.known) > situation.now
     if known.is_update and (muted or report.fault is CrewFault.UNGROUNDED):
         return Decision((DraftEnded(name, Ending.STALE),))  # Its news waits for another draft.
     if report.body is None:
@@ -230,7 +230,7 @@ def _read(read: NotesRead, known: Draft, situation: Situation) -> Decision:
         NotesQuoted(name, read.quotes, read.extends),
         Drafted(name, Engine.TEMPLATE, read.body),
     )
-    if silent_until(item, situation.known) > situation.now:
+    if get_silence_end(item, situation.known) > situation.now:
         return Decision((*facts, DraftEnded(name, Ending.STALE)))  # its sessions wait again
     return Decision(facts) + replying(item, DraftProposed(name), situation)
 

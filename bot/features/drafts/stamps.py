@@ -10,7 +10,7 @@ from bot.features.drafts.table import Draft
 from bot.orchestrator.inputs.name_lookup import grammar_of
 from bot.record.draft import Engine, Purpose
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.text.escape import inert
 from bot.text.markdown.reader import read
 from bot.text.outline import outline
@@ -28,10 +28,12 @@ def work_of(target: IssueId, state: State) -> tuple[IssueId, ...]:
     """The items that are linked to ``target``, confirmed, and may be named there, in the order of its links."""
     ends = (
         link.target if link.source == target else link.source
-        for link in state.links_at(target)
-        if state.links[link].confirmed
+        for link in state.list_links_in_effect(target)
+        if state.links[link].is_confirmed
     )
-    return tuple(dict.fromkeys(one for one in ends if may_know(state, one.repo, target.repo)))
+    return tuple(
+        dict.fromkeys(one for one in ends if may_readers_know(state, one.repo, target.repo))
+    )
 
 
 def rests_on(target: IssueId, state: State) -> tuple[IssueId, ...]:
@@ -51,14 +53,14 @@ def stamped(items: Iterable[IssueId], target: IssueId, state: State) -> tuple[Ci
 def stamp(item: IssueId, target: IssueId, state: State) -> str:
     """A digest of the state, title and links of ``item``; for ``target`` itself, of its text."""
     known = state.items.get(item)
-    if known is None or not may_know(state, item.repo, target.repo):
+    if known is None or not may_readers_know(state, item.repo, target.repo):
         return ""
     if item == target:
         return text_stamp(known.title, known.body)
     ties = (
         f"{link.relation} {link.source == item}"
-        for link in state.links_at(item)
-        if target in (link.source, link.target) and state.links[link].confirmed
+        for link in state.list_links_in_effect(item)
+        if target in (link.source, link.target) and state.links[link].is_confirmed
     )
     text = f"{known.state} {known.title} {sorted(ties)}"
     return _digest(

@@ -11,7 +11,7 @@ from bot.record.draft import CrewFault, Engine, Purpose, Spent
 from bot.record.link import Provenance
 from bot.record.session import SessionId
 from bot.record.text import Span
-from bot.state.feature_tables.approvals import Edit
+from bot.state.feature_tables.approvals import DescriptionEdit
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, DraftId, Index, Instant, IssueId, RepoId, TextId
@@ -53,7 +53,7 @@ class Draft:
     news: tuple[Mark, ...] = ()
     domain: Span | str = ""
     proposed: Index = Index(0)
-    edits: tuple[Edit, ...] = ()
+    edits: tuple[DescriptionEdit, ...] = ()
     wish: Span | str = ""
     revises: DraftId | None = None
 

@@ -18,7 +18,7 @@ from bot.orchestrator.say.log_text import LogText
 from bot.record.action import Refresh
 from bot.record.draft import Purpose
 from bot.record.payload import Done
-from bot.state.kept import Kept
+from bot.state.kept import MaintainedAspect
 from bot.state.model import State
 from bot.text.section import digest
 
@@ -60,7 +60,9 @@ def _describe(action: Refresh, log: LogText) -> str:
     return f"update the {PURPOSES[Purpose(action.aspect)].undo} of {log.item(action.item)}"
 
 
-KEPT = tuple(Kept(ASPECTS[purpose], _stands, body=SECTIONS[purpose]) for purpose in SECTIONS)
+KEPT = tuple(
+    MaintainedAspect(ASPECTS[purpose], _stands, body=SECTIONS[purpose]) for purpose in SECTIONS
+)
 
 _WRITE = WriteKind(
     action=Refresh,

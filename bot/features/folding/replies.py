@@ -13,9 +13,9 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.payload import Done, Received
 from bot.state.fold.facts import Fold
-from bot.state.fold.receipts import Receipt
+from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
-from bot.state.pending import Pending
+from bot.state.pending import PendingAction
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Index, Instant, IssueId
 
@@ -48,7 +48,7 @@ class ReplyRetired(Fact):
     comment: CommentId
 
 
-def _replied(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _replied(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     reply = pending.action
     assert isinstance(reply, Reply)
     questions = {one.question for one in reply.messages}
@@ -107,7 +107,7 @@ def outdated(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((ReplyRetired(item, comment),), (Minimize(item, comment),))
 
 
-RECEIPT = Receipt(Reply, _replied)
+RECEIPT = ReceiptHandler(Reply, _replied)
 FOLD = Fold(ReplyRetired, lambda branch, fact, *_: OUTDATED.discard(branch, fact.comment))
 SENTENCES = (
     LogDescription(

@@ -76,8 +76,8 @@ def _advanced(fact: ImportAdvanced, say: LogText) -> str:
 
 
 FOLDS: tuple[Fold[Any], ...] = (
-    Fold(ImportAdvanced, imports.advance),
-    Fold(ImportBegun, imports.begin),
+    Fold(ImportAdvanced, imports.record_import_step),
+    Fold(ImportBegun, imports.begin_reimport),
     Fold(Scanned, _keep),
 )
 SENTENCES: tuple[LogDescription[Any], ...] = (

@@ -2,6 +2,6 @@
 
 from bot.features.imports.facts import FOLDS, SENTENCES, noted
 from bot.orchestrator.feature import Feature
-from bot.state.imports import PROGRESS, SCANS
+from bot.state.imports import IMPORT_PROGRESS, SCANS
 
-IMPORTS = Feature(folds=FOLDS, tables=(PROGRESS, SCANS), sentences=SENTENCES, rules=(noted,))
+IMPORTS = Feature(folds=FOLDS, tables=(IMPORT_PROGRESS, SCANS), sentences=SENTENCES, rules=(noted,))

@@ -8,7 +8,7 @@ from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import BLOCKED_LABEL, Refresh
-from bot.state.kept import Kept
+from bot.state.kept import MaintainedAspect
 
 LABELS = Feature(
     folds=(*FOLDS, owner.FOLD),
@@ -29,7 +29,7 @@ LABELS = Feature(
             shown=shown,
         ),
     ),
-    kept=(Kept(BLOCKED_LABEL, stands),),
+    kept=(MaintainedAspect(BLOCKED_LABEL, stands),),
     receipts=(RECEIPT,),
     follow_ups=(FollowUp(outdated, BLOCKED_LABEL),),
     rules=(owner.taken_over,),

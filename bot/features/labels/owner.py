@@ -40,7 +40,7 @@ def taken_over(inbound: Inbound, situation: Situation) -> Decision:
 def _disown(branch: State, fact: LabelTakenOver, index: Index, now: Instant) -> None:
     if (fact.item, BLOCKED_LABEL) in branch.own:
         branch.own = branch.own.delete((fact.item, BLOCKED_LABEL))
-    graph.touch(branch, fact.item, index)
+    graph.bump_item_version(branch, fact.item, index)
 
 
 FOLD = Fold(LabelTakenOver, _disown)

@@ -15,7 +15,7 @@ from bot.record.message import Message
 from bot.state import graph
 from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.text.templates import Texts
 from bot.vocabulary import Index, Instant, IssueId, Relation
 from bot.work.status import build_work_for_readers
@@ -43,13 +43,13 @@ def _blockers(item: IssueId, state: State) -> list[Link]:
     """The links that may have led to the label of ``item``, oldest first."""
     found = (
         link
-        for link in state.links_at(item)
+        for link in state.list_links_in_effect(item)
         if link.source == item
         and link.relation is Relation.DEPENDS_ON
-        and state.links[link].labelled
-        and may_know(state, link.target.repo, item.repo)
+        and state.links[link].may_cause_blocked_label
+        and may_readers_know(state, link.target.repo, item.repo)
     )
-    return sorted(found, key=lambda link: state.links[link].since)
+    return sorted(found, key=lambda link: state.links[link].began_at)
 
 
 def _added(item: IssueId, known: State) -> Iterator[Act]:
@@ -71,7 +71,7 @@ def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
 def _decline(branch: State, fact: LabelDeclined, index: Index, now: Instant) -> None:
     for link in branch.links_of.get(fact.item, ()):
         if link.source == fact.item and link.relation is Relation.DEPENDS_ON:
-            graph.unlabel(branch, link, index)
+            graph.record_label_undone(branch, link, index)
 
 
 def _removed(message: LabelRemoved, audience: Audience) -> str:

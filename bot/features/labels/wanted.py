@@ -15,12 +15,12 @@ from bot.record.action import BLOCKED_LABEL, Action, Refresh
 from bot.record.inbound import Inbound, SweepDue
 from bot.record.payload import Done
 from bot.state import table
-from bot.state.feature_tables.claims import MARKS, marked
-from bot.state.fold.receipts import Receipt
+from bot.state.feature_tables.claims import MARKS, get_stored_marks
+from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
-from bot.state.pending import Pending
-from bot.state.repo_settings import label_of, settings_for
-from bot.state.visibility import may_know_in_reach
+from bot.state.pending import PendingAction
+from bot.state.repo_settings import get_blocked_label, resolve_settings
+from bot.state.visibility import may_readers_know_if_reachable
 from bot.text.skills import label_digest
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Index, Instant, IssueId, Relation
@@ -31,7 +31,7 @@ TEXTS = Texts(__file__)
 
 def worded(task: Task, action: Refresh, audience: Audience) -> Task:
     """``task`` with the label, and whether it should be there."""
-    wanted = label_of(audience.state, action.item.repo)
+    wanted = get_blocked_label(audience.state, action.item.repo)
     own = audience.state.own.get((action.item, action.aspect))
     former = own.text if own is not None and own.text != wanted else None
     adopted = adoption.adopted(action.item.repo, audience.state)
@@ -41,7 +41,7 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
 
 def shown(action: Refresh, audience: Audience) -> str:
     """The wanted label as text, for a preview."""
-    label = label_of(audience.state, action.item.repo)
+    label = get_blocked_label(audience.state, action.item.repo)
     shown = label is not None and _labelled(action.item, audience)
     return f"(label {label} {'on' if shown else 'off'})" if label else "(no label)"
 
@@ -49,9 +49,9 @@ def shown(action: Refresh, audience: Audience) -> str:
 def _labelled(item: IssueId, audience: Audience) -> bool:
     """Whether ``item`` has a blocker, other than those for which a person undid the label."""
     work = audience.work
-    links = audience.state.with_out_of_reach().links
+    links = audience.state.include_unreachable_repos().links
     blockers = (*work.find_blockers(item), *work.list_unreachable_blockers(item))
-    return any(links[one.link].labelled for one in blockers) or bool(
+    return any(links[one.link].may_cause_blocked_label for one in blockers) or bool(
         work.list_unresolved_references(item)
     )
 
@@ -59,21 +59,21 @@ def _labelled(item: IssueId, audience: Audience) -> bool:
 def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
     """A sweep if the label of ``item`` is out of date. A label that a person set never is."""
     state = audience.state
-    label = label_of(audience.state, item.repo)
+    label = get_blocked_label(audience.state, item.repo)
     if label is None or not adoption.adopted(item.repo, state):
         return None
     ours = (item, BLOCKED_LABEL) in state.own
     wanted = _labelled(item, audience)
-    shown = ours or (wanted and label_digest(label) in marked(item, state).marks.labels)
+    shown = ours or (wanted and label_digest(label) in get_stored_marks(item, state).marks.labels)
     return None if shown is wanted else SweepDue((item,))
 
 
-def _written(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _written(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Drop a label that ecos removed from the marks now, or it would count as a hold until its webhook arrives."""
     action = pending.action
     if action == Refresh(action.item, BLOCKED_LABEL) and stands(done) is False:
-        known = marked(action.item, branch)
-        gone = label_digest(label_of(branch, action.item.repo) or "")
+        known = get_stored_marks(action.item, branch)
+        gone = label_digest(get_blocked_label(branch, action.item.repo) or "")
         if gone in known.marks.labels:
             marks = replace(
                 known.marks, labels=tuple(one for one in known.marks.labels if one != gone)
@@ -81,17 +81,17 @@ def _written(branch: State, pending: Pending, done: Done, index: Index, now: Ins
             MARKS.put(branch, action.item, replace(known, marks=marks), index)
 
 
-RECEIPT = Receipt(Refresh, _written)
+RECEIPT = ReceiptHandler(Refresh, _written)
 
 
 def preview(reach: Reach) -> Markdown | None:
     """The number of items that would get the label."""
     audience = reach.audience
-    label = settings_for(audience.state, audience.where).blocked_label
+    label = resolve_settings(audience.state, audience.where).blocked_label
     blocked = {
         item
         for item in {*audience.state.links_of, *find_items_with_references(audience.state)}
-        if audience.readable(item) and label_of(audience.state, item.repo) == label
+        if audience.readable(item) and get_blocked_label(audience.state, item.repo) == label
         if any(reach.shows(item, one.link) for one in audience.work.find_blockers(item))
         or (reach.covers(item) and audience.work.list_unresolved_references(item))
     }
@@ -104,11 +104,11 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     """Every item whose blockers may have changed."""
     after = changes.after
     for item in changes.again:
-        named = label_of(after, item.repo) is not None
+        named = get_blocked_label(after, item.repo) is not None
         if (named and _may_be_blocked(item, after)) or (item, BLOCKED_LABEL) in after.own:
             yield Refresh(item, BLOCKED_LABEL)
     for item in sorted({*_dependants(changes)}):
-        if label_of(after, item.repo) is not None:
+        if get_blocked_label(after, item.repo) is not None:
             yield Refresh(item, BLOCKED_LABEL)
 
 
@@ -116,15 +116,15 @@ def _may_be_blocked(item: IssueId, state: State) -> bool:
     """Whether ``item`` states a blocker, or has a link that its readers see: any such link may pass one on."""
     if any(state.statements[origin].blockers for origin in state.origins_of.get(item, ())):
         return True
-    others = (other_end(link, item) for link in state.links_at(item))
-    return any(may_know_in_reach(state, one.repo, item.repo) for one in others)
+    others = (other_end(link, item) for link in state.list_links_in_effect(item))
+    return any(may_readers_know_if_reachable(state, one.repo, item.repo) for one in others)
 
 
 def _dependants(changed: Changes) -> Iterator[IssueId]:
     """The items that wait, or waited, for what changed. A new link affects only its waiting end."""
-    for link in table.changed(changed.before.links, changed.after.links):
+    for link in table.find_changed_keys(changed.before.links, changed.after.links):
         records = (state.links.get(link) for state in (changed.before, changed.after))
-        was, now = (record is not None and record.labelled for record in records)
+        was, now = (record is not None and record.may_cause_blocked_label for record in records)
         if (
             was is not now
             and link.relation is Relation.DEPENDS_ON

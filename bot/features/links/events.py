@@ -2,14 +2,14 @@
 
 from collections.abc import Iterator
 
-from bot.state.events import Change, EventSource, Transition, confirmed
+from bot.state.events import Change, EventSource, Transition, is_link_confirmed
 from bot.work.events import compute_work_transition
 
 
 def _linked(step: Transition) -> Iterator[Change]:
     for link in step.links:
-        stands = confirmed(step.after, link)
-        if stands is not confirmed(step.before, link):
+        stands = is_link_confirmed(step.after, link)
+        if stands is not is_link_confirmed(step.before, link):
             data = {"relation": link.relation.value}
             yield Change("linked" if stands else "unlinked", link.source, link.target, data)
 

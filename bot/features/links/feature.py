@@ -9,13 +9,13 @@ from bot.features.links.texts import WORDINGS
 from bot.features.links.undo import FOLDS, REVERSALS, SENTENCES, UNLINKED
 from bot.features.links.upstream_watcher import Watcher
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.plans import OVERRULED
+from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
 
 LINKS = Feature(
     rows=ROWS,
     meanings=MEANINGS,
     folds=(*FOLDS, order.FOLD),
-    tables=(UNLINKED, OVERRULED),
+    tables=(UNLINKED, OVERRULED_PREDECESSORS),
     wordings=(*WORDINGS, order.RENDERER),
     sentences=(*SENTENCES, CALLED, order.DESCRIPTION),
     reversals=REVERSALS,

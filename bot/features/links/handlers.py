@@ -40,9 +40,9 @@ from bot.record.link import Link, LinkDeclared, LinkVouched, Origin, Provenance
 from bot.record.message import MistakeKind, MistakeNoted, NotRun
 from bot.record.observed import Change, Hindrance
 from bot.record.text import Span
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import Proof, State
-from bot.state.visibility import may_link
+from bot.state.visibility import may_link_items
 from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, Relation, RepoId, TextId
 from bot.work.pulls import has_pull_as_parent
@@ -72,7 +72,7 @@ def thread_for(link: Link, repos: Container[RepoId], state: State) -> IssueId | 
     awaited = link.target if link.relation is Relation.DEPENDS_ON else None
     for here, there in ((link.source, link.target), (link.target, link.source)):
         linkable = there == awaited or not is_upstream(there, state)
-        if linkable and here.repo in repos and may_link(state, here, there):
+        if linkable and here.repo in repos and may_link_items(state, here, there):
             return here
     return None
 
@@ -99,9 +99,9 @@ def _declare(declared: LinkDeclared, state: State) -> Answer:
     record = state.links.get(declared.link)
     if has_pull_as_parent(link, state):
         return Answer(ParentRefused(link))
-    if record is not None and record.declaration is not None and not record.taken_back:
+    if record is not None and record.declaration is not None and not record.was_undone_on_github:
         # if GitHub does not show the link yet, repeating the command makes ecos try again
-        again = (declared,) if record.native.unmirrored else ()
+        again = (declared,) if record.native.mirror_failure else ()
         return Answer(LinkConfirmed(link, news=False), again)
     return Answer(LinkConfirmed(link), (declared,))
 
@@ -146,8 +146,8 @@ def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> A
         )
     elif _has_newer_text(meant, speaker, situation.known):
         return Answer(NotRun(Hindrance.EDITED, "unlink"))
-    gone = tuple(link for link in meant if records[link].declaration or records[link].live)
-    stays = tuple(link for link in meant if records[link].native.theirs)
+    gone = tuple(link for link in meant if records[link].declaration or records[link].active_proofs)
+    stays = tuple(link for link in meant if records[link].native.is_made_by_others)
     confirmed = UnlinkConfirmed(gone, stays, () if meant else between)
     if not gone:
         return Answer(confirmed, failed=True, is_for_other_ledgers=True)
@@ -166,7 +166,7 @@ def _confirm(command: syntax.Confirm, speaker: Speaker, situation: Situation) ->
         return Answer(ends)
     records = situation.known.links
     between = _between(ends, situation)
-    unsure = (link for link in between if not records[link].confirmed)
+    unsure = (link for link in between if not records[link].is_confirmed)
     links = tuple(link for link in unsure if _is_meant(link, command, ends))
     if _has_newer_text(links, speaker, situation.known):
         return Answer(NotRun(Hindrance.EDITED, "confirm"))
@@ -181,7 +181,7 @@ def _confirm(command: syntax.Confirm, speaker: Speaker, situation: Situation) ->
         )
         return Answer(MentionsConfirmed(guessed), tuple(declared))
     facts = tuple(
-        LinkVouched(link, speaker.provenance, _texts(records[link].live)) for link in links
+        LinkVouched(link, speaker.provenance, _texts(records[link].active_proofs)) for link in links
     )
     return Answer(MentionsConfirmed(links), facts)
 
@@ -190,7 +190,7 @@ def _has_newer_text(links: tuple[Link, ...], speaker: Speaker, state: State) -> 
     """Whether a text that the writer of a late command could not have read states one of ``links``."""
     if speaker.late is None:
         return False
-    for origin in {proof.origin for link in links for proof in state.links[link].live}:
+    for origin in {proof.origin for link in links for proof in state.links[link].active_proofs}:
         if origin.comment:
             statement = state.statements.get(origin)
             if statement is not None and statement.at != GONE and speaker.is_before(statement.at):
@@ -214,7 +214,7 @@ def _texts(proofs: tuple[Proof, ...]) -> tuple[TextId, ...]:
 
 def _between(ends: tuple[IssueId, IssueId], situation: Situation) -> tuple[Link, ...]:
     """The links between ``ends``, in both directions."""
-    links = situation.known.links_at(ends[0])
+    links = situation.known.list_links_in_effect(ends[0])
     return tuple(link for link in links if {link.source, link.target} == set(ends))
 
 
@@ -265,7 +265,9 @@ def _ends(
 
 NEEDS = Needs(
     lambda call, _: (
-        map(item_key, (call.link.source, call.link.target)) if isinstance(call, LinkCalled) else ()
+        map(make_item_key, (call.link.source, call.link.target))
+        if isinstance(call, LinkCalled)
+        else ()
     )
 )
 CALLED = LogDescription(

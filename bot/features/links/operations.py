@@ -46,7 +46,7 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
             raise refusal
         call = LinkCalled(thread, wanted, await caller.provenance(thread.repo))
         stated = caller.state.links.get(wanted)
-        if stated and stated.declaration and not stated.taken_back:
+        if stated and stated.declaration and not stated.was_undone_on_github:
             return success(f"Nothing to do: {words} already.", caller.status(source))
         check_statement(caller, wanted, call.provenance)
         if any(message.failed for message in (await parts[Calls].decide(call))[1]):

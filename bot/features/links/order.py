@@ -12,9 +12,9 @@ from bot.orchestrator.say.wording import linking
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.message import Message
-from bot.state.feature_tables.plans import OVERRULED
+from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
 from bot.state.fold.facts import Fold
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
 from bot.work.grounds import find_status_inputs
@@ -51,12 +51,14 @@ def list_order_keys(command: Unlink, here: IssueId | None, state: State) -> Iter
         found = name_lookup.look_up(mention, home.snapshot if home else None, state)
         later = found[1] if found else None
     if later is not None and build_work_for_readers(state, None).find_predecessors(later):
-        yield from map(item_key, find_status_inputs(later, state))
+        yield from map(make_item_key, find_status_inputs(later, state))
 
 
 def _fold_overruling(branch: State, fact: OrderOverruled, index: Index, now: Instant) -> None:
-    before = OVERRULED.of(branch).get(fact.link.source, ())
-    OVERRULED.put(branch, fact.link.source, tuple(sorted({*before, fact.link.target})), index)
+    before = OVERRULED_PREDECESSORS.of(branch).get(fact.link.source, ())
+    OVERRULED_PREDECESSORS.put(
+        branch, fact.link.source, tuple(sorted({*before, fact.link.target})), index
+    )
 
 
 def _render_confirmation(message: OverrulingConfirmed, audience: Audience) -> str:

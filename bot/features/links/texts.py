@@ -8,7 +8,7 @@ from bot.orchestrator.say.wording import linking, native_name, sentence, unlinki
 from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message
-from bot.state.cycles import RELATIONS, cycle_through, onward
+from bot.state.cycles import ACYCLIC_RELATIONS, find_cycle_through_link, make_successor_function
 from bot.state.model import State
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language, Relation
@@ -91,10 +91,10 @@ def cycle_notice(
 ) -> Markdown:
     """The sentence on the cycle that ``link`` closes through visible items, after a space; or nothing."""
     record = state.links.get(link)
-    steps = onward(state, link.relation)
-    if link.relation not in RELATIONS or record is None or not record.confirmed:
+    steps = make_successor_function(state, link.relation)
+    if link.relation not in ACYCLIC_RELATIONS or record is None or not record.is_confirmed:
         return Markdown()
-    path = cycle_through(link, lambda item: filter(sees, steps(item)))
+    path = find_cycle_through_link(link, lambda item: filter(sees, steps(item)))
     if path is None:
         return Markdown()
     names = [name(item) for item in path[:LONGEST_CYCLE]]
@@ -125,7 +125,7 @@ def _unlinked(message: UnlinkConfirmed, audience: Audience) -> str:
 def _other(link: Link, audience: Audience) -> str:
     record = audience.state.links.get(link)
     say = TEXTS[audience.language]
-    if record is not None and record.declaration is None and not record.live:
+    if record is not None and record.declaration is None and not record.active_proofs:
         return say.other_native(**_made_on_github(link, audience))
     return say.other(ends=sentence(link, audience), undo=unlinking(link, audience))
 

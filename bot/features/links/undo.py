@@ -14,7 +14,7 @@ from bot.record.link import Link, LinkDeclined, Provenance
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, Instant, IssueId
 
 
@@ -45,10 +45,10 @@ def declined(links: tuple[Link, ...], speaker: Speaker) -> tuple[LinkDeclined, .
 
 def _made(item: IssueId, known: State) -> Iterator[Act]:
     """The links that ecos made because a text or a command in the thread of ``item`` states them."""
-    for link in known.links_at(item):
+    for link in known.list_links_in_effect(item):
         record = known.links[link]
         since = stated_at(item, link, known)
-        if record.confirmed and since is not None:
+        if record.is_confirmed and since is not None:
             yield Act(item, "link", since, link)
 
 
@@ -57,14 +57,16 @@ def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
     assert act.link is not None, "each of these acts is a link"
     known = situation.known
     record = situation.known.links[act.link]
-    places = {proof.origin.item for proof in record.live if proof.by_right} - {act.item}
+    places = {proof.origin.item for proof in record.active_proofs if proof.has_triage_rights} - {
+        act.item
+    }
     command = record.declaration
     other = other_end(act.link, act.item)
     if command is not None and command.origin is not None and command.origin.item == other:
         places.add(other)
-    if any(may_know(known, place.repo, act.item.repo) for place in places):
+    if any(may_readers_know(known, place.repo, act.item.repo) for place in places):
         return Answer(LinkStatedElsewhere(act.link))
-    stays = (act.link,) if record.native.theirs else ()
+    stays = (act.link,) if record.native.is_made_by_others else ()
     return Answer(UnlinkConfirmed((act.link,), stays), declined((act.link,), speaker))
 
 
@@ -76,7 +78,7 @@ def _removed(item: IssueId, known: State) -> Iterator[Act]:
     for link in last.links:
         record = known.links.get(link)
         named = all(end.repo in known.repositories for end in (link.source, link.target))
-        if named and (record is None or not record.stands):
+        if named and (record is None or not record.is_in_effect):
             yield Act(item, "unlink", last.at, link)
 
 

@@ -14,7 +14,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import LookDue
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.branches import BRANCHES, BranchesObserved, is_on_side_branch
-from bot.state.imports import is_scan
+from bot.state.imports import is_scan_installation
 from bot.state.model import State
 from bot.vocabulary import HOUR, Instant, IssueId, IssueRef, Visibility
 from bot.work.status import build_work_for_readers
@@ -66,7 +66,7 @@ async def _has_changed(item: IssueId, context: Context) -> bool:
     known = state.items.get(item)
     home = state.repositories.get(item.repo)
     installation = (home.installation or upstream.reader_of(state)) if home else None
-    if known is None or home is None or installation is None or is_scan(installation):
+    if known is None or home is None or installation is None or is_scan_installation(installation):
         return False
     ref = IssueRef(home.snapshot.name, item.number)
     if home.installation is None:

@@ -8,7 +8,7 @@ from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.plan_order import is_pull
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import Flaw, causes, open_requests
+from bot.state.feature_tables.repairs import Flaw, list_open_repair_requests, list_repair_causes
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
@@ -49,11 +49,11 @@ def list_missing_issues(
 
 
 def _find_concern(pull: IssueId, state: State) -> Concern | None:
-    if any(claim.repairs and claim.pull == pull for claim in CLAIMS.of(state).values()):
+    if any(claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values()):
         return Concern.REPAIR_RUNS
-    requested = {request.flaw for request in open_requests(pull, state)}
+    requested = {request.flaw for request in list_open_repair_requests(pull, state)}
     if requested & {Flaw.CHANGES, Flaw.ASKED}:
         return Concern.CHANGES_REQUESTED
     if Flaw.DEPENDENCY_CHANGED in requested:
         return Concern.RETEST_DUE
-    return Concern.REPAIR_DUE if causes(pull, state) else None
+    return Concern.REPAIR_DUE if list_repair_causes(pull, state) else None

@@ -30,9 +30,9 @@ from bot.record.kind import kind
 from bot.record.message import MistakeKind, NotRun
 from bot.record.observed import EarlierAnswer, Hindrance
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull, Stage
-from bot.state.feature_tables.standing_back import stands_back
-from bot.state.keys import item_key
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.standing_back import is_standing_back
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, Permission
 
@@ -152,7 +152,7 @@ async def _list_for_comment(asked: Asked, asking: Asking) -> tuple[MergeListed, 
     if not await may_merge(comment.author, [item], state, send):
         return (MergeListed((), (), (), may_write=False),)
     listing = await fetch_listing(item, _make_audience(item, asked), send, comment.created_at)
-    asked.wanted.update(map(item_key, listing.pulls))
+    asked.wanted.update(map(make_item_key, listing.pulls))
     unproven = await _list_unproven(listing, comment.created_at, state, send)
     may_write = await may_merge(comment.author, listing.pulls, state, send)
     listed = MergeListed(
@@ -212,7 +212,7 @@ def _answer(command: Merge, speaker: Speaker, situation: Situation) -> Answer:
         return _cancel(item, situation)
     if speaker.late is not None and speaker.late.earlier is not EarlierAnswer.NONE:
         return Answer(NotRun(Hindrance.OVERRULED, ROW.name))  # It was answered before a restore.
-    if stands_back(state):
+    if is_standing_back(state):
         return Answer(NotRun(Hindrance.STOOD_BACK, ROW.name))
     if not state.policy.merge:
         return Answer(MergeRefused(Refusal.OFF))
@@ -239,9 +239,9 @@ def _cancel(item: IssueId, situation: Situation) -> Answer:
     seen = situation.observed.details.get(MergeCancellable)
     cancellations = list_cancellations(item, seen.pulls if seen else (), state)
     request = MERGE_REQUESTS.of(state).get(item)
-    if request is None or not request.waiting or seen is None or seen.is_under_way:
+    if request is None or not request.waiting_pulls or seen is None or seen.is_under_way:
         return Answer(MergeCancelled(had_request=bool(cancellations)), cancellations)
-    ended = tuple(pinned for pinned in request.pulls if pinned.stage is not Stage.WAITING)
+    ended = tuple(pinned for pinned in request.pulls if pinned.stage is not MergeStage.WAITING)
     reply = MergeCancelled(had_request=True, ended=ended)
     return Answer(reply, (*cancellations, MergeReported(item)))
 

@@ -5,15 +5,16 @@ from dataclasses import replace
 
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import Findings, findings
-from bot.state.feature_tables.claims import closed_by, closers
-from bot.state.feature_tables.joint_runs import list_members
+from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.claims import list_issues_closed_by as closed_by
+from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
 
 def list_issues(pull: IssueId, state: State) -> set[IssueId]:
     """List the issues that ``pull`` closes. One may have joined it before its description says so."""
-    return {*closed_by(pull, state), *list_members(pull, state)}
+    return {*closed_by(pull, state), *list_pull_members(pull, state)}
 
 
 def list_finished(merged: Collection[IssueId], audience: Audience) -> set[IssueId]:
@@ -24,7 +25,10 @@ def list_finished(merged: Collection[IssueId], audience: Audience) -> set[IssueI
     state = audience.state
     finished = set(merged)
     for issue in {issue for pull in merged for issue in list_issues(pull, state)}:
-        if all(closer in merged or not audience.open(closer) for closer in closers(issue, state)):
+        if all(
+            closer in merged or not audience.open(closer)
+            for closer in find_closing_items(issue, state)
+        ):
             finished.add(issue)
     return finished
 

@@ -3,7 +3,7 @@
 from bot.frozen import replace
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull, Stage
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId
@@ -36,7 +36,7 @@ class MergeStepDue(FeatureInbound):
     item: IssueId
     at: Instant
     pull: IssueId
-    stage: Stage
+    stage: MergeStage
     is_draft: bool = False
     judged_at: Instant = Instant(0)
 
@@ -60,7 +60,7 @@ class MergeEnded(Fact):
 
     item: IssueId
     pull: IssueId
-    stage: Stage
+    stage: MergeStage
 
 
 @kind("merge-reported")
@@ -94,7 +94,7 @@ def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) ->
     request = MERGE_REQUESTS.of(branch).get(fact.item)
     if request is None:
         return
-    for pinned in request.waiting:
+    for pinned in request.waiting_pulls:
         if pinned.pull == fact.pull:
             store_pinned(branch, fact.item, replace(pinned, stage=fact.stage), index)
 

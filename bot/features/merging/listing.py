@@ -126,7 +126,7 @@ def _find_parts(item: IssueId, audience: Audience, before: Instant) -> set[Issue
 
     def list_older_parts(whole: IssueId) -> list[IssueId]:
         links = audience.shown(whole)
-        newer = [link for link in links if state.links[link].since >= before]
+        newer = [link for link in links if state.links[link].began_at >= before]
         ends = {end for link in newer for end in (link.source, link.target)}
         return [part for part in list_below(whole, audience.work) if part not in ends]
 

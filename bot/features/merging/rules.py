@@ -19,8 +19,8 @@ from bot.orchestrator.inputs.reply_limit import replying
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Inbound
-from bot.state.feature_tables.merges import MERGE_REQUESTS, Stage
-from bot.state.keys import item_key
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
@@ -30,9 +30,9 @@ def list_cancellations(
 ) -> tuple[MergeEnded, ...]:
     """List the facts that cancel the request for ``item``, and take ``item`` and its ``pulls`` out of all others."""
     return tuple(
-        MergeEnded(asked, pinned.pull, Stage.CANCELLED)
+        MergeEnded(asked, pinned.pull, MergeStage.CANCELLED)
         for asked, request in sorted(MERGE_REQUESTS.of(state).items())
-        for pinned in request.waiting
+        for pinned in request.waiting_pulls
         if item in (asked, pinned.pull) or pinned.pull in pulls
     )
 
@@ -55,16 +55,16 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
 
 def _decide_step(due: MergeStepDue, state: State) -> Decision:
     pinned = find_pinned(due.item, due.at, due.pull, state)
-    if pinned is None or pinned.stage is not Stage.WAITING:
+    if pinned is None or pinned.stage is not MergeStage.WAITING:
         return NOTHING
-    if due.stage is Stage.WAITING:
+    if due.stage is MergeStage.WAITING:
         return Decision((), (MergePull(due.pull, due.item, due.at, due.is_draft, due.judged_at),))
     return Decision((MergeEnded(due.item, due.pull, due.stage),))
 
 
 def _decide_report(item: IssueId, situation: Situation) -> Decision:
     request = MERGE_REQUESTS.of(situation.known).get(item)
-    if request is None or request.waiting or request.is_reported:
+    if request is None or request.waiting_pulls or request.is_reported:
         return NOTHING
     reported = Decision((MergeReported(item),))
     if item not in situation.known.items:
@@ -74,7 +74,7 @@ def _decide_report(item: IssueId, situation: Situation) -> Decision:
 
 def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, MergeReportDue):
-        yield item_key(inbound.item)
+        yield make_item_key(inbound.item)
 
 
 NEEDS = Needs(_list_keys)

@@ -12,7 +12,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.orchestrator.say.wording import listed
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.state.feature_tables.merges import PinnedPull, Stage
+from bot.state.feature_tables.merges import MergeStage, PinnedPull
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
 
@@ -64,7 +64,7 @@ class MergeFinished(Message):
     pulls: tuple[PinnedPull, ...]
 
 
-def describe_stage(stage: Stage, language: Language) -> Markdown:
+def describe_stage(stage: MergeStage, language: Language) -> Markdown:
     """Say where a pull request stands, in words that follow its name."""
     return TEXTS[language].stage(stage=stage.value, command=PLAN_COMMAND)
 
@@ -135,11 +135,11 @@ def _write_report(message: MergeFinished, audience: Audience) -> str:
 def _write_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
     pulls = [pinned for pinned in ended if audience.readable(pinned.pull)]
-    merged = [audience.name(pinned.pull) for pinned in pulls if pinned.stage is Stage.MERGED]
+    merged = [audience.name(pinned.pull) for pinned in pulls if pinned.stage is MergeStage.MERGED]
     stopped = [
         f"{audience.name(pinned.pull)} {describe_stage(pinned.stage, audience.language)}"
         for pinned in pulls
-        if pinned.stage is not Stage.MERGED
+        if pinned.stage is not MergeStage.MERGED
     ]
     report = _join_rows(say.merged(), merged, audience) or f"{say.none_merged()}\n\n"
     if stopped:

@@ -12,8 +12,8 @@ from bot.github.objects import instant
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import findings
-from bot.state.feature_tables.joint_runs import find_time_of_basis
-from bot.state.feature_tables.merges import MergeRequest, PinnedPull, Stage
+from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
+from bot.state.feature_tables.merges import MergeRequest, MergeStage, PinnedPull
 from bot.vocabulary import Duration, Instant, IssueId
 
 CHECKS_START = Duration(15_000)
@@ -39,36 +39,36 @@ class Candidate:
     now: Instant
 
     def list_merged(self) -> list[IssueId]:
-        return _select_for_default_branch(self.request.pulls, Stage.MERGED)
+        return _select_for_default_branch(self.request.pulls, MergeStage.MERGED)
 
     def list_waiting_ahead(self) -> list[IssueId]:
         ahead = self.request.pulls[: self.request.pulls.index(self.pinned)]
-        return _select_for_default_branch(ahead, Stage.WAITING)
+        return _select_for_default_branch(ahead, MergeStage.WAITING)
 
 
-def _select_for_default_branch(pulls: Iterable[PinnedPull], stage: Stage) -> list[IssueId]:
+def _select_for_default_branch(pulls: Iterable[PinnedPull], stage: MergeStage) -> list[IssueId]:
     return [
         pinned.pull for pinned in pulls if pinned.stage is stage and not pinned.is_for_side_branch
     ]
 
 
-async def judge(candidate: Candidate, send: Send) -> Stage | Step:
+async def judge(candidate: Candidate, send: Send) -> MergeStage | Step:
     """Return how the pull request ends, or else what to do with it."""
     pinned = candidate.pinned
     state = candidate.audience.state
     remote = find_remote(pinned.pull.repo, state, send)
     shown = await remote.fetch_pull(pinned.pull.number) if remote else None
     if remote is None or shown is None or pinned.pull not in state.items:
-        return Stage.CLOSED
+        return MergeStage.CLOSED
     if ending := _find_change(pinned, shown) or await _find_ending(candidate, send):
         return ending
     if not await remote.may_write(candidate.request.by):
-        return Stage.NO_RIGHT
+        return MergeStage.NO_RIGHT
     if not await remote.may_push(candidate.request.by, pinned.base):
-        return Stage.PROTECTED
+        return MergeStage.PROTECTED
     if shown.draft:
         # Whoever made it a draft again does not want it merged.
-        return Stage.DRAFT if pinned.ready_at else Step.MARK_READY
+        return MergeStage.DRAFT if pinned.ready_at else Step.MARK_READY
     if candidate.now < pinned.ready_at + CHECKS_START:
         return Step.WAIT
     if _has_unread_description(candidate, shown) or await _waits_for_others(candidate, send):
@@ -79,37 +79,37 @@ async def judge(candidate: Candidate, send: Send) -> Stage | Step:
     # This is the last read before a merge, since GitHub's call pins the head but not the base.
     shown = await remote.fetch_pull(pinned.pull.number)
     if shown is None:
-        return Stage.CLOSED
+        return MergeStage.CLOSED
     return _find_change(pinned, shown) or _judge_merge_state(candidate, shown, results)
 
 
-def _find_change(pinned: PinnedPull, shown: MergeablePull) -> Stage | None:
+def _find_change(pinned: PinnedPull, shown: MergeablePull) -> MergeStage | None:
     if shown.base_name != pinned.base:  # Also a merge into that branch finishes nothing.
-        return Stage.RETARGETED
+        return MergeStage.RETARGETED
     if shown.merged_at:
-        return Stage.MERGED
+        return MergeStage.MERGED
     if shown.state != "open":
-        return Stage.CLOSED
+        return MergeStage.CLOSED
     if shown.commit != pinned.head:
-        return Stage.NEW_COMMIT
-    return Stage.CONFLICT if shown.mergeable is False else None
+        return MergeStage.NEW_COMMIT
+    return MergeStage.CONFLICT if shown.mergeable is False else None
 
 
-async def _find_ending(candidate: Candidate, send: Send) -> Stage | None:
+async def _find_ending(candidate: Candidate, send: Send) -> MergeStage | None:
     """Find what ends the request for this pull request, whatever GitHub shows of it."""
     pinned = candidate.pinned
     audience = candidate.audience
-    if pinned.stage is not Stage.WAITING:
+    if pinned.stage is not MergeStage.WAITING:
         return pinned.stage
     if not audience.state.policy.merge:
-        return Stage.TURNED_OFF
+        return MergeStage.TURNED_OFF
     if candidate.now >= candidate.request.at + LASTS:
-        return Stage.EXPIRED
+        return MergeStage.EXPIRED
     hoped_for = [*candidate.list_merged(), *candidate.list_waiting_ahead()]
     if await is_any_unmet(list_obstacles(pinned.pull, hoped_for, audience), audience.state, send):
-        return Stage.DEPENDENCY
+        return MergeStage.DEPENDENCY
     stopped = [other.pull for other in candidate.request.pulls if other.pull not in hoped_for]
-    return Stage.DEPENDENCY if _needs_any(candidate, stopped) else None
+    return MergeStage.DEPENDENCY if _needs_any(candidate, stopped) else None
 
 
 def _needs_any(candidate: Candidate, pulls: list[IssueId]) -> bool:
@@ -148,15 +148,15 @@ async def _waits_for_others(candidate: Candidate, send: Send) -> bool:
 
 async def _judge_checks(
     candidate: Candidate, shown: MergeablePull, results: Results, remote: RemoteRepository
-) -> Stage | Step | None:
+) -> MergeStage | Step | None:
     """Return ``None`` if the checks let it merge."""
     request = candidate.request
     pull = candidate.pinned.pull
     ended = [check for check in results.checks if not check.is_running]
     failed = [] if request.despite_checks else [check for check in ended if not check.has_passed]
-    basis = find_time_of_basis(pull, candidate.audience.state)
+    basis = find_last_dependency_merge_time(pull, candidate.audience.state)
     if any(check.began > basis for check in failed):
-        return Stage.CHECKS_FAILED
+        return MergeStage.CHECKS_FAILED
     # The other failures began before what it was built on was merged. They are run again.
     if failed or len(ended) < len(results.checks):
         return Step.WAIT
@@ -168,14 +168,14 @@ async def _judge_checks(
 
 def _judge_merge_state(
     candidate: Candidate, shown: MergeablePull, results: Results
-) -> Stage | Step:
+) -> MergeStage | Step:
     """Obey GitHub's rules. With an administrator's token, GitHub itself would let the merge pass them."""
     merge_state = shown.mergeable_state
     if merge_state == "behind":
-        return Stage.BEHIND
+        return MergeStage.BEHIND
     if merge_state == "blocked":
         # ecos's own check may be required, and passes only a moment after the last merge.
-        return Stage.PROTECTED if all(gate.has_passed for gate in results.gates) else Step.WAIT
+        return MergeStage.PROTECTED if all(gate.has_passed for gate in results.gates) else Step.WAIT
     if merge_state == "unstable" and not (results.is_whole or candidate.request.despite_checks):
         return Step.WAIT  # A check that ecos may not read has not passed.
     is_mergeable = shown.mergeable and merge_state in _MERGEABLE and not shown.draft

@@ -8,8 +8,8 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, Stage
-from bot.state.feature_tables.standing_back import stands_back
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage
+from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import Instant, IssueId
 
 SHORTEST_PAUSE = 2_000
@@ -43,7 +43,9 @@ async def _advance(item: IssueId, context: Context) -> None:
     request = MERGE_REQUESTS.of(state).get(item)
     if request is None or context.upgrading or is_under_way(item, state):
         return
-    step = await _find_step(item, request, context) if request.waiting else MergeReportDue(item)
+    step = (
+        await _find_step(item, request, context) if request.waiting_pulls else MergeReportDue(item)
+    )
     if step is not None:
         cause = f"merge:{item.repo}/{item.number}@{context.state.applied}"
         await context.propose(Received(step), cause)
@@ -54,16 +56,16 @@ async def _find_step(item: IssueId, request: MergeRequest, context: Context) -> 
     """Raises Outage."""
     state = context.state
     # Only the other ledger would know of a cancellation.
-    is_inherited = request.entry <= context.copied_upto or stands_back(state)
+    is_inherited = request.entry <= context.copied_upto or is_standing_back(state)
     is_over = is_inherited or context.now >= request.at + LASTS
     if not (is_over or _has_read_news(item, request, context)):
         return None
     audience = Audience(state, context.words, context.pages, None, context.now)
-    for pinned in request.waiting:
+    for pinned in request.waiting_pulls:
         verdict = await judge(Candidate(request, pinned, audience, context.now), context.send)
-        if is_inherited and verdict is not Stage.MERGED:
-            verdict = Stage.MOVED
-        if isinstance(verdict, Stage):
+        if is_inherited and verdict is not MergeStage.MERGED:
+            verdict = MergeStage.MOVED
+        if isinstance(verdict, MergeStage):
             return MergeStepDue(item, request.at, pinned.pull, verdict)
         if verdict is not Step.WAIT:
             is_draft = verdict is Step.MARK_READY
@@ -71,7 +73,7 @@ async def _find_step(item: IssueId, request: MergeRequest, context: Context) -> 
                 item=item,
                 at=request.at,
                 pull=pinned.pull,
-                stage=Stage.WAITING,
+                stage=MergeStage.WAITING,
                 is_draft=is_draft,
                 judged_at=context.now,
             )
@@ -80,6 +82,6 @@ async def _find_step(item: IssueId, request: MergeRequest, context: Context) -> 
 
 def _has_read_news(item: IssueId, request: MergeRequest, context: Context) -> bool:
     """Tell whether ecos has read what was written while it was away, such as a cancellation or a dependency."""
-    repos = {item.repo, *(pinned.pull.repo for pinned in request.waiting)}
+    repos = {item.repo, *(pinned.pull.repo for pinned in request.waiting_pulls)}
     known = [repo for repo in repos if repo in context.state.repositories]
     return all(context.has_read(Instant(0), repo) for repo in known)

@@ -31,11 +31,11 @@ from bot.record.action import Action
 from bot.record.detail import Detail, Details
 from bot.record.kind import kind
 from bot.record.payload import Done
-from bot.state.feature_tables.joint_runs import list_members
-from bot.state.feature_tables.merges import MERGE_REQUESTS, Stage
-from bot.state.fold.receipts import Receipt
+from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage
+from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
-from bot.state.pending import Pending
+from bot.state.pending import PendingAction
 from bot.vocabulary import Duration, Index, Instant, IssueId
 from bot.work.closing import Closer, determine_issue_closers
 
@@ -59,7 +59,7 @@ class MergePull(Action):
 
 @kind("merge-outcome")
 class MergeOutcome(Detail):
-    stage: Stage
+    stage: MergeStage
 
 
 def is_under_way(asked: IssueId, state: State) -> bool:
@@ -100,7 +100,7 @@ async def _perform(task: Task) -> Result:
     except Outage as outage:
         retry_at = Instant(times[-1] + backoff(SHORTEST_PAUSE, task.tries.failures))
         return failure(task, Later(str(outage), times[-1], retry_at, uncertain=False))
-    if isinstance(verdict, Stage):
+    if isinstance(verdict, MergeStage):
         return _end_with(verdict)
     if call is None or verdict is not (Step.MARK_READY if action.is_draft else Step.MERGE):
         return Performed(status=0, already=True)
@@ -131,7 +131,7 @@ async def _build_call(
 
 def _write_squash_message(pull: IssueId, audience: Audience) -> str:
     """Name the issues that it closes. The description would put an agent's words into the history."""
-    members = list_members(pull, audience.state)
+    members = list_pull_members(pull, audience.state)
     issues = sorted(
         issue
         for issue, by in determine_issue_closers(pull, audience.work).items()
@@ -145,17 +145,17 @@ async def _send_ready(task: Task, call: Call) -> Result:
     if isinstance(meaning, Later):
         return failure(task, meaning)
     if isinstance(meaning, Denied) or (meaning.body or {}).get("errors"):
-        return _end_with(Stage.FORBIDDEN, meaning.status)
+        return _end_with(MergeStage.FORBIDDEN, meaning.status)
     return Performed(meaning.status, request_id=meaning.request_id)
 
 
 async def _send_merge(task: Task, call: Call) -> Result:
     heard = await task.send(call)
     if isinstance(heard.outcome, Answer) and heard.outcome.status == 409:
-        return _end_with(Stage.NEW_COMMIT, 409)
+        return _end_with(MergeStage.NEW_COMMIT, 409)
     meaning = classify(call, heard, task.tries.failures)
     if isinstance(meaning, Success):
-        details = Details(MergeOutcome(Stage.MERGED))
+        details = Details(MergeOutcome(MergeStage.MERGED))
         return Performed(meaning.status, request_id=meaning.request_id, details=details)
     if isinstance(meaning, Later):
         # A merge without an answer may still take effect, so the next look waits for that.
@@ -163,23 +163,25 @@ async def _send_merge(task: Task, call: Call) -> Result:
         retry_at = Instant(max(meaning.retry_at, settled_at))
         return failure(task, dataclasses.replace(meaning, retry_at=retry_at))
     if meaning.status in (403, 404):
-        return _end_with(Stage.FORBIDDEN, meaning.status)
+        return _end_with(MergeStage.FORBIDDEN, meaning.status)
     if "base branch was modified" in meaning.reason.lower():
         return Performed(meaning.status, already=True)  # It is judged anew, and sent again.
     looked = await ask(task, Call(task.installation, "GET", call.path))
     if isinstance(looked, Later):
         return failure(task, looked)
     if isinstance(looked, Success):
-        return _end_with(Stage.MERGED)
+        return _end_with(MergeStage.MERGED)
     has_conflict = "conflict" in meaning.reason.lower()
-    return _end_with(Stage.CONFLICT if has_conflict else Stage.REFUSED, meaning.status)
+    return _end_with(MergeStage.CONFLICT if has_conflict else MergeStage.REFUSED, meaning.status)
 
 
-def _end_with(stage: Stage, status: int = 0) -> Performed:
+def _end_with(stage: MergeStage, status: int = 0) -> Performed:
     return Performed(status, already=True, details=Details(MergeOutcome(stage)))
 
 
-def _note_outcome(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _note_outcome(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
     action = pending.action
     outcome = done.details.get(MergeOutcome)
     assert isinstance(action, MergePull), "the receipt is for no other action"
@@ -194,8 +196,8 @@ def _note_outcome(branch: State, pending: Pending, done: Done, index: Index, now
 
 def _note_refusal(branch: State, action: MergePull, reason: str, index: Index) -> None:
     pinned = find_pinned(action.asked, action.at, action.item, branch)
-    if pinned is not None and pinned.stage is Stage.WAITING:
-        store_pinned(branch, action.asked, replace(pinned, stage=Stage.REFUSED), index)
+    if pinned is not None and pinned.stage is MergeStage.WAITING:
+        store_pinned(branch, action.asked, replace(pinned, stage=MergeStage.REFUSED), index)
 
 
 def _describe(action: MergePull, log: LogText) -> str:
@@ -203,7 +205,7 @@ def _describe(action: MergePull, log: LogText) -> str:
     return f"mark {pull} as ready for review" if action.is_draft else f"merge {pull}"
 
 
-RECEIPT = Receipt(MergePull, _note_outcome, _note_refusal)
+RECEIPT = ReceiptHandler(MergePull, _note_outcome, _note_refusal)
 WRITE = WriteKind(
     action=MergePull,
     target=place("merge"),

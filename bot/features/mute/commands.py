@@ -13,7 +13,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
 from bot.orchestrator.say.wording import end_of
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.silence import get_silence_end
 from bot.text.templates import Texts
 from bot.vocabulary import FOREVER, Duration, Instant, Permission
 
@@ -109,7 +109,7 @@ def _unmute(command: Unmute, speaker: Speaker, situation: Situation) -> Answer:
     if speaker.origin is None:
         return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="unmute"))
     item = speaker.origin.item
-    news = silent_until(item, situation.known) > situation.now
+    news = get_silence_end(item, situation.known) > situation.now
     facts = (ThreadUnmuted(item, speaker.provenance),) if news else ()
     return Answer(UnmuteConfirmed(news), facts, in_silence=True)
 

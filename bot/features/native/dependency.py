@@ -11,7 +11,7 @@ from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask_all
 from bot.github.writes.own_comments import thread_path
 from bot.github.writes.task import Task
-from bot.state.places import MOST
+from bot.state.places import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
 
 _PAGE = (("per_page", "100"),)
@@ -32,7 +32,8 @@ async def look(task: Task) -> Seen | Denied | Later:
         add=Call(task.installation, "POST", path, body={"issue_id": id_}),
         remove=Call(task.installation, "DELETE", f"{path}/{id_}"),
         at=listed.at,
-        full=max(len(listed.body), blocker.body.blocking) >= MOST[Relation.DEPENDS_ON],
+        full=max(len(listed.body), blocker.body.blocking)
+        >= MAX_RELATIONS_PER_ISSUE[Relation.DEPENDS_ON],
         listed=True,
     )
 

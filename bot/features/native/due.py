@@ -39,13 +39,13 @@ def _due(inbound: Inbound, readers: Readers) -> Iterator[Link]:
     before = readers.before
     after = readers.after
     # Updates were held back in muted threads, and are due when the mute ends.
-    heard = silence.changed(before, after)
+    heard = silence.find_items_with_changed_silence(before, after)
     moved = (
         before.repositories is not after.repositories
         or before.installations is not after.installations
         or adoption.changed(before, after)
     )
-    changed = frozenset(table.changed(before.links, after.links))
+    changed = frozenset(table.find_changed_keys(before.links, after.links))
     turned = _turned(before, after)
     stirred = _stirred(turned, after)
     lets = _lets(inbound, moved)
@@ -74,21 +74,21 @@ def _placed(inbound: Inbound, readers: Readers) -> Iterator[Link]:
         case _:
             return
     for one in gone:
-        for end in places.limited(one):
+        for end in places.list_limited_ends(one):
             ready = (
                 other
-                for other in places.waiting(one, end, readers.after)
+                for other in places.find_links_waiting_for_slot(one, end, readers.after)
                 if wanted.wanted(other, readers.after)
                 and all(readers.know(ends(one), where) for where in ends(other))
             )
-            yield from islice(ready, places.free(one, end, readers.after))
+            yield from islice(ready, places.count_free_slots(one, end, readers.after))
 
 
 def _met(before: State, after: State) -> set[Link]:
     """The links of items that became known or unknown: only then does ecos learn which are pull requests."""
     kinds = (
         item
-        for item in table.changed(before.items, after.items)
+        for item in table.find_changed_keys(before.items, after.items)
         if (item in before.items) is not (item in after.items)
     )
     return {link for item in kinds for link in after.links_of.get(item, ())}
@@ -98,7 +98,7 @@ def _turned(before: State, after: State) -> list[ItemSnapshot]:
     """The items that were closed or reopened."""
     known = (
         (before.items.get(item), after.items.get(item))
-        for item in table.changed(before.items, after.items)
+        for item in table.find_changed_keys(before.items, after.items)
     )
     return [
         now
@@ -127,8 +127,8 @@ def _passed_over(item: IssueId, before: State, after: State) -> Iterator[Link]:
         and wanted.wanted(link, after)
         and not wanted.wanted(link, before)
     )
-    for link in islice(waiting, max(places.MOST.values())):
-        if all(places.free(link, end, after) for end in places.limited(link)):
+    for link in islice(waiting, max(places.MAX_RELATIONS_PER_ISSUE.values())):
+        if all(places.count_free_slots(link, end, after) for end in places.list_limited_ends(link)):
             yield link
 
 

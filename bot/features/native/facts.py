@@ -7,10 +7,10 @@ from bot.record.link import Link, MirrorEnd, Provenance
 from bot.record.payload import Done
 from bot.state import graph
 from bot.state.fold.facts import Fold
-from bot.state.fold.receipts import Receipt
+from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
 from bot.state.native import Native
-from bot.state.pending import Pending
+from bot.state.pending import PendingAction
 from bot.vocabulary import Index, Instant, IssueId
 
 
@@ -69,31 +69,36 @@ class MirrorEnded(Ended):
 
 
 def _relate(branch: State, fact: NativeObserved, index: Index, now: Instant) -> None:
-    graph.relate(branch, fact.link, Native(fact.provenance, fact.at), index)
+    graph.record_native_relation(branch, fact.link, Native(fact.provenance, fact.at), index)
 
 
 def _unrelate(branch: State, fact: NativeRemoved, index: Index, now: Instant) -> None:
-    graph.unrelate(branch, fact.link, fact.at, index)
+    graph.record_native_relation_removed(branch, fact.link, fact.at, index)
 
 
 FOLDS = (
     Fold(NativeObserved, _relate),
     Fold(NativeRemoved, _unrelate),
-    Fold(MirrorDeclined, lambda branch, fact, index, now: graph.unmirror(branch, fact.link, index)),
+    Fold(
+        MirrorDeclined,
+        lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index),
+    ),
 )
 
 
-def _mirrored(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _mirrored(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
     ended = done.details.get(MirrorEnded)
     if isinstance(pending.action, Mirror) and ended is not None:
-        graph.mirrored(branch, pending.action.link, ended.end, index, ended.refusal)
+        graph.record_mirror_outcome(branch, pending.action.link, ended.end, index, ended.refusal)
 
 
 def _unmirrored(branch: State, action: Mirror, reason: str, index: Index) -> None:
     """A relation that GitHub refuses to make does not exist there; one that it refuses to remove still does."""
     record = branch.links.get(action.link)
-    if record is not None and not record.native.ours:
-        graph.mirrored(branch, action.link, MirrorEnd.REFUSED, index, reason)
+    if record is not None and not record.native.is_made_by_ecos:
+        graph.record_mirror_outcome(branch, action.link, MirrorEnd.REFUSED, index, reason)
 
 
-RECEIPTS = (Receipt(Mirror, _mirrored, _unmirrored),)
+RECEIPTS = (ReceiptHandler(Mirror, _mirrored, _unmirrored),)

@@ -15,7 +15,7 @@ from bot.record.fact import Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import Inbound, RelationChanged
 from bot.record.link import Provenance
 from bot.record.observed import RelationSeen
-from bot.state.native import NOT_NATIVE
+from bot.state.native import NO_NATIVE_RELATION
 from bot.vocabulary import Permission
 
 
@@ -33,7 +33,7 @@ def _is_news(changed: RelationChanged, situation: Situation) -> bool:
     if changed.other.name.owner.casefold() not in name_lookup.owners(situation.known):
         return False
     record = situation.known.links.get(changed.link)
-    known = record.native if record is not None else NOT_NATIVE
+    known = record.native if record is not None else NO_NATIVE_RELATION
     if known.heard_at != reported_at(changed):
         return known.heard_at < reported_at(changed)
     # The times are equal. Either the webhook of the other end has reported this change already, or the opposite

@@ -8,7 +8,7 @@ from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success
 from bot.github.writes.own_comments import thread_path
 from bot.github.writes.task import Task
-from bot.state.places import MOST
+from bot.state.places import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
 
 _NONE = (404, 410)
@@ -33,5 +33,5 @@ async def look(task: Task) -> Seen | Denied | Later:
         remove=Call(task.installation, "DELETE", f"{target_path(task)}/sub_issue", body=body),
         at=parent.at,
         taken=found not in (None, wanted.body.id),
-        full=wanted.body.sub_issues >= MOST[Relation.PART_OF],
+        full=wanted.body.sub_issues >= MAX_RELATIONS_PER_ISSUE[Relation.PART_OF],
     )

@@ -14,13 +14,13 @@ _NAMES = {Relation.PART_OF: "sub-issue", Relation.DEPENDS_ON: "dependency"}
 
 
 def _made(item: IssueId, known: State) -> Iterator[Act]:
-    for link in known.links_at(item):
+    for link in known.list_links_in_effect(item):
         record = known.links[link]
         # A relation belongs to the parent, or to the blocked issue. It belongs to the other end too only if the
         # thread of that end states the link.
         home = link.target if link.relation is Relation.PART_OF else link.source
         here = item == home or stated_at(item, link, known) is not None
-        if here and record.native.ours and record.explicit:
+        if here and record.native.is_made_by_ecos and record.is_confirmed_by_text_or_command:
             yield Act(item, _NAMES[link.relation], record.native.made_at, link)
 
 

@@ -13,7 +13,7 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link
 from bot.state import graph
 from bot.state.fold.facts import Fold
-from bot.state.native import NOT_NATIVE
+from bot.state.native import NO_NATIVE_RELATION
 from bot.vocabulary import Relation
 
 
@@ -29,19 +29,22 @@ def postpone_mirrors(inbound: Inbound, situation: Situation) -> Decision:
         return NOTHING
     state = situation.known
     near = {
-        end for link in state.links_at(inbound.origin.item) for end in (link.source, link.target)
+        end
+        for link in state.list_links_in_effect(inbound.origin.item)
+        for end in (link.source, link.target)
     }
     facts = tuple(
         MirrorPostponed(link)
-        for link in sorted({link for item in near for link in state.links_at(item)})
+        for link in sorted({link for item in near for link in state.list_links_in_effect(item)})
         if link.relation is Relation.DEPENDS_ON
-        if state.links[link].native == NOT_NATIVE and wanted(link, state)
+        if state.links[link].native == NO_NATIVE_RELATION and wanted(link, state)
     )
     return Decision(facts) if facts else NOTHING
 
 
 FOLD = Fold(
-    MirrorPostponed, lambda branch, fact, index, now: graph.unmirror(branch, fact.link, index)
+    MirrorPostponed,
+    lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index),
 )
 DESCRIPTION = LogDescription(
     MirrorPostponed,

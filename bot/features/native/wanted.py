@@ -16,10 +16,10 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Details
 from bot.record.link import Link, MirrorEnd
 from bot.state import places
-from bot.state.cycles import Onward, closes_cycle, onward
+from bot.state.cycles import SuccessorFunction, closes_cycle, make_successor_function
 from bot.state.model import Repository, State
-from bot.state.native import MIRRORED, NOT_NATIVE
-from bot.state.visibility import may_know
+from bot.state.native import MIRRORED_RELATIONS, NO_NATIVE_RELATION
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.status import build_work_for_readers
 
@@ -35,7 +35,7 @@ def due(link: Link, state: State) -> bool:
         return False
     if wanted(link, state):
         return record.native.end not in {*_SETTLED, MirrorEnd.FULL}
-    return record.native.ours
+    return record.native.is_made_by_ecos
 
 
 def reverses(link: Link, before: State, after: State) -> bool:
@@ -77,15 +77,20 @@ def _fit(link: Link, state: State) -> bool:
     """Whether GitHub can show ``link``, and its readers may see it."""
     record = state.links.get(link)
     homes = _homes(link, state)
-    if link.relation not in MIRRORED or record is None or homes is None or not record.explicit:
+    if (
+        link.relation not in MIRRORED_RELATIONS
+        or record is None
+        or homes is None
+        or not record.is_confirmed_by_text_or_command
+    ):
         return False
     first, second = (home.snapshot for home in homes)
     return (
         first.owner == second.owner
         and not record.is_alternative
-        and (record.native.ours or not _is_closed(link, state))
-        and may_know(state, first.id, second.id)
-        and may_know(state, second.id, first.id)
+        and (record.native.is_made_by_ecos or not _is_closed(link, state))
+        and may_readers_know(state, first.id, second.id)
+        and may_readers_know(state, second.id, first.id)
         and not any(_is_pull_request(end, state) for end in (link.source, link.target))
         and not _waits_for_its_whole(link, state)
     )
@@ -121,7 +126,7 @@ def nothing_to_do(task: Task, state: State) -> Performed | None:
     if record is not None and record.native.by is not None:
         return done
     if not task.present:
-        ours = record is not None and record.native.ours
+        ours = record is not None and record.native.is_made_by_ecos
         return None if ours or unsure else done
     assert record is not None, "what is not kept is not wanted"
     if record.native.end in _SETTLED and not unsure:
@@ -141,9 +146,11 @@ def _is_full(link: Link, state: State) -> bool:
 
     For dependencies only the count decides, since GitHub's answer may have been about the other end.
     """
-    if any(places.free(link, end, state) == 0 for end in places.limited(link)):
+    if any(
+        places.count_free_slots(link, end, state) == 0 for end in places.list_limited_ends(link)
+    ):
         return True
-    waiting = places.waiting(link, link.target, state)
+    waiting = places.find_links_waiting_for_slot(link, link.target, state)
     return link.relation is Relation.PART_OF and any(
         wanted(one, state) and not _has_parent(one, state) for one in waiting
     )
@@ -157,14 +164,18 @@ def grounds(action: Mirror, state: State) -> tuple[object, ...]:
 
 def _is_unexplained(link: Link, state: State) -> bool:
     """Whether an older ecos stored a refusal without GitHub's message. It may have been a temporary one."""
-    native = state.links[link].native if link in state.links else NOT_NATIVE
+    native = state.links[link].native if link in state.links else NO_NATIVE_RELATION
     return native.end is MirrorEnd.REFUSED and not native.refusal
 
 
 def _stamp(link: Link, state: State) -> object:
     """The words and commands that state ``link``: if somebody states it again, it is tried again."""
     record = state.links.get(link)
-    return record and (record.declaration, record.vouched, [one.words.text for one in record.live])
+    return record and (
+        record.declaration,
+        record.vouched,
+        [one.words.text for one in record.active_proofs],
+    )
 
 
 def _beside(link: Link, state: State) -> object:
@@ -177,19 +188,19 @@ def _beside(link: Link, state: State) -> object:
     every = {*state.links_of.get(link.source, ()), *state.links_of.get(link.target, ())} - {link}
     known = ((one, state.links[one].native) for one in sorted(every))
     return [
-        (one, native.heard_at, native.by is not None or native.ours)
+        (one, native.heard_at, native.by is not None or native.is_made_by_ecos)
         for one, native in known
         if one.relation is link.relation
         and one.target != link.target
-        and (native.heard_at or native.ours)
+        and (native.heard_at or native.is_made_by_ecos)
         and seen(one.source)
         and seen(one.target)
     ]
 
 
-def _steps(link: Link, state: State) -> Onward:
+def _steps(link: Link, state: State) -> SuccessorFunction:
     """The links of this relation as a step function, through visible items only."""
-    steps = onward(state, link.relation)
+    steps = make_successor_function(state, link.relation)
     seen = _seen(link, state)
     return lambda item: filter(seen, steps(item))
 
@@ -198,7 +209,9 @@ def _seen(link: Link, state: State) -> Callable[[IssueId], bool]:
     """A test for whether the readers of both ends may know an item: hidden ones must not affect the result."""
 
     def seen(item: IssueId) -> bool:
-        return all(may_know(state, item.repo, end.repo) for end in (link.source, link.target))
+        return all(
+            may_readers_know(state, item.repo, end.repo) for end in (link.source, link.target)
+        )
 
     return seen
 

@@ -4,13 +4,13 @@ from bot.features.plans import freed, matching, tracking
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.earlier_entries import EarlierEntries
 from bot.orchestrator.sync.follow_up import FollowUp, FollowUps
-from bot.state.feature_tables.plans import ENTRIES, MATCHED, TRACKED
+from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, TRACKED_MASTERS
 
 PLANS = Feature(
     rows=tracking.ROWS,
     meanings=tracking.MEANINGS,
     folds=(tracking.FOLD, freed.FOLD, matching.FOLD),
-    tables=(ENTRIES, MATCHED, TRACKED, freed.WAITING),
+    tables=(PLAN_ENTRIES, MATCHED_PARTS, TRACKED_MASTERS, freed.WAITING),
     wordings=(tracking.WORDING, freed.WORDING),
     sentences=(tracking.SENTENCE, *freed.SENTENCES, *matching.DESCRIPTIONS),
     rules=(freed.noted, matching.note_matches),

@@ -13,12 +13,12 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.message import Message
 from bot.record.policy import LOGIN
-from bot.state.feature_tables.claims import marked
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.claims import get_stored_marks
+from bot.state.feature_tables.silence import get_silence_end
 from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.state.repo_settings import notifies_when_free
-from bot.state.tables import FeatureTable, unless_newer
+from bot.state.repo_settings import should_notify_when_unblocked
+from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Index, Instant, IssueId
 from bot.work.reasons import Status
@@ -26,7 +26,7 @@ from bot.work.references import is_text_waived
 from bot.work.status import Work
 
 TEXTS = Texts(__file__)
-WAITING = FeatureTable("waiting-items", IssueId, tuple[IssueId, ...], carried=unless_newer)
+WAITING = FeatureTable("waiting-items", IssueId, tuple[IssueId, ...], carried=prefer_new_item_row)
 
 
 @kind("wait-seen")
@@ -52,7 +52,7 @@ class FreedNotice(Message):
 def due(item: IssueId, audience: Audience) -> WaitSeen | None:
     state = audience.state
     work = audience.work
-    wanted = notifies_when_free(state, state.repositories[item.repo].snapshot)
+    wanted = should_notify_when_unblocked(state, state.repositories[item.repo].snapshot)
     wanted = wanted and work.is_open(item)
     waits = _awaited(item, work) if wanted else ()
     waited = WAITING.of(state).get(item, ())
@@ -97,7 +97,7 @@ def noted(inbound: Inbound, situation: Situation) -> Decision:
         return NOTHING
     if inbound.waits == WAITING.of(state).get(item, ()):
         return NOTHING
-    may_write = adoption.adopted(item.repo, state) and silent_until(item, state) <= situation.now
+    may_write = adoption.adopted(item.repo, state) and get_silence_end(item, state) <= situation.now
     tells = inbound.free and may_write and reply_limit.has_room(item, situation)
     replies = (Reply(item, (FreedNotice(item),)),) if tells else ()
     return Decision((WaitNoted(item, inbound.waits),), replies)
@@ -114,7 +114,7 @@ def _render(message: FreedNotice, audience: Audience) -> str:
     """The notice. It mentions the assignees, else the author, so that GitHub notifies them."""
     known = audience.state.items.get(message.item)
     author = () if known is None or known.author.bot else (known.author.login,)
-    logins = marked(message.item, audience.state).marks.assignees or author
+    logins = get_stored_marks(message.item, audience.state).marks.assignees or author
     people = (one for one in logins if LOGIN.fullmatch(one) and not one.endswith("]"))
     return TEXTS[audience.language].freed(
         people=Markdown(" ").join(Markdown(f"@{one}") for one in people),

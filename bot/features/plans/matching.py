@@ -14,7 +14,7 @@ from bot.orchestrator.sync.part_titles import PartsCompared, collect_titles, log
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
 from bot.record.payload import Decided
-from bot.state.feature_tables.plans import ENTRIES, MATCHED, Matches
+from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatches
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, Relation
@@ -24,7 +24,7 @@ from bot.work.changes import find_touched_items
 @kind("parts-matched")
 class PartsMatched(Fact):
     item: IssueId
-    matches: Matches
+    matches: PartMatches
 
 
 class PartMatcher(FeatureWorker):
@@ -44,7 +44,7 @@ class PartMatcher(FeatureWorker):
 
     def decided(self, decided: Decided) -> None:
         state = self._context.state
-        plans = ENTRIES.of(state)
+        plans = PLAN_ENTRIES.of(state)
         touched_items = find_touched_items(state, decided) if plans else ()
         for item in touched_items:
             links = state.links_of.get(item, ())
@@ -59,7 +59,7 @@ class PartMatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
         self._due.update(
-            plan for plan in ENTRIES.of(context.state) if plan in context.state.links_of
+            plan for plan in PLAN_ENTRIES.of(context.state) if plan in context.state.links_of
         )
         while True:
             self._is_comparing = True
@@ -75,8 +75,8 @@ class PartMatcher(FeatureWorker):
     async def _compare(self, plan: IssueId) -> None:
         state = self._context.state
         titles = collect_titles(plan, state)
-        texts = (ENTRIES.of(state).get(plan), titles)
-        if (titles or plan in MATCHED.of(state)) and self._compared.get(plan) != texts:
+        texts = (PLAN_ENTRIES.of(state).get(plan), titles)
+        if (titles or plan in MATCHED_PARTS.of(state)) and self._compared.get(plan) != texts:
             await log_matches(plan, self._context)
             self._compared[plan] = texts
 
@@ -89,9 +89,9 @@ def note_matches(inbound: Inbound, situation: Situation) -> Decision:
 
 def _fold_matches(branch: State, fact: PartsMatched, index: Index, now: Instant) -> None:
     if fact.matches:
-        MATCHED.put(branch, fact.item, fact.matches, index)
+        MATCHED_PARTS.put(branch, fact.item, fact.matches, index)
     else:
-        MATCHED.drop(branch, fact.item, index)
+        MATCHED_PARTS.drop(branch, fact.item, index)
 
 
 FOLD = Fold(PartsMatched, _fold_matches)

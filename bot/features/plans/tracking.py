@@ -26,10 +26,10 @@ from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import Hindrance
 from bot.record.snapshots import RepositorySnapshot
-from bot.state.feature_tables.plans import TRACKED, TrackingChanged
+from bot.state.feature_tables.plans import TRACKED_MASTERS, TrackingChanged
 from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.state.repo_settings import masters_in_files
+from bot.state.repo_settings import list_configured_masters
 from bot.text.mentions import Mention
 from bot.text.templates import Texts
 from bot.vocabulary import Index, Instant, IssueId, ItemKind, Permission, RepoId
@@ -97,8 +97,8 @@ def _answer(command: Track | Untrack, speaker: Speaker, situation: Situation) ->
 
 
 def _outcome(item: IssueId, state: State, *, wanted: bool) -> Outcome:
-    tracked = item in TRACKED.of(state)
-    in_a_file = item in masters_in_files(state)
+    tracked = item in TRACKED_MASTERS.of(state)
+    in_a_file = item in list_configured_masters(state)
     if not wanted:
         untracked = Outcome.UNTRACKED if tracked else Outcome.NEVER
         return Outcome.IN_A_FILE if in_a_file else untracked
@@ -123,9 +123,9 @@ def _name_plan(command: Track | Untrack) -> tuple[Mention | None]:
 
 def _fold(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> None:
     if fact.tracked:
-        TRACKED.put(branch, fact.item, True, index)
+        TRACKED_MASTERS.put(branch, fact.item, True, index)
     else:
-        TRACKED.drop(branch, fact.item, index)
+        TRACKED_MASTERS.drop(branch, fact.item, index)
 
 
 def _render(message: TrackingReply, audience: Audience) -> str:

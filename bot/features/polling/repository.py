@@ -26,7 +26,7 @@ from bot.record.entry import Proposal
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Received
 from bot.record.snapshots import FROM_A_LIST
-from bot.state.feature_tables.agents import bot_works_in
+from bot.state.feature_tables.agents import is_registered_bot
 from bot.vocabulary import DAY, FOREVER, DeliveryId, Instant, ItemKind
 from bot.webhooks.translate import Malformed, Texts, Translated, translate
 
@@ -127,7 +127,7 @@ class RepositoryPoll:
         texts = Texts(
             work.around.salt,
             context.standing,
-            lambda bot, repo: bot_works_in(bot, repo, context.state),
+            lambda bot, repo: is_registered_bot(bot, repo, context.state),
         )
         for hook in hooks:
             if _is_logged(work, hook.name):

@@ -20,9 +20,9 @@ from bot.github.port import Answer, Call
 from bot.orchestrator.runtime.limits import Polling
 from bot.orchestrator.say.audience import other_end
 from bot.orchestrator.sync.import_piece import Import
-from bot.state.feature_tables.repairs import REPAIRS, is_agents
+from bot.state.feature_tables.repairs import REPAIRS, is_agent_pull
 from bot.state.model import State
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import DAY, Instant, RepoId
 
 T = TypeVar("T")
@@ -157,10 +157,18 @@ def _targets(
     """Each with the time of its last change, and whether it is an agent's."""
     for pull, commit in state.heads.items():
         if pull.repo in polls and pull in state.links_of and pull in state.items:
-            yield Target(pull.repo, commit), state.items[pull].updated_at, is_agents(pull, state)
-    links = ((link, master) for master in masters(state) for link in state.links_of.get(master, ()))
+            yield (
+                Target(pull.repo, commit),
+                state.items[pull].updated_at,
+                is_agent_pull(pull, state),
+            )
+    links = (
+        (link, master)
+        for master in find_master_issues(state)
+        for link in state.links_of.get(master, ())
+    )
     repos = {other_end(*pair).repo for pair in links}
-    repos.update(pull.repo for pull in REPAIRS.of(state) if is_agents(pull, state))
+    repos.update(pull.repo for pull in REPAIRS.of(state) if is_agent_pull(pull, state))
     for repo in sorted(repos & polls.keys()):
         if polls[repo].default_branch:
             yield Target(repo, ""), polls[repo].changed, False

@@ -17,8 +17,8 @@ from bot.record.comment import CommentKind
 from bot.record.link import Origin
 from bot.record.snapshots import Verdict
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.claims import marked
-from bot.state.feature_tables.repairs import repair_of
+from bot.state.feature_tables.claims import get_stored_marks
+from bot.state.feature_tables.repairs import get_repair_state
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState, RepoName, UserId
 
 
@@ -157,7 +157,9 @@ async def _reviews(work: Import, thread: Thread, since: Instant) -> list[Written
 
 
 def _is_requested(work: Import, pull: IssueId, review: Written) -> bool:
-    return any(request.review == review.id for request in repair_of(pull, work.state).requests)
+    return any(
+        request.review == review.id for request in get_repair_state(pull, work.state).requests
+    )
 
 
 def _differences(work: Import, thread: Thread) -> Differences:
@@ -171,7 +173,7 @@ def _differences(work: Import, thread: Thread) -> Differences:
     if known.updated_at > read.updated_at:
         return Differences()
     if thread.pull is None:
-        marks = read.kind is ItemKind.ISSUE and read.marks != marked(item, state).marks
+        marks = read.kind is ItemKind.ISSUE and read.marks != get_stored_marks(item, state).marks
     else:
         pull = parse(thread.pull, Pull, "a pull request")
         shown = pull.head.sha if pull.head else None, pull.branches()

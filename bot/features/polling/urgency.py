@@ -1,7 +1,7 @@
 """Which repositories are read first after a start, a sleep or an outage. Pure."""
 
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.run_requests import lacks_label
+from bot.state.feature_tables.run_requests import lacks_required_label
 from bot.state.model import State
 from bot.vocabulary import RepoId
 from bot.work.changes import list_source_repositories
@@ -18,13 +18,13 @@ def rank_repositories(state: State) -> dict[RepoId, int]:
     """
     work = build_work_for_readers(state, None)
     claims = CLAIMS.of(state)
-    running = sorted(claims, key=lambda item: (claims[item].until is None, item))
+    running = sorted(claims, key=lambda item: (claims[item].expires_at is None, item))
     backlog = group_by_status(find_open_items(work), work)
     waiting = [
         *(rank.item for rank in backlog.ready),
         *sorted(backlog.list_with_status(Status.BLOCKED)),
     ]
-    waiting.sort(key=lambda item: lacks_label(item, state))
+    waiting.sort(key=lambda item: lacks_required_label(item, state))
     ranks: dict[RepoId, int] = {}
     for item in (*running, *waiting):
         for repo in list_source_repositories(item, work):

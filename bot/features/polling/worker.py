@@ -35,10 +35,10 @@ from bot.orchestrator.sync.survey import is_same
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Reconciled
 from bot.record.policy import selects
-from bot.state.feature_tables.deliveries import DELIVERIES
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.imports import SCANS
-from bot.state.pending import is_ahead
+from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import HOUR, Duration, InstallationId, Instant, RepoId
 
 BEGAN = f"{PREFIX}began"
@@ -131,7 +131,7 @@ class Poller(FeatureWorker):
         began = min(began, context.now)
         self._began = Instant(began - began % 1_000)  # GitHub's times are whole seconds
         marked = context.state.reconciled
-        marked = self._began if is_ahead(marked, context.now) else marked
+        marked = self._began if is_beyond_clock_skew(marked, context.now) else marked
         self._since = Instant(marked - pace.overlap)
         if pace.beside_webhooks:
             self._since = Instant(max(self._began, min(marked, context.now - pace.deletions)))
@@ -377,7 +377,7 @@ class Poller(FeatureWorker):
     async def _follow_own_changes(self) -> None:
         """Have a repository read at once when a runner has pushed to it, or ecos has merged in it."""
         context = self._context
-        changed = context.watch(DELIVERIES.of)
+        changed = context.watch(RUNNER_DELIVERIES.of)
         context.watch(MERGE_REQUESTS.of, changed)
         known = list_own_changes(context.state)
         while True:

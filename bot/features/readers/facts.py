@@ -33,7 +33,7 @@ def _store_readers(branch: State, fact: ReadersObserved, index: Index, now: Inst
     if (home := branch.repositories.get(fact.repo)) is not None:
         home = replace(home, readers=fact.readers)
         branch.repositories = branch.repositories.set(fact.repo, home)
-        graph.bump(branch, keys.REPOSITORIES, index)
+        graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
 def _describe_readers(fact: ReadersObserved, say: LogText) -> str:

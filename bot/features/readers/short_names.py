@@ -12,8 +12,8 @@ from bot.record.inbound import TextDue
 from bot.record.link import Origin
 from bot.record.payload import Decided
 from bot.state.model import State
-from bot.state.repo_settings import all_aliases
-from bot.state.visibility import may_know
+from bot.state.repo_settings import list_all_aliases
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, IssueId, RepoId, Visibility
 
 SINCE = 9
@@ -27,7 +27,7 @@ def find_short_named(text: str, where: RepoId, state: State) -> set[IssueId]:
     items = set()
     for word, number in _SHORT_NAME.findall(text):
         name = all_names.meant(word.casefold())
-        home = state.meant(name) if name else None
+        home = state.resolve_repository_name(name) if name else None
         if home and home.snapshot.id != where and home.snapshot.visibility is not Visibility.PUBLIC:
             items.add(IssueId(home.snapshot.id, int(number)))
     return items
@@ -41,7 +41,7 @@ def find_revealed_texts(
     At each ``None``, yield to other tasks.
     """
     known_words = {name.name for name in (*state.names, *state.former)}
-    known_words.update(row.alias.casefold() for row in all_aliases(state))
+    known_words.update(row.alias.casefold() for row in list_all_aliases(state))
     for after in range(0, state.applied, WINDOW):
         upto = Index(min(after + WINDOW, state.applied))
         for text_id, index in history.texts_with(["#"], Index(after), upto):
@@ -56,7 +56,8 @@ def find_revealed_texts(
             revealed = sorted(
                 item.repo
                 for item in find_short_named(text, where, state) - _find_linked(due.origin, state)
-                if may_know(state, item.repo, where) and not may_know(before, item.repo, where)
+                if may_readers_know(state, item.repo, where)
+                and not may_readers_know(before, item.repo, where)
             )
             if revealed:
                 source = replace(due.source, delivery=REVEALED)

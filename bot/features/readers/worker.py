@@ -93,7 +93,7 @@ class ReaderWatcher(FeatureWorker):
         if not state.policy.trust_same_readers or home is None or home.installation is None:
             return False
         is_private = home.snapshot.visibility is Visibility.PRIVATE
-        return is_private and not state.is_cut_off(home)
+        return is_private and not state.is_inaccessible(home)
 
     async def _read_lists(self, written_in: set[RepoId]) -> None:
         """Read the lists that are due, each at most once. Stops early in an outage."""

@@ -9,8 +9,8 @@ from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, other_end
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
-from bot.state.feature_tables.runs import failing, home
-from bot.state.places import MOST
+from bot.state.feature_tables.runs import list_latest_failed_runs, make_repository_item_id
+from bot.state.places import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.order import group_by_status
 from bot.work.plan import compute_progress, find_remaining_items, list_open_tasks
@@ -100,7 +100,7 @@ class PlanSummary:
 class RollupData(PlanSummary):
     """``mentions``: items of unconfirmed links. ``crowded``: how many relations there are where GitHub allows fewer.
 
-    ``failing``: linked pull requests, and default branches (number 0), with the workflows that fail there.
+    ``list_latest_failed_runs``: linked pull requests, and default branches (number 0), with the workflows that fail there.
     """
 
     def __init__(self, item: IssueId, audience: Audience) -> None:
@@ -114,7 +114,9 @@ class RollupData(PlanSummary):
         self.related = {one: link for one, link in near.items() if one not in listed}
         self.mentions = tuple(sorted(mentions - near.keys()))
         self.failing = _failing(counted & near.keys(), near, audience)
-        self.crowded = {one: count for one, count in native.items() if count > MOST[one]}
+        self.crowded = {
+            one: count for one, count in native.items() if count > MAX_RELATIONS_PER_ISSUE[one]
+        }
 
     @property
     def empty(self) -> bool:
@@ -131,9 +133,16 @@ def _native(item: IssueId, links: Iterable[Link]) -> Counter[Relation]:
 def _failing(
     work: Collection[IssueId], linked: Collection[IssueId], audience: Audience
 ) -> dict[IssueId, tuple[RunSnapshot, ...]]:
-    branches = {home(one.repo) for one in work}
+    branches = {make_repository_item_id(one.repo) for one in work}
     found = (
-        (one, tuple(run for run in failing(audience.state, one) if not _is_update(run, audience)))
+        (
+            one,
+            tuple(
+                run
+                for run in list_latest_failed_runs(audience.state, one)
+                if not _is_update(run, audience)
+            ),
+        )
         for one in sorted({*branches, *linked})
     )
     return {one: runs for one, runs in found if runs}
@@ -148,7 +157,7 @@ def _is_update(run: RunSnapshot, audience: Audience) -> bool:
 def _wait(item: IssueId, audience: Audience) -> Wait:
     blockers = sorted(audience.work.find_blockers(item), key=lambda one: one.item)
     links = audience.state.links
-    times = [max(links[one.link].since, audience.since(one.item)) for one in blockers]
+    times = [max(links[one.link].began_at, audience.since(one.item)) for one in blockers]
     unresolved = audience.work.list_unresolved_references(item)
     times += (get_text_edit_time(reference.origin, audience.state) for reference in unresolved)
     since = min(times, default=Instant(0))  # none, if it waits for what is out of reach

@@ -19,20 +19,24 @@ from bot.record.inbound import (
 from bot.record.link import Link, Origin
 from bot.record.text import Span
 from bot.state import repo_settings, table
-from bot.state.feature_tables.attempts import AGENT_RUNS, Need, need_of
-from bot.state.feature_tables.claims import HOLDING, closed_by, taken
-from bot.state.feature_tables.holds import HOLDS
-from bot.state.feature_tables.plans import ENTRIES, OVERRULED, TRACKED
-from bot.state.feature_tables.runs import RUNS, failing
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    InterventionReason,
+    find_intervention_reason,
+)
+from bot.state.feature_tables.claims import CLAIM_TABLES, find_taken_reason, list_issues_closed_by
+from bot.state.feature_tables.holds import HOLD_TABLES
+from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS, PLAN_ENTRIES, TRACKED_MASTERS
+from bot.state.feature_tables.runs import CI_RUNS, list_latest_failed_runs
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, Relation, TextId
 
 
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
     """In the order of the items."""
     after = changes.after
-    masters = repo_settings.masters(after) if changes.again else frozenset()
+    masters = repo_settings.find_master_issues(after) if changes.again else frozenset()
     for item in changes.again:
         if item in masters or (item, ROLL_UP) in after.own:
             yield Refresh(item, ROLL_UP)
@@ -45,13 +49,15 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 def _telling_too_much(state: State) -> Iterator[Refresh]:
     """The roll-ups that name something that may not be named there any more."""
     for (item, aspect), own in sorted(state.own.items(), key=itemgetter(0)):
-        if aspect == ROLL_UP and not all(may_know(state, repo, item.repo) for repo in own.names):
+        if aspect == ROLL_UP and not all(
+            may_readers_know(state, repo, item.repo) for repo in own.names
+        ):
             yield Refresh(item, aspect)
 
 
 def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[IssueId]:
-    masters = repo_settings.masters(changed.after)
-    yield from TRACKED.changed(changed.before, changed.after)
+    masters = repo_settings.find_master_issues(changed.after)
+    yield from TRACKED_MASTERS.find_changed_keys(changed.before, changed.after)
     if isinstance(inbound, CommentWritten) and _tampered(inbound, before):
         yield inbound.item.id
     yield from (one for one in masters if _body(one, changed.before) != _body(one, changed.after))
@@ -72,24 +78,34 @@ def _taken(changed: Changes) -> Iterator[IssueId]:
     """The issues whose holder or stage changed."""
     before = changed.before
     after = changed.after
-    items = {one for pull in changed.faces for one in closed_by(pull, after)}
-    for holding in (*HOLDING, *HOLDS):
-        items.update(holding.changed(before, after))
-    return (one for one in items if taken(one, before) != taken(one, after))
+    items = {one for pull in changed.faces for one in list_issues_closed_by(pull, after)}
+    for holding in (*CLAIM_TABLES, *HOLD_TABLES):
+        items.update(holding.find_changed_keys(before, after))
+    return (one for one in items if find_taken_reason(one, before) != find_taken_reason(one, after))
 
 
 def _stopped(changed: Changes) -> Iterator[IssueId]:
     """The issues whose run was stopped, or allowed again."""
     states = changed.before, changed.after
-    for item in AGENT_RUNS.changed(*states):
-        if len({need_of(item, state) is Need.STOPPED for state in states}) > 1:
+    for item in AGENT_RUNS.find_changed_keys(*states):
+        if (
+            len(
+                {
+                    find_intervention_reason(item, state) is InterventionReason.STOPPED
+                    for state in states
+                }
+            )
+            > 1
+        ):
             yield item
 
 
 def _failing(changed: Changes, masters: frozenset[IssueId]) -> Iterator[IssueId]:
     """The master issues that show a pull request or a default branch whose failing workflows changed."""
-    for item in RUNS.changed(changed.before, changed.after):
-        if failing(changed.before, item) == failing(changed.after, item):
+    for item in CI_RUNS.find_changed_keys(changed.before, changed.after):
+        if list_latest_failed_runs(changed.before, item) == list_latest_failed_runs(
+            changed.after, item
+        ):
             continue
         if item.number:
             yield from _near(changed, item, masters)
@@ -132,14 +148,14 @@ def _find_reworded(changed: Changes) -> Iterator[IssueId]:
     Only the words are compared, since what they lead to may be hidden.
     """
     states = changed.before, changed.after
-    for origin in table.changed(changed.before.statements, changed.after.statements):
+    for origin in table.find_changed_keys(changed.before.statements, changed.after.statements):
         before, after = (_list_blocking_words(origin, state) for state in states)
         if before != after:
             yield origin.item
-    for plan in ENTRIES.changed(*states):
+    for plan in PLAN_ENTRIES.find_changed_keys(*states):
         if _body(plan, changed.before) != _body(plan, changed.after):
             yield plan
-    yield from OVERRULED.changed(*states)
+    yield from OVERRULED_PREDECESSORS.find_changed_keys(*states)
 
 
 def _list_blocking_words(origin: Origin, state: State) -> list[Span]:

@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator
 
 from bot.state.events import Change, EventSource, Transition
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.vocabulary import IssueId, RepoId, Visibility
 from bot.work.events import compute_work_transition
 from bot.work.plan import PlanProgress, compute_progress, find_items_tied_to_pull, is_pull_request
@@ -69,7 +69,7 @@ def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
 
 def _is_apart(plan: IssueId, work: Work) -> bool:
     """Whether each piece depends on its own repository alone. Then one count serves all readers."""
-    if plan in ENTRIES.of(work.state):
+    if plan in PLAN_ENTRIES.of(work.state):
         return False
     others = (
         one

@@ -12,7 +12,7 @@ from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
-from bot.state.kept import Kept
+from bot.state.kept import MaintainedAspect
 
 ROLLUP = Feature(
     writes=(
@@ -32,7 +32,7 @@ ROLLUP = Feature(
             rested=rested,
         ),
     ),
-    kept=(Kept(ROLL_UP, lambda done: done.comment is not None, comment=True),),
+    kept=(MaintainedAspect(ROLL_UP, lambda done: done.comment is not None, comment=True),),
     needs=(NEEDS,),
     last_rules=(due,),
     follow_ups=(FollowUp(outdated, ROLL_UP),),

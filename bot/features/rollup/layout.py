@@ -16,8 +16,8 @@ from bot.orchestrator.say.wording import TEXTS as CORE
 from bot.orchestrator.say.wording import cut, day, phrase
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
-from bot.state.cycles import Onward, Path, find_cycles
-from bot.state.places import MOST
+from bot.state.cycles import ItemPath, SuccessorFunction, find_cycles
+from bot.state.places import MAX_RELATIONS_PER_ISSUE
 from bot.text.plain import shortened
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
@@ -82,7 +82,9 @@ def roll_up(
         ),
         _mentions(shown, audience, say),
         *(
-            say.crowded(relation=relation.value, most=MOST[relation], count=count)
+            say.crowded(
+                relation=relation.value, most=MAX_RELATIONS_PER_ISSUE[relation], count=count
+            )
             for relation, count in shown.crowded.items()
         ),
         _graph(shown, audience, say),
@@ -179,7 +181,7 @@ def _cycles(shown: RollupData, audience: Audience, say: Macros) -> str:
     inside = {shown.item, *shown.open, *shown.related}
     work = audience.work
 
-    def names(path: Path) -> str:
+    def names(path: ItemPath) -> str:
         names = Markdown(" → ").join(map(audience.name, path[:IN_CYCLE]))
         return say.some(names=names, more=max(0, len(path) - IN_CYCLE))
 
@@ -195,7 +197,9 @@ def _cycles(shown: RollupData, audience: Audience, say: Macros) -> str:
     return f"{say.circles()}\n\n{_first_rows(rows, len(paths), say)}" if paths else ""
 
 
-def _steps(onward: Onward, inside: Collection[IssueId], item: IssueId) -> Iterator[IssueId]:
+def _steps(
+    onward: SuccessorFunction, inside: Collection[IssueId], item: IssueId
+) -> Iterator[IssueId]:
     return (one for one in sorted(onward(item)) if one in inside)
 
 

@@ -6,7 +6,7 @@ from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.say.audience import other_end
 from bot.record.inbound import Inbound, WorkflowRan
 from bot.state import keys, repo_settings
-from bot.state.feature_tables.runs import home
+from bot.state.feature_tables.runs import make_repository_item_id
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
@@ -18,10 +18,10 @@ def shown_at(item: IssueId, state: State, master: IssueId) -> bool:
 
 def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, WorkflowRan) and inbound.run.on_default and inbound.source.repository:
-        repository = home(inbound.source.repository.id)
-        for master in repo_settings.masters(state):
+        repository = make_repository_item_id(inbound.source.repository.id)
+        for master in repo_settings.find_master_issues(state):
             if shown_at(repository, state, master):
-                yield keys.item_key(master)
+                yield keys.make_item_key(master)
 
 
 NEEDS = Needs(_list_keys)

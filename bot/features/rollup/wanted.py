@@ -18,10 +18,10 @@ from bot.orchestrator.say.proposal import Reach, proposal
 from bot.record.action import Refresh
 from bot.record.inbound import SweepDue
 from bot.state import imports, repo_settings
-from bot.state.backlog import import_work
+from bot.state.backlog import format_import_name
 from bot.state.model import State
-from bot.state.pending import is_ahead, is_recent
-from bot.state.visibility import may_know, may_know_in_reach
+from bot.state.pending import is_beyond_clock_skew, is_recent
+from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
 from bot.text.templates import Markdown
 from bot.vocabulary import HOUR, Duration, Instant, IssueId, ItemKind, RepoId, Visibility
 
@@ -64,7 +64,7 @@ def _may_stay_in_history(repo: RepoId, item: IssueId, audience: Audience) -> boo
     if not state.is_out_of_reach(repo):
         return audience.may_name(repo)
     was_private = state.repositories[repo].snapshot.visibility is Visibility.PRIVATE
-    return was_private and may_know_in_reach(state, repo, item.repo)
+    return was_private and may_readers_know_if_reachable(state, repo, item.repo)
 
 
 def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
@@ -83,7 +83,9 @@ def rested(action: Refresh, context: Context) -> Instant:
     if own is None and _awaits_import(action.item, context):
         return Instant(context.now + LOOK_AGAIN)
     gaps = (own.at if own else None, context.limits.roll_up_gap), (rendered, RENDER_GAP)
-    ends = (at + gap for at, gap in gaps if at is not None and not is_ahead(at, context.now))
+    ends = (
+        at + gap for at, gap in gaps if at is not None and not is_beyond_clock_skew(at, context.now)
+    )
     return Instant(max(ends, default=0))
 
 
@@ -100,13 +102,13 @@ def _awaits_import(item: IssueId, context: Context) -> bool:
     delays = context.delays.at(now)
     running = [
         repo
-        for repo in imports.first_imports(state)
+        for repo in imports.find_repos_in_first_import(state)
         if state.repositories[repo].installation == at
-        and not ((delay := delays.get(import_work(repo))) and delay.planned)
+        and not ((delay := delays.get(format_import_name(repo))) and delay.planned)
     ]
-    if not any(may_know(state, repo, item.repo) for repo in running):
+    if not any(may_readers_know(state, repo, item.repo) for repo in running):
         return False
-    read = (known.at for repo in running if (known := imports.progress(state, repo)))
+    read = (known.at for repo in running if (known := imports.get_import_progress(state, repo)))
     begun = recorded_at(context.history, max(state.imports[repo] for repo in running))
     return any(is_recent(one, now, STALLED) for one in (begun, context.since, *read))
 
@@ -122,7 +124,11 @@ def renderer(item: IssueId, audience: Audience) -> Render | None:
     """Where ecos only observes, one master issue shows its roll-up with the proposal, and all others nothing."""
     state = audience.state
     if adoption.adopted(item.repo, state):
-        return partial(roll_up, item, audience) if item in repo_settings.masters(state) else None
+        return (
+            partial(roll_up, item, audience)
+            if item in repo_settings.find_master_issues(state)
+            else None
+        )
     if item != adoption.proposal(state):
         return None
     return partial(roll_up, item, audience, proposal=proposal(item, audience))
@@ -140,8 +146,8 @@ def preview(reach: Reach) -> Markdown:
     audience = reach.audience
     masters = [
         one
-        for one in repo_settings.masters_in_order(audience.state)
-        if any(reach.shows(one, link) for link in audience.state.links_at(one))
+        for one in repo_settings.list_masters_in_order(audience.state)
+        if any(reach.shows(one, link) for link in audience.state.list_links_in_effect(one))
     ]
     names = Markdown(", ").join(audience.name(one) for one in masters[:NAMED])
     more = max(0, len(masters) - NAMED)

@@ -11,8 +11,13 @@ from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.payload import Erased, Received
 from bot.record.session import SessionId
-from bot.state.feature_tables.sessions import SESSIONS, WARNED_FOR, Session, sessions_at
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.sessions import (
+    SESSION_WARNING_LEAD_TIME,
+    SESSIONS,
+    Session,
+    list_item_sessions,
+)
+from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, TextId
 
@@ -32,21 +37,21 @@ def aged(inbound: Inbound, situation: Situation) -> Decision:
         return NOTHING
     if session.closed is not None:
         return Decision((SessionDeleted(item, name),))
-    if now >= session.ends:
+    if now >= session.ends_at:
         return Decision((SessionClosed(item, name),))
-    may_write = adopted(item.repo, state) and silent_until(item, state) <= now
-    notice = Reply(item, (SessionEnding(item, name, session.ends),))
+    may_write = adopted(item.repo, state) and get_silence_end(item, state) <= now
+    notice = Reply(item, (SessionEnding(item, name, session.ends_at),))
     return Decision((SessionWarned(item, name),), (notice,) if may_write else ())
 
 
 def _next_time(session: Session) -> Instant:
     unwarned = session.closed is None and not session.warned
-    return Instant(session.ends - WARNED_FOR) if unwarned else session.ends
+    return Instant(session.ends_at - SESSION_WARNING_LEAD_TIME) if unwarned else session.ends_at
 
 
 def _own_texts(session: Session, state: State, now: Instant) -> tuple[TextId, ...]:
     """The texts of notes that no unexpired copy shares. Comments, where a note follows its command, are left out."""
-    kept = (one for _, one in sessions_at(session.item, state) if not one.is_expired(now))
+    kept = (one for _, one in list_item_sessions(session.item, state) if not one.is_expired(now))
     shared = {note.words.text for one in kept for note in one.logged}
     return tuple(sorted({one.words.text for one in session.logged if not one.words.start} - shared))
 

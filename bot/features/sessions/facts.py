@@ -9,7 +9,13 @@ from bot.record.kind import Fact, kind
 from bot.record.session import Erasure, NoteKind, SessionId, Strategy
 from bot.record.text import Span
 from bot.state.feature_tables.claims import Holder
-from bot.state.feature_tables.sessions import SESSIONS, Logged, Participant, Session, Source
+from bot.state.feature_tables.sessions import (
+    SESSIONS,
+    LoggedNote,
+    Participant,
+    RestoreSource,
+    Session,
+)
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
@@ -22,7 +28,7 @@ class SessionOpened(Fact):
     by: Holder
     strategy: Strategy
     replicas: int
-    source: Source | None = None
+    source: RestoreSource | None = None
 
 
 @kind("session-joined")
@@ -100,7 +106,9 @@ def _joined(old: Session, fact: SessionJoined, now: Instant) -> Session:
 
 
 def _noted(old: Session, fact: SessionNoted, now: Instant) -> Session:
-    return replace(old, logged=(*old.logged, Logged(str(fact.by), now, fact.note_kind, fact.words)))
+    return replace(
+        old, logged=(*old.logged, LoggedNote(str(fact.by), now, fact.note_kind, fact.words))
+    )
 
 
 def _changing(

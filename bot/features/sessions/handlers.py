@@ -31,11 +31,11 @@ from bot.record.session import NoteKind, SessionId, Strategy
 from bot.record.text import Span
 from bot.state.feature_tables.claims import Holder
 from bot.state.feature_tables.sessions import (
-    MOST_REPLICAS,
+    MAX_SESSION_REPLICAS,
     SESSIONS,
-    instant_in,
-    last_opened,
-    sessions_at,
+    find_last_opened_session,
+    list_item_sessions,
+    parse_iso_time,
 )
 from bot.vocabulary import IssueId, Permission
 
@@ -55,7 +55,9 @@ def _answer(command: Session, speaker: Speaker, situation: Situation) -> Answer:
         return Answer(SessionsListed(item if command.issue else None))
     if command.verb == CREATE:
         return _create(command, item, holder_of(speaker, situation.known), situation)
-    known = (name for name, _ in sessions_at(item, situation.known) if command.id in (None, name))
+    known = (
+        name for name, _ in list_item_sessions(item, situation.known) if command.id in (None, name)
+    )
     if (name := next(known, None)) is None:
         return Answer(SessionRefused(item, Reason.NO_SESSION))
     if command.verb in ASKING:
@@ -68,9 +70,9 @@ def _create(command: Session, item: IssueId, by: Holder, situation: Situation) -
     replicas = command.replicas or "1"
     if strategy not in {*Strategy}:
         return Answer(SessionRefused(item, Reason.BAD_STRATEGY))
-    if not (replicas.isdecimal() and 1 <= int(replicas) <= MOST_REPLICAS):
+    if not (replicas.isdecimal() and 1 <= int(replicas) <= MAX_SESSION_REPLICAS):
         return Answer(SessionRefused(item, Reason.BAD_REPLICAS))
-    known = sessions_at(item, situation.known)
+    known = list_item_sessions(item, situation.known)
     seed = f"{situation.cause}/{item.repo}/{item.number}/{len(known)}"
     name = SessionId(sha256(seed.encode()).hexdigest()[:8])
     call = SessionCalled(
@@ -90,9 +92,15 @@ def _shown(command: Session, item: IssueId, name: SessionId, situation: Situatio
     """A time without a zone is UTC. Without an id, it means the newest session that existed then."""
     if command.timestamp is None:
         return SessionShown(item, name)
-    until = instant_in(command.timestamp)
-    meant = (one for one in sessions_at(item, situation.known) if command.id in (None, one[0]))
-    if until is not None and until <= situation.now and (then := last_opened(meant, until)):
+    until = parse_iso_time(command.timestamp)
+    meant = (
+        one for one in list_item_sessions(item, situation.known) if command.id in (None, one[0])
+    )
+    if (
+        until is not None
+        and until <= situation.now
+        and (then := find_last_opened_session(meant, until))
+    ):
         return SessionShown(item, then[0], until)
     return SessionRefused(item, Reason.BAD_TIME)
 

@@ -7,7 +7,7 @@ from bot.record.kind import kind
 from bot.record.session import Erasure, NoteKind, SessionId, Strategy
 from bot.record.text import Span
 from bot.state.feature_tables.claims import Holder
-from bot.state.feature_tables.sessions import Source
+from bot.state.feature_tables.sessions import RestoreSource
 from bot.vocabulary import IssueId
 
 
@@ -33,7 +33,7 @@ class SessionCalled(FeatureInbound):
     by: Holder
     strategy: Strategy = Strategy.EVENTUAL
     replicas: int = 1
-    source: Source | None = None
+    source: RestoreSource | None = None
     editors: tuple[int, ...] = ()
     note_kind: NoteKind = NoteKind.NOTE
     words: Span | None = None

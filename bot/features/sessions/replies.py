@@ -17,14 +17,14 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import cut, day, minute
 from bot.record.session import Note, NoteKind, SessionId, Strategy
 from bot.state.feature_tables.sessions import (
-    MOST_SESSIONS,
+    LIMIT_WARNING_FRACTION,
+    MAX_SESSIONS_PER_ISSUE,
     SESSIONS,
-    WARNING_SHARE,
-    Contents,
     Session,
-    board,
-    logged_notes,
-    sessions_at,
+    SessionContents,
+    build_task_board,
+    list_item_sessions,
+    load_logged_notes,
 )
 from bot.text.escape import quoted
 from bot.text.templates import Markdown
@@ -62,7 +62,7 @@ def _head(name: SessionId, session: Session, audience: Audience) -> Markdown:
         name=audience.name(session.item) + audience.title(session.item),
         strategy=session.strategy.value,
         closed=session.closed is not None,
-        ends=day(session.ends),
+        ends=day(session.ends_at),
     )
 
 
@@ -73,7 +73,7 @@ def _warnings(
     for what, percent in nearly_full(session, filled).items():
         yield say.nearly_full(what=what, percent=percent)
     if ends_soon(session, audience.now or audience.state.recorded_at):
-        yield say.ending(session=name, ends=day(session.ends))
+        yield say.ending(session=name, ends=day(session.ends_at))
 
 
 def _render(message: SessionReply, audience: Audience) -> str:
@@ -89,9 +89,9 @@ def _render(message: SessionReply, audience: Audience) -> str:
     if message.news is News.OPENED:
         if session.replicas > 1:
             parts.append(say.unchecked(replicas=session.replicas))
-        count = len(sessions_at(message.item, audience.state))
-        if count >= WARNING_SHARE * MOST_SESSIONS:
-            parts.append(say.many_sessions(count=count, most=MOST_SESSIONS))
+        count = len(list_item_sessions(message.item, audience.state))
+        if count >= LIMIT_WARNING_FRACTION * MAX_SESSIONS_PER_ISSUE:
+            parts.append(say.many_sessions(count=count, most=MAX_SESSIONS_PER_ISSUE))
     return "\n\n".join(parts)
 
 
@@ -103,8 +103,8 @@ def _shown(message: SessionShown, audience: Audience) -> str:
     until = message.until or FOREVER
     read = audience.prepared.get(message)
     logged = [one for one in session.logged if one.at <= until]
-    kept = logged_notes(logged, audience.words)
-    contents = read or Contents(kept)
+    kept = load_logged_notes(logged, audience.words)
+    contents = read or SessionContents(kept)
     strong = session.strategy is Strategy.STRONG
     names = [one.name for one in session.participants if one.since <= until]
     parts = (
@@ -123,7 +123,7 @@ def _shown(message: SessionShown, audience: Audience) -> str:
 def _lists(notes: Sequence[Note], audience: Audience) -> Iterator[str]:
     """Tasks that are not done come first, and of the other notes the newest."""
     say = TEXTS[audience.language]
-    lists = {"task": sorted(board(notes), key=lambda one: one.kind is NoteKind.DONE)}
+    lists = {"task": sorted(build_task_board(notes), key=lambda one: one.kind is NoteKind.DONE)}
     for kind in (NoteKind.DECISION, NoteKind.FINDING, NoteKind.NOTE):
         lists[kind.value] = [one for one in reversed(notes) if one.kind is kind]
     if not notes:

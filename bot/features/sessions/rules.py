@@ -15,15 +15,15 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.sessions import (
-    MOST_EDITORS,
-    MOST_LOGGED,
-    MOST_PARTICIPANTS,
-    MOST_SESSIONS,
-    NOTE_SIZE,
+    MAX_EDITORS_PER_PARTICIPANT,
+    MAX_LOGGED_NOTES,
+    MAX_NOTE_CHARACTERS,
+    MAX_SESSION_PARTICIPANTS,
+    MAX_SESSIONS_PER_ISSUE,
     SESSIONS,
     Participant,
     Session,
-    sessions_at,
+    list_item_sessions,
 )
 from bot.state.model import State
 from bot.vocabulary import Instant
@@ -50,7 +50,7 @@ def act(call: SessionCalled, state: State, now: Instant) -> tuple[Fact, ...] | S
 def _open(call: SessionCalled, state: State, now: Instant) -> Outcome:
     if call.item not in state.items:
         return Reason.NO_ITEM
-    known = sessions_at(call.item, state)
+    known = list_item_sessions(call.item, state)
     if call.source is None and known and known[0][1].closed is None:
         return _join(replace(call, session=known[0][0]), known[0][1].participants)
     old = dict(known).get(call.source.session) if call.source else None
@@ -58,7 +58,7 @@ def _open(call: SessionCalled, state: State, now: Instant) -> Outcome:
         return Reason.NO_SESSION
     if call.session in SESSIONS.of(state):
         return Reason.ID_TAKEN
-    if len(known) >= MOST_SESSIONS:
+    if len(known) >= MAX_SESSIONS_PER_ISSUE:
         return Reason.SESSIONS_FULL
     strategy = old.strategy if old else call.strategy
     opened = SessionOpened(
@@ -95,11 +95,11 @@ def _join(call: SessionCalled, everybody: tuple[Participant, ...]) -> Outcome:
     new = {*call.editors}.difference(had)
     if known and not new:
         return ()
-    if known is None and len(everybody) >= MOST_PARTICIPANTS:
+    if known is None and len(everybody) >= MAX_SESSION_PARTICIPANTS:
         return Reason.PARTICIPANTS_FULL
     if any(new.intersection(one.editors) for one in everybody):
         return Reason.EDITOR_TAKEN
-    if len(had) + len(new) > MOST_EDITORS:
+    if len(had) + len(new) > MAX_EDITORS_PER_PARTICIPANT:
         return Reason.EDITORS_FULL
     return (SessionJoined(call.item, call.session, call.by, tuple(sorted(new))),)
 
@@ -108,9 +108,9 @@ def _note(call: SessionCalled, session: Session) -> Outcome:
     words = call.words
     if words is None or words.end <= words.start:
         return Reason.EMPTY
-    if words.end - words.start > NOTE_SIZE:
+    if words.end - words.start > MAX_NOTE_CHARACTERS:
         return Reason.TOO_LONG
-    if len(session.logged) >= MOST_LOGGED:
+    if len(session.logged) >= MAX_LOGGED_NOTES:
         return Reason.NOTES_FULL
     joined = _join(call, session.participants)
     noted = SessionNoted(call.item, call.session, call.by, call.note_kind, words)

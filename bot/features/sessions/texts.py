@@ -10,12 +10,12 @@ from bot.vocabulary import Language
 
 TEXTS = Texts(__file__)
 LIMITS = {
-    Reason.BAD_REPLICAS: sessions.MOST_REPLICAS,
-    Reason.TOO_LONG: sessions.NOTE_SIZE,
-    Reason.NOTES_FULL: sessions.MOST_LOGGED,
-    Reason.SESSIONS_FULL: sessions.MOST_SESSIONS,
-    Reason.PARTICIPANTS_FULL: sessions.MOST_PARTICIPANTS,
-    Reason.EDITORS_FULL: sessions.MOST_EDITORS,
+    Reason.BAD_REPLICAS: sessions.MAX_SESSION_REPLICAS,
+    Reason.TOO_LONG: sessions.MAX_NOTE_CHARACTERS,
+    Reason.NOTES_FULL: sessions.MAX_LOGGED_NOTES,
+    Reason.SESSIONS_FULL: sessions.MAX_SESSIONS_PER_ISSUE,
+    Reason.PARTICIPANTS_FULL: sessions.MAX_SESSION_PARTICIPANTS,
+    Reason.EDITORS_FULL: sessions.MAX_EDITORS_PER_PARTICIPANT,
 }
 
 

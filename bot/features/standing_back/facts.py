@@ -4,7 +4,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.standing_back import (
     RIVAL,
-    ROW,
+    SINGLE_ROW_KEY,
     TAKE_OVER,
     Rival,
     TakeOver,
@@ -54,14 +54,14 @@ class TookOver(Fact):
 
 
 def _stand_back(branch: State, fact: StoodBack, index: Index, now: Instant) -> None:
-    RIVAL.put(branch, ROW, Rival(fact.item, fact.took_over, fact.lot), index)
+    RIVAL.put(branch, SINGLE_ROW_KEY, Rival(fact.item, fact.took_over, fact.lot), index)
 
 
 def _take_over(branch: State, fact: TookOver, index: Index, now: Instant) -> None:
     """Waiting writes are dropped only if it stood back: otherwise no other installation has done them."""
-    since = index if ROW in RIVAL.of(branch) else find_take_over(branch).index
-    RIVAL.discard(branch, ROW)
-    TAKE_OVER.put(branch, ROW, TakeOver(fact.at, since, fact.displaced), index)
+    since = index if SINGLE_ROW_KEY in RIVAL.of(branch) else find_take_over(branch).index
+    RIVAL.discard(branch, SINGLE_ROW_KEY)
+    TAKE_OVER.put(branch, SINGLE_ROW_KEY, TakeOver(fact.at, since, fact.displaced), index)
 
 
 FOLDS = (Fold(StoodBack, _stand_back), Fold(TookOver, _take_over))

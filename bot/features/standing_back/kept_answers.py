@@ -15,8 +15,8 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.observed import LATE, EarlierAnswer, ReadLate
 from bot.record.payload import Received
-from bot.state.feature_tables.silence import silent_until
-from bot.state.feature_tables.standing_back import KEPT_ANSWERS, KeptAnswer, stands_back
+from bot.state.feature_tables.silence import get_silence_end
+from bot.state.feature_tables.standing_back import KEPT_ANSWERS, KeptAnswer, is_standing_back
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
@@ -60,11 +60,11 @@ class KeptAnswerWorker(FeatureWorker):
 
 
 def _may_answer(item: IssueId, state: State) -> bool:
-    return not stands_back(state) and not state.is_out_of_reach(item.repo)
+    return not is_standing_back(state) and not state.is_out_of_reach(item.repo)
 
 
 def _list_due(state: State) -> list[tuple[Index, str, IssueId]]:
-    if stands_back(state):
+    if is_standing_back(state):
         return []
     return [
         (kept.decided, cause, kept.origin.item)
@@ -96,7 +96,7 @@ def _list_missing(kept: KeptAnswer, situation: Situation) -> Iterator[Action]:
     item = kept.origin.item
     if seen is None or (seen.earlier is not EarlierAnswer.NONE and not seen.lacks_reaction):
         return
-    is_muted = silent_until(item, situation.known) > situation.now
+    is_muted = get_silence_end(item, situation.known) > situation.now
     may_reply = not is_muted and reply_limit.has_room(item, situation)
     for action in kept.actions:
         if seen.lacks_reaction and not isinstance(action, React):

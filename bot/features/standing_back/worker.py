@@ -9,10 +9,10 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import sweeps
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.standing_back import (
-    STANDS_BACK,
+    STANDING_BACK_MESSAGE,
     find_rival,
     find_take_over,
-    stands_back,
+    is_standing_back,
 )
 from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, UserId
 
@@ -30,8 +30,8 @@ class RivalWatcher(FeatureWorker):
         lookout = self._context.lookout
         if context.limits.polling is None:
             return
-        if stands_back(context.state):
-            context.warn(STANDS_BACK)
+        if is_standing_back(context.state):
+            context.warn(STANDING_BACK_MESSAGE)
         sighted = Signal(context.scheduler)
         lookout.begin(self._make_identity(), sighted.set)
         failures = 0
@@ -52,7 +52,7 @@ class RivalWatcher(FeatureWorker):
     def decided(self, decided: Decided) -> None:
         context = self._context
         if any(isinstance(fact, StoodBack) for fact in decided.facts):
-            context.warn(STANDS_BACK)
+            context.warn(STANDING_BACK_MESSAGE)
         if any(isinstance(fact, TookOver) for fact in decided.facts):
             context.warn("this installation has taken over")
             for cause, sweep in sweeps(context.state):
@@ -79,7 +79,7 @@ class RivalWatcher(FeatureWorker):
     async def _check(self, sighting: Sighting) -> None:
         """Raises Outage."""
         context = self._context
-        home = context.state.meant(sighting.item.repo)
+        home = context.state.resolve_repository_name(sighting.item.repo)
         if home is None or home.installation is None:
             return
         item = IssueId(home.snapshot.id, sighting.item.number)

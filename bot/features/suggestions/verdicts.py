@@ -13,10 +13,10 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.fold.facts import Fold
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.tables import FeatureTable
-from bot.state.visibility import may_link
+from bot.state.visibility import may_link_items
 from bot.vocabulary import Index, Instant, IssueId, Permission
 
 
@@ -66,7 +66,7 @@ def judge(inbound: Inbound, situation: Situation) -> Decision:
     link = inbound.link
     by = inbound.by
     provenance = submitter(by, item.repo, situation)
-    if not may_link(situation.known, item, other_end(link, item)):
+    if not may_link_items(situation.known, item, other_end(link, item)):
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     if not provenance.right.covers(Permission.TRIAGE):
         refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "link", "triage")
@@ -77,7 +77,7 @@ def judge(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _keys(link: Link) -> list[str]:
-    return sorted(map(item_key, (link.source, link.target)))
+    return sorted(map(make_item_key, (link.source, link.target)))
 
 
 def _keep(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> None:

@@ -26,7 +26,7 @@ from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.text.mentions import Mention
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import DAY, IssueId, Permission
@@ -149,7 +149,10 @@ def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[Act, Re
         if not speaker.is_before(act.at)  # A late command cannot mean what ecos did after it.
         if where is None
         or act.link is None
-        or all(may_know(known, end.repo, where.id) for end in (act.link.source, act.link.target))
+        or all(
+            may_readers_know(known, end.repo, where.id)
+            for end in (act.link.source, act.link.target)
+        )
     }
     return {act: found[act] for act in sorted(found, key=attrgetter("at"), reverse=True)}
 
@@ -157,7 +160,7 @@ def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[Act, Re
 def _causes(recent: list[Act], rows: dict[Act, Reversal], state: State) -> list[Act]:
     """``recent`` without the acts that an adoption led to: they are undone with it."""
     began = max((act.at for act in recent if rows[act].enables), default=-1)
-    return [act for act in recent if act.link is None or state.links[act.link].since > began]
+    return [act for act in recent if act.link is None or state.links[act.link].began_at > began]
 
 
 def _last(acts: list[Act], what: str | None, other: IssueId | None) -> Act | None:

@@ -6,7 +6,7 @@ from enum import Enum, auto
 from bot.frozen import dataclass
 from bot.github.own.journal import Journal, Posted
 from bot.github.own.seal import Seal
-from bot.state.kept import own_comment
+from bot.state.kept import find_maintained_comment
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, RepoName, UserId
 
@@ -101,10 +101,12 @@ class Authorship:
         if self.journal is not None and self.journal.has_text(text.posted.name):
             return True
         state = self.state()
-        home = state.meant(text.item.repo) if text.comment else None
+        home = state.resolve_repository_name(text.item.repo) if text.comment else None
         if home is None:
             return False
-        return own_comment(IssueId(home.snapshot.id, text.item.number), state) == text.id
+        return (
+            find_maintained_comment(IssueId(home.snapshot.id, text.item.number), state) == text.id
+        )
 
     def _proves(self, text: Text, holder: Posted | None) -> bool:
         """Whether the seal shows that a text with an unknown id is ecos's."""

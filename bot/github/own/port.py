@@ -13,7 +13,7 @@ from bot.github.own.writer_mark import WriterMark, add_writer_mark
 from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
 from bot.github.reconcile import date_of
 from bot.github.writes.marker import marker_of, marks_kept
-from bot.state.repo_settings import settings_for
+from bot.state.repo_settings import resolve_settings
 from bot.text.templates import Texts
 from bot.vocabulary import Duration, Instant, RepoName, UserId
 
@@ -160,8 +160,8 @@ def _sealed(call: Call, authorship: Authorship, at: Instant) -> Call:
         return call
     state = authorship.state()
     text = call.body["body"]
-    home = state.meant(where[0])
-    language = settings_for(state, home.snapshot if home else None).language
+    home = state.resolve_repository_name(where[0])
+    language = resolve_settings(state, home.snapshot if home else None).language
     note = "" if marks_kept(marker_of(text)) else str(TEXTS[language].note())
     key = authorship.journal.key if authorship.journal else b""
     return replace(call, body={**call.body, "body": sealed(text, note, key, at, where[1])})

@@ -17,7 +17,7 @@ from bot.lab.sandbox.stage import NamedIssue
 from bot.lab.sandbox.stories.story import AGENT_VERBS, StoryAct
 from bot.operations import TOOLS
 from bot.record.session import TASK_KINDS
-from bot.state.feature_tables.agents import agent_named
+from bot.state.feature_tables.agents import find_agent_by_name
 from bot.vocabulary import Instant
 
 Answer = TypeVar("Answer")
@@ -106,7 +106,7 @@ class Cast:
         self.tell(f"{agent} writes {kind}: {text}")
 
     async def _token(self, agent: str) -> str:
-        if agent_named(agent, self.stage.run.bot.state) is None:
+        if find_agent_by_name(agent, self.stage.run.bot.state) is None:
             raise UserMistake(f"{agent} is no agent: add it to `agents` of the story's policy")
         token = token_in(self.stage.bot.settings.data_dir).read_text("utf-8").strip()
         operator = self.stage.client(token)

@@ -22,7 +22,7 @@ from bot.github.port import Call, GitHub, Outcome
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
 from bot.running import Running
-from bot.state.snapshot import state_hash
+from bot.state.snapshot import compute_state_hash
 from bot.system.private_files import write_private
 from bot.system.tasks import wait_for
 
@@ -117,7 +117,7 @@ class CrashableGroup:
         def content(run: Running) -> dict[str, object]:
             state = run.bot.state
             entries = [one.entry for one in run.bot.ledger.read(limit=state.applied)]
-            return {"log": entries, "state": state_hash(state)}
+            return {"log": entries, "state": compute_state_hash(state)}
 
         if not all(one.up for one in self.members.values()):
             return ("a replica is down, so not all were compared",)

@@ -18,7 +18,7 @@ from bot.lab.demo.timeouts import APP_ID
 from bot.lab.sandbox.stories.story import Story
 from bot.log.reader import LedgerReader
 from bot.state.fold import evolve
-from bot.state.snapshot import state_hash
+from bot.state.snapshot import compute_state_hash
 from bot.vocabulary import StateHash
 
 COUNTS = (
@@ -130,7 +130,7 @@ def reckon(
     except (Misconfigured, BrokenInvariant, apsw.Error) as unreadable:
         lost = (*failures, f"the log cannot be read: {unreadable}")
         return DemoReport(NO_BOOKS, StateHash(""), lost, 0, 0, _aftermath(stage, lost))
-    if folded != state_hash(stage.run.bot.state):
+    if folded != compute_state_hash(stage.run.bot.state):
         failures = (*failures, "the ledger does not fold to the state that the bot is in")
     different = () if calm is None else differences(calm, wild)
     aftermath = _aftermath(stage, different)
@@ -164,7 +164,7 @@ def _aftermath(stage: DemoRun, different: tuple[str, ...]) -> ChaosResult | None
 
 def _folded(folder: Path) -> StateHash:
     with LedgerReader(ledger_of(folder)) as history:
-        return state_hash(evolve.fold_to(history.rows(), history.head().index))
+        return compute_state_hash(evolve.fold_entries_up_to(history.rows(), history.head().index))
 
 
 def projection_of(stage: DemoRun, folder: Path) -> Projection:

@@ -193,7 +193,7 @@ class PbftGroup:
         state = self.run.bot.state
         return any(
             state.waiting[cause].parked is None
-            and not ((source := source_of(inbound)) and state.suspended(source.installation))
+            and not ((source := source_of(inbound)) and state.is_suspended(source.installation))
             for cause, inbound in self.run.bot.replica.inbounds.items()
         )
 

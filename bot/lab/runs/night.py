@@ -16,7 +16,7 @@ from bot.lab.runs.lab import PROFILE, USER, Event, Lab, Runner
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.records import Issue
-from bot.state.feature_tables.attempts import AGENT_RUNS, account_of
+from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.state.model import State
 from bot.vocabulary import HOUR, Instant
@@ -155,7 +155,7 @@ class Night:
 
     def _find_next_try(self) -> Instant | None:
         """Return the end of the profile's pause, once no attempt runs any more."""
-        account = account_of(PROFILE, self._state)
+        account = get_profile_account(PROFILE, self._state)
         pause = account.pause
         if pause is None or pause.only or account.running:
             return None

@@ -15,7 +15,7 @@ from bot.lab.sandbox.model.commits import tip
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import Ending
-from bot.state.feature_tables.repairs import flaws
+from bot.state.feature_tables.repairs import list_flaw_names
 from bot.vocabulary import RepoId
 
 SCRIPTED = (
@@ -120,7 +120,7 @@ class Together:
             return False
         tested = {ref_named(issue).repo for issue in self._list_delivered(since=min(asked))}
         state = self.lab.stage.run.bot.state
-        is_due = any(flaws(pull.at, state) for pull in self._list_pulls())
+        is_due = any(list_flaw_names(pull.at, state) for pull in self._list_pulls())
         return len(tested) == len(self._get_default_tips()) and not is_due
 
     async def _merge(self) -> None:

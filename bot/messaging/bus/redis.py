@@ -14,7 +14,7 @@ from typing import Any
 
 from bot.messaging.bus.port import BATCH, KEPT, MESSAGE_LIMIT, Delivery, Message
 from bot.messaging.bus.redis_nodes import Nodes
-from bot.state.pending import CLOCKS_DIFFER
+from bot.state.pending import MAX_CLOCK_SKEW
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration, Instant
 
@@ -137,7 +137,7 @@ class RedisBus:
 
     async def trim(self, topic: str, kept: Duration = KEPT) -> None:
         """By the earlier of two clocks: that of Redis may have jumped ahead."""
-        await self._script(_TRIM, [topic], kept, self._now() + CLOCKS_DIFFER)
+        await self._script(_TRIM, [topic], kept, self._now() + MAX_CLOCK_SKEW)
 
     async def delete(self, topic: str) -> None:
         keys = _topic_keys(topic)

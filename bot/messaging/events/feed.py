@@ -13,7 +13,7 @@ from bot.orchestrator.runtime.recovery import recover
 from bot.record import codec
 from bot.record.clients import InboxRead
 from bot.record.payload import Payload
-from bot.state.events import EVENT_SOURCES, Transition, is_uneventful, transition
+from bot.state.events import EVENT_SOURCES, Transition, build_transition, is_uneventful
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.system.notifier import Notifier
@@ -106,7 +106,7 @@ class Feed:
         before, after, payload = self._next()
         if isinstance(payload, InboxRead):
             self.store.see(payload.holder, (payload.index, payload.nth))
-        step = transition(before, after, payload)
+        step = build_transition(before, after, payload)
         changes = (
             [one for source in EVENT_SOURCES.rows for one in source.changes(step)] if step else []
         )
@@ -129,7 +129,7 @@ class Feed:
             return recent.popleft()
         (committed,) = self._history.page(at.applied, 1)
         payload = codec.decode(committed.entry) if committed.first else None
-        return at, evolve.fold(at, committed, payload), payload
+        return at, evolve.fold_decoded_entry(at, committed, payload), payload
 
     def _taken(self, event: str) -> bool:
         return self.store.find(event) is not None

@@ -14,7 +14,7 @@ from bot.messaging.events.reader import BEGINNING, Reader
 from bot.messaging.tokens import OPERATOR
 from bot.record import codec
 from bot.record.clients import Grant, InboxRead
-from bot.state.feature_tables.claims import TERMINAL, Holder
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
 
 MOST = 50
 _ADVICE = {
@@ -33,7 +33,9 @@ _ADVICE = {
 def holder_of(grant: Grant) -> str:
     """Raises UserMistake."""
     if grant == OPERATOR or grant.agent:
-        return (Holder(grant.name, instance=grant.instance) if grant.agent else TERMINAL).inbox
+        return (
+            Holder(grant.name, instance=grant.instance) if grant.agent else TERMINAL_HOLDER
+        ).inbox
     if grant.user is None:
         raise UserMistake("only the token of an agent or of a user has an inbox")
     return str(Holder(login=grant.user.login))

@@ -111,7 +111,7 @@ class Reader:
             return None
         if self.repositories and self.repositories.isdisjoint(ends):
             return None
-        if any(map(self.feed.state().is_out_of_reach, change.needs)):
+        if any(map(self.feed.state().is_out_of_reach, change.required_repos)):
             return None
         if self.grant.everything:
             return record.event(None, self.feed.state())

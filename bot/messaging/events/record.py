@@ -7,7 +7,7 @@ from itertools import count
 from bot.frozen import dataclass, replace
 from bot.messaging.events.event import Event, Item
 from bot.record import codec
-from bot.state.events import Change, Transition, state_of
+from bot.state.events import Change, Transition, get_item_state
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, RepoId
 
@@ -28,13 +28,13 @@ class Record:
     def repositories(self) -> set[RepoId]:
         """All those on which it depends what a reader gets."""
         change = self.change
-        return change.needs.union(change.unless, *change.unless_all, *change.sums.values())
+        return change.required_repos.union(change.unless, *change.unless_all, *change.sums.values())
 
     def event(self, visible: frozenset[RepoId] | None, state: State) -> Event | None:
         """For a reader who sees these repositories, or everything (``None``). Names are the current ones."""
         change = self.change
         seen = self.repositories() if visible is None else visible
-        if not change.needs <= seen or not change.unless.isdisjoint(seen):
+        if not change.required_repos <= seen or not change.unless.isdisjoint(seen):
             return None
         if any(group <= seen for group in change.unless_all):
             return None
@@ -79,7 +79,7 @@ def _item(step: Transition, item: IssueId) -> Item:
     known = step.after.items.get(item) or step.before.items.get(item)
     name = str(home.snapshot.name) if home else ""
     kind = known.kind if known else None
-    return Item(name, item.repo, item.number, kind, state_of(step.after, item))
+    return Item(name, item.repo, item.number, kind, get_item_state(step.after, item))
 
 
 def _renamed(item: Item, state: State) -> Item:

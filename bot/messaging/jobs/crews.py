@@ -18,7 +18,7 @@ from bot.messaging.jobs.worker import Perform, Progress
 from bot.record.draft import CrewFault, Spent
 from bot.record.plain import from_plain, to_plain
 from bot.state.model import State
-from bot.state.views import ref_of
+from bot.state.views import get_issue_ref
 from bot.text.plain import LIMIT, plain
 
 
@@ -108,7 +108,9 @@ class QueuedCrews:
         run = _Run(replace(job, done=course.known(job.done, job.brief)), stepped)
         if course.unfinished(run.job.done, job.brief):
             priority = queue.Priority.LOW if job.automatic else queue.Priority.HIGH
-            queued = queue.Job(job.draft, str(ref_of(self.state(), job.brief.target)), priority)
+            queued = queue.Job(
+                job.draft, str(get_issue_ref(self.state(), job.brief.target)), priority
+            )
             await self.dispatcher.do(queued, run)
         if run.model == "":  # the worker has no model, so steps of others do not count either
             return course.finished((), job.brief, None, None)

@@ -21,7 +21,7 @@ from bot.record.action import (
     kind_of,
 )
 from bot.state.model import State
-from bot.state.pending import Pending
+from bot.state.pending import PendingAction
 from bot.vocabulary import Index, InstallationId, Instant, IssueId, RepoId
 
 Held = Callable[[RepoId], bool]
@@ -173,7 +173,7 @@ class ActionQueue:
 
         While the pacer holds a queue back, its actions run one at a time: each reads first, and only one could write.
         """
-        suspended = self._state().suspended
+        suspended = self._state().is_suspended
         gates = {place[0] for place, like in self._likes.items() if self._gates(place, like)}
         for place, like in self._likes.items():
             installation, kind = place
@@ -192,7 +192,7 @@ class ActionQueue:
     def _offer(self, action: ActionId) -> None:
         """Queue ``action``, the first of its target, until it is due."""
         pending = self._state().outbox[action]
-        heappush(self._later, (pending.due(self._now), action))
+        heappush(self._later, (pending.get_due_time(self._now), action))
 
     def _bring(self, now: Instant) -> None:
         """Move all actions that are due to the queues of their kind."""
@@ -202,7 +202,7 @@ class ActionQueue:
                 pending = self._state().outbox[action]
                 _push(self._like(pending), action, pending)
 
-    def _like(self, pending: Pending) -> _Like:
+    def _like(self, pending: PendingAction) -> _Like:
         repository = self._state().repositories.get(pending.action.item.repo)
         installation = repository.installation if repository is not None else None
         return self._likes.setdefault((installation, kind_of(pending.action)), _Like())
@@ -222,7 +222,7 @@ class ActionQueue:
         return waits and target is not None and self._targets[target][0] == action
 
 
-def _push(like: _Like, action: ActionId, pending: Pending) -> None:
+def _push(like: _Like, action: ActionId, pending: PendingAction) -> None:
     turn = row_of(pending.action).urgency, pending.place, action
     heappush(like.ready.setdefault(pending.action.item.repo, []), turn)
 
@@ -235,5 +235,5 @@ def _pop(like: _Like, repo: RepoId) -> None:
         like.shut = Instant(0)
 
 
-def _target(pending: Pending) -> str:
+def _target(pending: PendingAction) -> str:
     return row_of(pending.action).target(pending.action)

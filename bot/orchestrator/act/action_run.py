@@ -14,7 +14,7 @@ from bot.orchestrator.act.write_kind import Harm
 from bot.orchestrator.act.write_table import row_of
 from bot.orchestrator.runtime.context import Context
 from bot.record.payload import Attempting
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import Instant
 
 MOVED = (301, 302, 307, 308)
@@ -68,7 +68,9 @@ class ActionRun:
                 raise NotYet(ready)
             await context.scheduler.sleep_until(ready)
             self._still_wanted()
-            if not all(may_know(context.state, one, task.action.item.repo) for one in task.names):
+            if not all(
+                may_readers_know(context.state, one, task.action.item.repo) for one in task.names
+            ):
                 raise NotYet(context.now)  # the text names something that was hidden meanwhile
         await self.log_start(content=creates_content(call))
 

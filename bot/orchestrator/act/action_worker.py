@@ -34,9 +34,9 @@ from bot.record.payload import Decided, Done, Failed, Received, Refused
 from bot.record.payload import Settled as SettledEntry
 from bot.state.fold import evolve, refusals
 from bot.state.model import State
-from bot.state.pending import Pending
-from bot.state.reach import is_set_aside
-from bot.state.visibility import hidden_in
+from bot.state.pending import PendingAction
+from bot.state.reach import is_action_out_of_reach
+from bot.state.visibility import find_replies_naming_hidden_repos
 from bot.vocabulary import Instant, RepoId, Term, UserId
 
 End = Performed | Postponed | GivenUp | Settled
@@ -116,7 +116,7 @@ class ActionWorker:
         if pending is None:  # a newer refresh replaced it since it was taken
             self._agenda.drop(action)
             return
-        if is_set_aside(pending, state):
+        if is_action_out_of_reach(pending, state):
             self._agenda.set_aside(action)
             return
         try:
@@ -133,11 +133,11 @@ class ActionWorker:
             case int():
                 self._agenda.postpone(action, found)
             case _:  # no call was made, so GitHub would still refuse what it refused
-                refused = refusals.last_refusal(state, pending.action)
+                refused = refusals.find_last_refusal(state, pending.action)
                 await self._write_down(action, pending, found, refused)
         self.look()
 
-    async def _check_readers(self, pending: Pending) -> None:
+    async def _check_readers(self, pending: PendingAction) -> None:
         """Learn of new collaborators before the text of a due action is rendered."""
         context = self._context
         action = pending.action
@@ -169,7 +169,7 @@ class ActionWorker:
         return found
 
     async def _prepared(
-        self, action: ActionId, pending: Pending, me: UserId, inputs: Mapping[Message, object]
+        self, action: ActionId, pending: PendingAction, me: UserId, inputs: Mapping[Message, object]
     ) -> Task | Instant | End:
         """The task to perform, the time to try again, or the result if no call is needed."""
         context = self._context
@@ -178,7 +178,7 @@ class ActionWorker:
         if isinstance(task, str):
             return GivenUp(task, pending.uncertain)
         settling = pending.settle_at is not None
-        due = pending.due(context.now)
+        due = pending.get_due_time(context.now)
         if not settling:
             due = max(due, earliest(task), rested(pending.action, context))
         if due > context.now:
@@ -193,7 +193,7 @@ class ActionWorker:
             return done
         return left_undone(task) if still_refused(task, state) else task
 
-    async def _perform(self, task: Task, pending: Pending) -> None:
+    async def _perform(self, task: Task, pending: PendingAction) -> None:
         """Make the calls, unless the pacer or a newer action prevents it."""
         context = self._context
         known = self._context.state
@@ -240,12 +240,12 @@ class ActionWorker:
         """Request a sweep if something was hidden or corrected while the reply was being sent."""
         item = task.action.item
         state = self._context.state
-        hidden = (task.names or task.titles) and hidden_in(item, state)
+        hidden = (task.names or task.titles) and find_replies_naming_hidden_repos(item, state)
         if hidden or outdated(task.action, state):
             await self._context.propose(Received(SweepDue((item,))), f"told:{task.id}")
 
     async def _write_down(
-        self, action: ActionId, pending: Pending, end: End, refused: Refused | None
+        self, action: ActionId, pending: PendingAction, end: End, refused: Refused | None
     ) -> None:
         """Log how the action ended. It counts as running until that is committed."""
         context = self._context
@@ -263,11 +263,11 @@ class ActionWorker:
         entry = _entry(action, pending.cause, context.term, end)
         if not isinstance(entry, SettledEntry):
             entry = replace(entry, at=context.now, refused=refused)
-        with context.locks.held(evolve.writes(context.state, entry)):
+        with context.locks.held(evolve.predict_written_keys(context.state, entry)):
             await context.propose(entry, pending.cause)
 
     def _warn(
-        self, action: ActionId, pending: Pending, reason: str, warn: Callable[[str], None]
+        self, action: ActionId, pending: PendingAction, reason: str, warn: Callable[[str], None]
     ) -> None:
         """Warn once for each kind of action and reason: a feature that a GitHub server lacks fails each time."""
         warning = (kind_of(pending.action), reason)
@@ -281,14 +281,14 @@ def _was_restored(task: Task) -> bool:
     return task.tries.unlogged is not None and not task.tries.count
 
 
-def _may_have_moved(end: End, pending: Pending, context: Context) -> TypeGuard[GivenUp]:
+def _may_have_moved(end: End, pending: PendingAction, context: Context) -> TypeGuard[GivenUp]:
     """Whether a reply got a 404 at its first attempt, or any write where a user's token may have lost its reach."""
     if not isinstance(end, GivenUp) or end.status != 404:
         return False
     if not context.as_user:
         return isinstance(pending.action, Reply) and not pending.postponed
     is_failing = any(repo in context.contact.failing for repo in pending.action.repositories)
-    return not pending.postponed or is_failing or is_set_aside(pending, context.state)
+    return not pending.postponed or is_failing or is_action_out_of_reach(pending, context.state)
 
 
 def _broke(error: Exception) -> str:

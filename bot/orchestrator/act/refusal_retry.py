@@ -26,7 +26,7 @@ def refusal_of(task: Task, state: State, status: int) -> Refused:
 
 def still_refused(task: Task, state: State) -> bool:
     """Whether GitHub refused ``task``, and nothing that this may depend on has changed since."""
-    before = refusals.last_refusal(state, task.action)
+    before = refusals.find_last_refusal(state, task.action)
     if before is None or task.tries.uncertain:
         return False
     return refusal_of(task, state, before.status) == before

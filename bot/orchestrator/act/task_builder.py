@@ -22,10 +22,10 @@ from bot.record.action import (
     Reply,
 )
 from bot.record.message import Message
-from bot.state.feature_tables.adoption import has_left
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.adoption import is_stopped_by_operator
+from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import is_left_to_rival
-from bot.state.pending import Pending, is_ahead
+from bot.state.pending import PendingAction, is_beyond_clock_skew
 from bot.vocabulary import HOUR, Instant, UserId
 from bot.work.changes import get_global_inputs
 
@@ -39,7 +39,7 @@ RIGHTS_RETRY = 10 * MINUTE
 LEFT_TO_RIVAL = "it is left to another installation of ecos"
 
 
-def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) -> Task | str:
+def task_of(action: ActionId, pending: PendingAction, me: UserId, context: Context) -> Task | str:
     """The task without its text, or why it cannot be done."""
     state = context.state
     repository = state.repositories.get(pending.action.item.repo)
@@ -58,7 +58,7 @@ def task_of(action: ActionId, pending: Pending, me: UserId, context: Context) ->
         as_of=state.applied,
         comment=pending.comment,
         names=pending.names,
-        tries=_tries(pending, context, state.let_in(repository.installation)),
+        tries=_tries(pending, context, state.get_access_start_time(repository.installation)),
         timeouts=context.limits.timeouts,
     )
 
@@ -70,11 +70,15 @@ def rested(action: Action, context: Context) -> Instant:
     """
     row = row_of(action)
     waits = isinstance(action, Desired) and row.urgency is not Urgency.GATE
-    silent = action.threads if waits and not has_left(action.item.repo, context.state) else ()
+    silent = (
+        action.threads
+        if waits and not is_stopped_by_operator(action.item.repo, context.state)
+        else ()
+    )
     held = _awaits_rights(context) or (context.upgrading and isinstance(action, Desired))
     return max(
         row.rested(action, context),
-        *(silent_until(one, context.state) for one in silent),
+        *(get_silence_end(one, context.state) for one in silent),
         Instant(context.now + UPGRADE_PAUSE if held else 0),
     )
 
@@ -122,20 +126,22 @@ def _is_written_once(action: Action) -> bool:
     return row_of(action).late_duplicate is Harm.TWIN and not isinstance(action, Desired)
 
 
-def _tries(pending: Pending, context: Context, let_in: Instant) -> Tries:
+def _tries(pending: PendingAction, context: Context, let_in: Instant) -> Tries:
     """An unfinished attempt is an earlier leader's, so its write was sent before this term began. So was an attempt
     dated in the future by a clock that was ahead; the time of the first attempt is then unknown.
     """
     first = pending.first_attempt
     last = pending.last_attempt
-    if last is not None and (pending.attempting or is_ahead(last, context.now)):
-        last = context.since if is_ahead(last, context.now) else max(last, context.since)
+    if last is not None and (pending.attempting or is_beyond_clock_skew(last, context.now)):
+        last = (
+            context.since if is_beyond_clock_skew(last, context.now) else max(last, context.since)
+        )
     since = pending.since or first
-    if since is not None and is_ahead(since, context.now):
+    if since is not None and is_beyond_clock_skew(since, context.now):
         since = context.since
     return Tries(
         count=pending.attempts,
-        first=None if first is None or is_ahead(first, context.now) else first,
+        first=None if first is None or is_beyond_clock_skew(first, context.now) else first,
         last=last,
         uncertain=pending.attempting or pending.uncertain,
         postponed=pending.postponed,

@@ -30,7 +30,7 @@ from bot.record.action import (
 )
 from bot.record.comment import spelled
 from bot.registry import Registry, derived
-from bot.state.kept import own_comment
+from bot.state.kept import find_maintained_comment
 
 
 def restored(task: Task, action: Restore, audience: Audience) -> Task:
@@ -117,7 +117,7 @@ WRITES = Registry[WriteKind[Any]](
             f"delete what we had written in {log.item(action.item)} before it was moved there"
         ),
         worded=lambda task, action, audience: replace(
-            task, comment=own_comment(action.item, audience.state)
+            task, comment=find_maintained_comment(action.item, audience.state)
         ),
     ),
     WriteKind(

@@ -34,8 +34,8 @@ from bot.record.payload import Decided, Parked
 from bot.state.feature_tables.standing_back import find_take_over
 from bot.state.fold import evolve
 from bot.state.model import State
-from bot.state.pending import CLOCKS_DIFFER, Waiting
-from bot.state.slice import reads, slice_of
+from bot.state.pending import MAX_CLOCK_SKEW, WaitingCause
+from bot.state.slice import build_slice, list_key_versions
 from bot.vocabulary import Duration, InstallationId, Instant, RepoId
 
 FRESH = Duration(60_000)
@@ -164,7 +164,7 @@ class DecisionWorker:
         if not (took_over and self._has_commands(inbound)):
             return Duration(0)
         written = inbound.comment.updated_at
-        left = written + LATE + CLOCKS_DIFFER - context.now if written < took_over else 0
+        left = written + LATE + MAX_CLOCK_SKEW - context.now if written < took_over else 0
         return Duration(left)
 
     def _order_late_command(self, cause: str) -> None:
@@ -195,7 +195,7 @@ class DecisionWorker:
                 ended.set()
         del self._lanes[lane]
 
-    def _waits(self, cause: str) -> Waiting | None:
+    def _waits(self, cause: str) -> WaitingCause | None:
         waiting = self._context.state.waiting.get(cause)
         return waiting if waiting is not None and waiting.parked is None else None
 
@@ -250,7 +250,7 @@ class DecisionWorker:
         try:
             decided = decision_on(cause, work.inbound, gathered, context.state, context.now)
             # folded on trial first: what cannot be folded must not reach the log
-            writes = evolve.writes(context.state, decided) if decided else frozenset()
+            writes = evolve.predict_written_keys(context.state, decided) if decided else frozenset()
             proposal = context.own.encode(decided, cause, gathered.texts) if decided else None
         except Exception as error:  # noqa: BLE001 as above
             return await self._park(cause, broken(error, DECIDING), error)
@@ -266,7 +266,7 @@ class DecisionWorker:
     async def _postponed(self, work: _Work, reason: str) -> Duration | None:
         source = source_of(work.inbound)
         context = self._context
-        let_in = context.state.let_in(source.installation if source else None)
+        let_in = context.state.get_access_start_time(source.installation if source else None)
         if work.failures == 0:
             work.since = context.now
         since = max(self._failing_since(work.cause, work.since, work.failures), let_in)
@@ -339,7 +339,7 @@ def decision_on(
     if state is not gathered.state and is_outdated(inbound, gathered.state, state):
         return None
     observed = gathered.observed(now)
-    known = slice_of(state, gathered.wanted)
+    known = build_slice(state, gathered.wanted)
     make = situation_of if state is gathered.state else freeze
     situation = make(cause, inbound, observed, known, gathered.looked)
     if situation is None:
@@ -347,7 +347,7 @@ def decision_on(
     decision = decide(inbound, situation)
     return Decided(
         cause=cause,
-        based_on=reads(state, gathered.wanted),
+        based_on=list_key_versions(state, gathered.wanted),
         observed=observed,
         policy=state.policy_hash,
         rules=RULES_VERSION,

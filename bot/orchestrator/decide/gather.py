@@ -24,7 +24,7 @@ from bot.record.detail import Detail, Details
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.observed import AppSeen, ItemSeen, Lacks, Observed, PermissionSeen, RelationSeen
 from bot.record.text import Text
-from bot.state.imports import is_of_token, is_scan
+from bot.state.imports import is_scan_installation, is_token_installation
 from bot.state.model import State
 from bot.vocabulary import (
     CommentId,
@@ -172,10 +172,10 @@ def _speaks(inbound: Inbound, state: State) -> InstallationId | None:
     changed = isinstance(inbound, InstallationChanged) and (
         inbound.suspended or inbound.change is InstallationChange.DELETED
     )
-    if own is not None and not (changed or state.suspended(own) or own in state.uninstalled):
+    if own is not None and not (changed or state.is_suspended(own) or own in state.uninstalled):
         return own
-    others = (one for one in state.installations if one != own and not is_scan(one))
-    return min((one for one in others if not state.suspended(one)), default=None)
+    others = (one for one in state.installations if one != own and not is_scan_installation(one))
+    return min((one for one in others if not state.is_suspended(one)), default=None)
 
 
 async def _related(asking: Asking, call: Call, target: IssueRef) -> RelationSeen:
@@ -197,7 +197,7 @@ async def _lacks(asking: Asking, installation: InstallationId | None) -> Lacks |
     """The permissions and events that ecos needs and does not have in ``installation``; ``None`` if it cannot know."""
     if installation is None:
         return None
-    if is_of_token(installation):  # GitHub does not say what a token may do
+    if is_token_installation(installation):  # GitHub does not say what a token may do
         return Lacks()
     (outcome,) = await _ask(asking, (grant_call(installation),))
     try:

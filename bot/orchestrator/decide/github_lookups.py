@@ -37,12 +37,12 @@ from bot.record.link import Origin
 from bot.record.observed import AppSeen, ItemSeen, PermissionSeen
 from bot.record.text import Place, Text, salted
 from bot.state import keys
-from bot.state.feature_tables.agents import bot_works_in
-from bot.state.graph import inferred_proofs
-from bot.state.imports import listed_until
+from bot.state.feature_tables.agents import is_registered_bot
+from bot.state.graph import find_inferred_proofs
+from bot.state.imports import get_items_known_until
 from bot.state.model import State, Statement
-from bot.state.slice import ALWAYS
-from bot.state.visibility import may_name
+from bot.state.slice import ALWAYS_READ_KEYS
+from bot.state.visibility import may_name_repository
 from bot.text.mentions import Mention
 from bot.vocabulary import (
     FOREVER,
@@ -79,7 +79,7 @@ class Questions:
     """The open questions of one inbound and the answers so far."""
 
     def __init__(self, inbound: Inbound, state: State, app: AppSeen, inputs: LookupInputs) -> None:
-        self.wanted: set[str] = {*ALWAYS, *keys_read(inbound, state)}
+        self.wanted: set[str] = {*ALWAYS_READ_KEYS, *keys_read(inbound, state)}
         self.permissions: list[PermissionSeen] = []
         self.items: dict[IssueRef, ItemSeen] = {}
         self.texts: list[Text] = []
@@ -148,13 +148,13 @@ class Questions:
         pull = clues.pull
         mentions = [mention for title in clues.titles.values() for mention in title]
         self._name(mentions, None, pull.updated_at if self._imported else FOREVER)
-        issues = [link.target for link, _ in inferred_proofs(self._state, pull.id)]
+        issues = [link.target for link, _ in find_inferred_proofs(self._state, pull.id)]
         links = self._state.links_of.get(pull.id, ())
         named = [link.target for link in links if link.source == pull.id]
         if not self._fetches_branches:  # Otherwise the branch may turn out to name any of them.
             named = [item for item in named if item.number == clues.branch_number]
         issues += named[:TARGET_LIMIT]
-        self.wanted.update(map(keys.item_key, issues))
+        self.wanted.update(map(keys.make_item_key, issues))
         newly_named = any(ref.number == clues.branch_number for ref in self._refs)
         if (mentions or issues or newly_named) and pull.author.login:
             self._actors[pull.author] = None
@@ -180,7 +180,7 @@ class Questions:
         actor, repo = place
         permission = reader.read_permission(outcome, actor.id, or_unknown=self._scans)
         if actor.bot:  # its right comes from its registration alone
-            works = bot_works_in(actor, repo, self._state)
+            works = is_registered_bot(actor, repo, self._state)
             permission = Permission.TRIAGE if works else Permission.NONE
         self.permissions.append(PermissionSeen(repo, actor.id, permission))
         return permission
@@ -224,14 +224,14 @@ class Questions:
         calls = {}
         for ref in self._refs:
             installation = self._installation_for(ref)
-            unknown = self._state.meant(ref.repo) is None
+            unknown = self._state.resolve_repository_name(ref.repo) is None
             if installation is not None and (unknown or self._is_padded(ref.repo)):
                 calls[ref.repo] = reader.repository_call(installation, ref.repo)
         return calls
 
     def learn_repository(self, name: RepoName, outcome: Outcome) -> None:
         """Note a repository if its current name belongs to the ecosystem: GitHub finds it by former names too."""
-        if self._state.meant(name) is not None:
+        if self._state.resolve_repository_name(name) is not None:
             return
         repository = reader.read_repository(outcome)
         if repository is not None and self._is_ours(repository.name):
@@ -261,7 +261,7 @@ class Questions:
     def learn_upstream_repository(self, name: RepoName, outcome: Outcome) -> None:
         """Outside the ecosystem only a public repository counts, and never one that took a known one's name."""
         found = reader.read_repository(outcome)
-        known = self._state.meant(name)
+        known = self._state.resolve_repository_name(name)
         same = found is not None and (known is None or known.snapshot.id == found.id)
         if found and same and (found.visibility is Visibility.PUBLIC or self._is_ours(found.name)):
             self._repositories[name] = found
@@ -288,9 +288,9 @@ class Questions:
                 self.items[ref] = ItemSeen(ref, None, None)
                 continue
             item = IssueId(repository.id, ref.number)
-            self.wanted.add(keys.item_key(item))
+            self.wanted.add(keys.make_item_key(item))
             if item in self._state.moved:
-                self.wanted.add(keys.item_key(self._state.moved[item]))
+                self.wanted.add(keys.make_item_key(self._state.moved[item]))
                 continue
             installation = self._installation_for(ref)
             if installation is not None and (ref in self._unserved or self._must_fetch(item, at)):
@@ -348,7 +348,7 @@ class Questions:
             if name_lookup.foreign(mention, where or self._where, self._state) is None:
                 self._refs[ref] = max(at, self._refs.get(ref, at))
             elif (found := name_lookup.find(ref, self._state)) and found[1] in self._state.items:
-                self.wanted.add(keys.item_key(found[1]))
+                self.wanted.add(keys.make_item_key(found[1]))
 
     def _await(
         self, mentions: Iterable[Mention], where: RepositorySnapshot | None, by: Actor | None
@@ -372,14 +372,14 @@ class Questions:
         if not self._pads or self._where is None or not self._is_ours(name):
             return False
         found = self._repository(name)
-        return found is None or not may_name(
+        return found is None or not may_name_repository(
             found, self._where, self._state.policy, self._state.repositories
         )
 
     def _is_unserved(self, name: RepoName) -> bool:
         if not self._inputs.fetches and self._is_ours(name):
             return False
-        if (known := self._state.meant(name)) is not None:
+        if (known := self._state.resolve_repository_name(name)) is not None:
             return known.installation is None
         return name in self._repositories or not self._is_ours(name)
 
@@ -412,13 +412,13 @@ class Questions:
         """An item is not fetched if its repository was listed after ``at``, when the text was written."""
         if self._own is not None and item == self._own.id:
             return self._same_second()
-        unlisted = self._inputs.fetches and at >= listed_until(self._state, item.repo)
+        unlisted = self._inputs.fetches and at >= get_items_known_until(self._state, item.repo)
         return item not in self._state.items and unlisted
 
     def _repository(self, name: RepoName) -> RepositorySnapshot | None:
         if name in self._hidden or name in self._repositories:
             return self._repositories.get(name)
-        known = self._state.meant(name)
+        known = self._state.resolve_repository_name(name)
         if known is not None:
             return known.snapshot
         if self._where is not None and name.folded() == self._where.name.folded():

@@ -39,7 +39,7 @@ from bot.record.observed import (
     ReadLate,
 )
 from bot.state.feature_tables.standing_back import KeptAnswer
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import (
     HOUR,
     Duration,
@@ -170,7 +170,7 @@ async def _find_changes(heard: ReadText, thread: "_Item") -> tuple[Change, ...]:
             found += await thread.list_changes(hindrances)
             continue
         home = state.repositories.get(item.repo)
-        if home and home.installation and may_know(state, item.repo, where.id):
+        if home and home.installation and may_readers_know(state, item.repo, where.id):
             other_item = _Item(
                 id=item,
                 home=home.snapshot,

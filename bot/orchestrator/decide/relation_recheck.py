@@ -8,8 +8,8 @@ from bot.github.port import Call
 from bot.github.standing import standing_call
 from bot.record.inbound import Inbound, RelationChanged
 from bot.state.model import State
-from bot.state.native import NOT_NATIVE
-from bot.state.views import ref_of
+from bot.state.native import NO_NATIVE_RELATION
+from bot.state.views import get_issue_ref
 from bot.vocabulary import Instant, IssueRef
 
 
@@ -21,7 +21,7 @@ def reported_at(changed: RelationChanged) -> Instant:
 def contradicts(changed: RelationChanged, state: State) -> bool:
     """Whether an earlier webhook of the same second said the opposite."""
     record = state.links.get(changed.link)
-    known = record.native if record is not None else NOT_NATIVE
+    known = record.native if record is not None else NO_NATIVE_RELATION
     return known.heard_at == reported_at(changed) and (known.by is not None) is not changed.present
 
 
@@ -29,8 +29,8 @@ def question(inbound: Inbound, state: State) -> tuple[Call, IssueRef] | None:
     """The call to make, and which issue must be in the answer if the relation exists."""
     if not isinstance(inbound, RelationChanged) or not contradicts(inbound, state):
         return None
-    source = ref_of(state, inbound.link.source)
-    target = ref_of(state, inbound.link.target)
+    source = get_issue_ref(state, inbound.link.source)
+    target = get_issue_ref(state, inbound.link.target)
     home = state.repositories.get(inbound.link.source.repo)
     if source is None or target is None or home is None or home.installation is None:
         return None

@@ -19,7 +19,7 @@ from bot.record.payload import Decided, Parked, Payload, Received, Unparked
 from bot.record.text import Words
 from bot.state.fold import evolve
 from bot.state.model import State
-from bot.state.slice import slice_of
+from bot.state.slice import build_slice
 from bot.vocabulary import Index
 
 
@@ -56,14 +56,14 @@ def replay(entries: Iterable[Committed], words: Words) -> Iterator[Replayed]:
             yield _replayed(
                 payload, committed.entry.index, inbounds.get(payload.cause), state, words
             )
-        state = evolve.fold(state, committed, payload)
+        state = evolve.fold_decoded_entry(state, committed, payload)
         _forget(inbounds, payload, state)
 
 
 def _replayed(
     decided: Decided, index: Index, inbound: Inbound | None, state: State, words: Words
 ) -> Replayed:
-    if inbound is None or not evolve.holds(state, decided):
+    if inbound is None or not evolve.is_decision_current(state, decided):
         return Replayed(index, decided.cause, Outcome.VOID)
     if decided.rules != RULES_VERSION:
         return Replayed(index, decided.cause, Outcome.OTHER_RULES)
@@ -77,7 +77,7 @@ def _replayed(
 def _again(decided: Decided, inbound: Inbound, state: State, words: Words) -> tuple[Decided, bool]:
     """The decision as the rules make it today, and whether every text was available."""
     observed = decided.observed
-    known = slice_of(state, (one.key for one in decided.based_on))
+    known = build_slice(state, (one.key for one in decided.based_on))
     look = look_at(inbound, known, observed.app)
     looked = read(look, words)
     situation = freeze(decided.cause, inbound, observed, known, looked)

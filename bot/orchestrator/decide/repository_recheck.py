@@ -11,7 +11,7 @@ from bot.orchestrator.inputs.needs import Asking, ask
 from bot.record.inbound import Inbound, RepositoryChanged, Webhook
 from bot.record.observed import VisibilitySeen
 from bot.record.policy import Policy
-from bot.state.imports import is_of_token
+from bot.state.imports import is_token_installation
 from bot.state.model import Repository, State
 from bot.vocabulary import InstallationId, RepoName
 
@@ -23,7 +23,7 @@ async def await_return(asking: Asking, inbound: Inbound, state: State) -> None:
     installation = inbound.source.installation
     if home is None or installation is None or installation not in state.installations:
         return
-    namesake = state.named(home.name)
+    namesake = state.find_repository_by_name(home.name)
     if namesake is not None and namesake.snapshot.id != home.id:
         return
 
@@ -56,7 +56,7 @@ async def may_be_out_of_reach(
 
     Raises Outage.
     """
-    if not is_of_token(installation):
+    if not is_token_installation(installation):
         return False
     return reader.read_repository(await send(reader.repository_call(installation, name))) is None
 

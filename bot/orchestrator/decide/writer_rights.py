@@ -7,7 +7,7 @@ from bot.github import reader
 from bot.github.port import Call, Outcome
 from bot.github.reader import collaborators_call, read_collaborators
 from bot.record.snapshots import Actor
-from bot.state.imports import is_scan
+from bot.state.imports import is_scan_installation
 from bot.state.model import Repository
 from bot.vocabulary import Permission, UserId, Visibility
 
@@ -42,7 +42,7 @@ async def rights_in(
     try:
         listed = read_collaborators(outcome)
     except reader.NotOffered:
-        if not (probe or is_scan(installation)):
+        if not (probe or is_scan_installation(installation)):
             return Rights()
         outcome = await send(reader.permission_call(installation, repository.name, writer.login))
         right = reader.read_permission(outcome, writer.id, or_unknown=True)
@@ -51,7 +51,7 @@ async def rights_in(
         return Rights({writer.id: right})
     known = {user: right for user, right in listed.items() if right is not None}
     # An App may not see all members of an organization. A personal account is in its own list.
-    sees_all = is_scan(installation) or repository.owner in known
+    sees_all = is_scan_installation(installation) or repository.owner in known
     if not sees_all or len(known) < len(listed) or reader.next_page(call, outcome):
         return Rights(known)
     known.setdefault(repository.owner, Permission.ADMIN)  # even if a server does not list the owner

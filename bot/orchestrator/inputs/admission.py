@@ -16,7 +16,7 @@ from bot.record.inbound import (
     RepositoryChanged,
 )
 from bot.record.policy import Candidate, Policy, Selection, selects
-from bot.state.imports import is_of_token
+from bot.state.imports import is_token_installation
 from bot.state.model import State
 from bot.vocabulary import DeliveryId, InstallationId
 
@@ -35,7 +35,11 @@ def selection_for(policy: Policy, installation: InstallationId | None) -> Select
     """``None``: every repository. Without ``select`` an App has those that it is installed in, and a user's token,
     which reaches all, gets the defaults.
     """
-    if policy.selection is None and installation is not None and is_of_token(installation):
+    if (
+        policy.selection is None
+        and installation is not None
+        and is_token_installation(installation)
+    ):
         return Selection()
     return policy.selection
 

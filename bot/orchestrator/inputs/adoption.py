@@ -6,7 +6,7 @@ Refreshes are still decided there, but write nothing yet.
 
 from bot.registry import Registry
 from bot.state import repo_settings
-from bot.state.feature_tables.adoption import STOPPED, stop_in
+from bot.state.feature_tables.adoption import ADOPTION_STOPS, find_adoption_stop
 from bot.state.model import Repository, State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, IssueId, RepoId
@@ -24,14 +24,14 @@ def changed(before: State, after: State) -> bool:
     """Whether an adoption began or ended somewhere."""
     if before.tables is after.tables:
         return False
-    stopped = STOPPED.of(before) is not STOPPED.of(after)
+    stopped = ADOPTION_STOPS.of(before) is not ADOPTION_STOPS.of(after)
     return stopped or any(table.of(before) is not table.of(after) for table in ALLOWED.rows)
 
 
 def last_change(state: State) -> Index | None:
     """The last entry by which an adoption began or ended somewhere."""
     began = (since for table in ALLOWED.rows for since in table.of(state).values())
-    return max((*began, *(one.since for one in STOPPED.of(state).values())), default=None)
+    return max((*began, *(one.since for one in ADOPTION_STOPS.of(state).values())), default=None)
 
 
 def listed(owner: str, state: State) -> bool:
@@ -45,10 +45,10 @@ def listed(owner: str, state: State) -> bool:
 
 def proposal(state: State) -> IssueId | None:
     """Where ecos shows what it would do: the first master issue where it is installed and was never adopted."""
-    for item in repo_settings.masters_in_order(state):
+    for item in repo_settings.list_masters_in_order(state):
         known = state.repositories[item.repo]
         observes = known.installation is not None and not _adopted(known, state)
-        if observes and stop_in(item.repo, state) is None:
+        if observes and find_adoption_stop(item.repo, state) is None:
             return item
     return None
 
@@ -57,7 +57,7 @@ def adopted_by(owner: str, installation: InstallationId | None, state: State) ->
     """Whether a command or the policy allows ecos to write there. The operator's stop overrides the policy."""
     if any(installation in table.of(state) for table in ALLOWED.rows):
         return True
-    stop = None if installation is None else STOPPED.of(state).get(installation)
+    stop = None if installation is None else ADOPTION_STOPS.of(state).get(installation)
     return listed(owner, state) and not (stop and stop.by_operator)
 
 

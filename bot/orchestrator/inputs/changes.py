@@ -70,7 +70,10 @@ LastRule = Callable[[Inbound, Situation, Changes], Iterable[Action]]
 
 def changes(inbound: Inbound, before: State, after: State) -> Changes:
     """A new ``updated_at`` alone is no change."""
-    items = {*table.changed(before.items, after.items), *BRANCHES.changed(before, after)}
+    items = {
+        *table.find_changed_keys(before.items, after.items),
+        *BRANCHES.find_changed_keys(before, after),
+    }
     faces = frozenset([item for item in items if _face(before, item) != _face(after, item)])
     swept = inbound.items if isinstance(inbound, SweepDue) else ()
     if isinstance(inbound, WorkFailed) and inbound.item is not None:
@@ -90,7 +93,7 @@ def _moved(
 ) -> Iterator[Moved]:
     for item in faces:
         yield Moved(item, frozenset((item.repo,)), face=True)
-    for link in table.changed(before.links, after.links):
+    for link in table.find_changed_keys(before.links, after.links):
         if _look(before, link) != _look(after, link):
             yield Moved(link.source, ends(link), waits=link.relation is Relation.DEPENDS_ON)
             yield Moved(link.target, ends(link))
@@ -106,7 +109,9 @@ def _moved(
 def _spoken_in_again(before: State, after: State) -> Sequence[IssueId]:
     """The muted items whose mute ended or changed: updates were held back there."""
     return sorted(
-        item for item in silence.changed(before, after) if silence.silent_until(item, before)
+        item
+        for item in silence.find_items_with_changed_silence(before, after)
+        if silence.get_silence_end(item, before)
     )
 
 
@@ -121,6 +126,6 @@ def _reached(state: State, item: IssueId) -> object:
 
 def _look(state: State, link: Link) -> object:
     record = state.links.get(link)
-    if record is None or not record.stands:
+    if record is None or not record.is_in_effect:
         return None
-    return record.confirmed, record.is_alternative, record.is_inferred
+    return record.is_confirmed, record.is_alternative, record.is_inferred

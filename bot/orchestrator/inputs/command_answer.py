@@ -15,10 +15,10 @@ from bot.record.link import Link, Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import EarlierAnswer, Hindrance, ReadLate
 from bot.record.text import Span
-from bot.state.feature_tables.agents import agent_of_bot
-from bot.state.feature_tables.claims import TERMINAL, Holder
+from bot.state.feature_tables.agents import find_agent_by_bot_login
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
 from bot.state.model import State
-from bot.state.visibility import may_know, may_name
+from bot.state.visibility import may_name_repository, may_readers_know
 from bot.text.mentions import Mention
 from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
 
@@ -139,9 +139,9 @@ def right_in(repo: RepoId, speaker: Speaker, situation: Situation) -> Permission
 
 def holder_of(speaker: Speaker, state: State) -> Holder:
     if speaker.origin is None:
-        return TERMINAL
+        return TERMINAL_HOLDER
     login = speaker.provenance.login
-    agent = agent_of_bot(login, state)
+    agent = find_agent_by_bot_login(login, state)
     return Holder(agent.name, login) if agent else Holder("", login, speaker.provenance.by)
 
 
@@ -150,7 +150,12 @@ def other_repository(
 ) -> Iterator[RepoId]:
     """The repository of ``mention``, if it is not ``where`` and may be known there."""
     found = name_lookup.look_up(mention, where, state) if mention else None
-    if found and where and found[1].repo != where.id and may_know(state, found[1].repo, where.id):
+    if (
+        found
+        and where
+        and found[1].repo != where.id
+        and may_readers_know(state, found[1].repo, where.id)
+    ):
         yield found[1].repo
 
 
@@ -183,7 +188,7 @@ def item_meant(
     if situation.known.is_out_of_reach(item.repo) and not speaker.has_run:
         return none
     here = speaker.repository
-    if here and not may_name(
+    if here and not may_name_repository(
         repository.snapshot, here, situation.known.policy, situation.known.repositories
     ):
         return none

@@ -13,7 +13,7 @@ from bot.frozen import dataclass
 from bot.record.action import Restore
 from bot.record.fact import BodySeen
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
-from bot.state.kept import writes_body
+from bot.state.kept import maintains_part_of_body
 from bot.state.model import State
 from bot.text.markdown.blocks import with_plain_ends
 from bot.vocabulary import Instant, TextId, UserId
@@ -36,7 +36,7 @@ def seen(inbound: Inbound, known: State, me: UserId) -> tuple[BodySeen, ...]:
     ours = inbound.source.sender.id == me
     before = known.items.get(item.id)
     noted = item.id in known.bodies
-    written = noted or writes_body(item.id, known)
+    written = noted or maintains_part_of_body(item.id, known)
     if before is None or not (ours or (written and inbound.rewritten)):
         return ()
     edit = BodySeen(item.id, item.body, item.updated_at, ours, inbound.replaced if ours else None)
@@ -165,7 +165,7 @@ def _same(wanted: Restore, decided: Restore) -> bool:
 
 def stands(restore: Restore, state: State) -> bool:
     """Whether ``restore.text`` is still the last text that a person wrote there."""
-    people = [one for one in state.bodies.get(restore.item, ()) if not one.ours]
+    people = [one for one in state.bodies.get(restore.item, ()) if not one.is_made_by_ecos]
     return bool(people) and people[-1].text == restore.text
 
 

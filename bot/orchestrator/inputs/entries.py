@@ -10,8 +10,8 @@ from bot.record.inbound import (
     ItemSnapshot,
     RepositorySnapshot,
 )
-from bot.state.feature_tables.agents import is_mute
-from bot.state.feature_tables.plans import ENTRIES, to_entries
+from bot.state.feature_tables.agents import is_unregistered_bot
+from bot.state.feature_tables.plans import PLAN_ENTRIES, convert_to_plan_entries
 from bot.state.model import State
 from bot.text.entries import Counts, Entry, Node, Ordering, Outline
 from bot.text.mentions import Mention
@@ -30,7 +30,7 @@ def note_entries(
     fact = resolve_outline(
         outline, replace(plan, body=heard.incoming.text), where, known, situation.me
     )
-    if to_entries(fact) != ENTRIES.of(known).get(plan.id):
+    if convert_to_plan_entries(fact) != PLAN_ENTRIES.of(known).get(plan.id):
         yield fact
 
 
@@ -48,7 +48,7 @@ def resolve_outline(
         entries=tuple(map(resolver.resolve_entry, outline.entries)),
         criteria=tuple(PlanEntry(entry.start, entry.ticked) for entry in outline.criteria),
         order=tuple(map(resolver.resolve_ordering, outline.order)),
-        by_bot=plan.author.id != me and is_mute(plan.author, plan.id.repo, known),
+        by_bot=plan.author.id != me and is_unregistered_bot(plan.author, plan.id.repo, known),
     )
 
 

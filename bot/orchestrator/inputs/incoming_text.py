@@ -43,9 +43,9 @@ from bot.record.link import Origin
 from bot.record.listed import PageListed
 from bot.record.observed import OTHER_STAND_IN, AppSeen
 from bot.record.snapshots import FROM_A_LIST
-from bot.state.feature_tables.agents import bot_works_in, is_mute
-from bot.state.feature_tables.commands_run import commands_have_run
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.agents import is_registered_bot, is_unregistered_bot
+from bot.state.feature_tables.commands_run import have_commands_run
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant, IssueId, ItemKind, RepoId, TextId, UserId
 
@@ -219,7 +219,7 @@ def is_bots_edit(written: ItemWritten, known: State, me: UserId) -> bool:
         item.kind is ItemKind.PULL_REQUEST
         and written.change is ItemChange.EDITED
         and editor.id not in (me, item.author.id)
-        and is_mute(editor, item.id.repo, known)
+        and is_unregistered_bot(editor, item.id.repo, known)
     )
 
 
@@ -251,7 +251,7 @@ def _find_displaced(written: ItemWritten, known: State) -> IncomingText:
 
 
 def _of_agent(text: IncomingText, known: State, me: UserId) -> IncomingText:
-    agent = text.by.id != me and bot_works_in(text.by, text.origin.item.repo, known)
+    agent = text.by.id != me and is_registered_bot(text.by, text.origin.item.repo, known)
     return replace(text, by_agent=True) if agent else text
 
 
@@ -299,13 +299,13 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
         case ItemWritten(source, item, change, rewritten, moved_from=moved_from):
             # a transfer opens the issue elsewhere and says nothing new: its commands ran where it was opened first
             opening = change is ItemChange.OPENED and source.sender.id == item.author.id
-            if opening and moved_from is None and not commands_have_run(Origin(item.id), known):
+            if opening and moved_from is None and not have_commands_run(Origin(item.id), known):
                 return _body(item, source.sender, known, opening=True)
             if moved_from is not None and inbound.imported:
                 # a list of its new repository may have come first, where `#8` means another issue
                 again = _body(item, item.author, known, opening=True)
                 return tuple(replace(one, commands=False, owed=True) for one in again)
-            if source.delivery == FROM_A_LIST and not commands_have_run(Origin(item.id), known):
+            if source.delivery == FROM_A_LIST and not have_commands_run(Origin(item.id), known):
                 texts = _body(item, source.sender, known, opening=True, rewriting=True)
                 return tuple(replace(text, listed=True) for text in texts)
             if change is ItemChange.EDITED and rewritten:
@@ -355,7 +355,7 @@ def _body(
     if (late or item.body == old) and not owed and not opening:
         return ()
     at = item.updated_at
-    new = statement is None and item.id not in ENTRIES.of(known)
+    new = statement is None and item.id not in PLAN_ENTRIES.of(known)
     text = IncomingText(
         origin=origin,
         text=item.body,
@@ -379,7 +379,7 @@ def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[Incomin
     # Another installation edits its comments under the user's name.
     if gone or me in (comment.author.id, by.id) or comment.author.id == OTHER_STAND_IN:
         return ()
-    listed = inbound.source.delivery == FROM_A_LIST and not commands_have_run(origin, known)
+    listed = inbound.source.delivery == FROM_A_LIST and not have_commands_run(origin, known)
     return (
         IncomingText(
             origin,
@@ -388,7 +388,7 @@ def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[Incomin
             by,
             comment.updated_at,
             commands=not inbound.imported
-            and (inbound.edited or not commands_have_run(origin, known)),
+            and (inbound.edited or not have_commands_run(origin, known)),
             late=statement is not None and statement.at > comment.updated_at,
             edited=inbound.edited,
             replaced=inbound.replaced,

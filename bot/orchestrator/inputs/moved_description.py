@@ -25,7 +25,7 @@ def pass_on_confirmations(
     for link in dict.fromkeys(evidence.link for evidence in earlier.evidence):
         record = state.links[link]
         moved = move_link(link, old, new)
-        if moved in stated and record.confirmed_at(Origin(old)):
+        if moved in stated and record.is_confirmed_by_text(Origin(old)):
             by = record.vouched.provenance if record.vouched else earlier.provenance
             texts = record.vouched.texts if record.vouched else ()
             yield LinkVouched(moved, by, tuple(sorted({*texts, description.text})))

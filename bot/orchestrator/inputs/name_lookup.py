@@ -12,11 +12,11 @@ from bot.frozen import dataclass
 from bot.record.inbound import RepositorySnapshot
 from bot.record.observed import AppSeen
 from bot.record.policy import Alias, Policy
-from bot.state.imports import is_scan
+from bot.state.imports import is_scan_installation
 from bot.state.model import Repository, State
-from bot.state.repo_settings import settings_for
+from bot.state.repo_settings import resolve_settings
 from bot.state.table import Table
-from bot.state.visibility import may_name
+from bot.state.visibility import may_name_repository
 from bot.text.mentions import Mention
 from bot.text.relations import Grammar, RelationWord, grammar
 from bot.vocabulary import InstallationId, IssueId, IssueRef, RepoId, RepoName
@@ -28,7 +28,7 @@ def owners(state: State) -> frozenset[str]:
 
 
 def _scanned(state: State) -> list[str]:
-    return [one.login for id_, one in state.installations.items() if is_scan(id_)]
+    return [one.login for id_, one in state.installations.items() if is_scan_installation(id_)]
 
 
 def served(state: State) -> frozenset[str]:
@@ -64,7 +64,10 @@ def home(state: State) -> RepoName:
 def installation_of(owner: str, state: State) -> InstallationId | None:
     """The installation for requests about repositories of ``owner``."""
     known = state.installations.items()
-    return min((id_ for id_, one in known if one.called(owner) and not one.suspended), default=None)
+    return min(
+        (id_ for id_, one in known if one.has_or_had_login(owner) and not one.suspended),
+        default=None,
+    )
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -134,11 +137,11 @@ class Names:
         if self.where is None:
             return True
         here = self.repositories.get(self.where.id)
-        if here is not None and is_scan(here.installation):
+        if here is not None and is_scan_installation(here.installation):
             return True  # Only the operator sees a scan. A server hides these links like those with full names.
         repo = self._bearer(name.folded())
         known = None if repo is None else self.repositories.get(repo)
-        return known is not None and may_name(
+        return known is not None and may_name_repository(
             known.snapshot, self.where, self.policy, self.repositories
         )
 
@@ -148,7 +151,7 @@ def names_in(where: RepositorySnapshot | None, state: State) -> Names:
     near = (where.name if where else home(state)).owner.casefold()
     inside = called(state) | {near}
     tables = (state.names, state.former, state.repositories)
-    return Names(state.policy, settings_for(state, where).aliases, *tables, inside, near, where)
+    return Names(state.policy, resolve_settings(state, where).aliases, *tables, inside, near, where)
 
 
 def grammar_of(state: State, app: AppSeen, where: RepositorySnapshot | None) -> Grammar:
@@ -160,7 +163,7 @@ def grammar_of(state: State, app: AppSeen, where: RepositorySnapshot | None) -> 
     known = _GRAMMARS.get((app, where))
     if known is not None and all(map(is_, known[0], grounds)):
         return known[1]
-    rows = reversed(settings_for(state, where).words)  # the first one counts
+    rows = reversed(resolve_settings(state, where).words)  # the first one counts
     words = {row.words: RelationWord(row.relation, row.inverse) for row in rows}
     plain = grammar(words=words, hosts=(app.host,), slug=app.slug)
     made = replace(plain, aliases=names_in(where, state))
@@ -200,7 +203,10 @@ def resolve(mention: Mention, where: RepositorySnapshot | None, state: State) ->
         return IssueRef(thread, mention.number)
     if mention.owner is not None:
         name = RepoName(mention.owner, mention.repo)
-        known = foreign(mention, where, state) is None or state.meant(name) is not None
+        known = (
+            foreign(mention, where, state) is None
+            or state.resolve_repository_name(name) is not None
+        )
         return IssueRef(name, mention.number) if known else None
     found = names_in(where, state).meant(mention.repo.casefold())
     return None if found is None else IssueRef(found, mention.number)
@@ -219,7 +225,7 @@ def find(ref: IssueRef, state: State) -> tuple[Repository, IssueId] | None:
 
     For a transferred item: where it is now.
     """
-    repository = state.meant(ref.repo)
+    repository = state.resolve_repository_name(ref.repo)
     if repository is None:
         return None
     item = IssueId(repository.snapshot.id, ref.number)

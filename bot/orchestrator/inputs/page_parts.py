@@ -36,14 +36,16 @@ def texts(page: PageListed) -> list[TextDue]:
 
 
 def removed_after(seen: Index, item: IssueId, known: State) -> bool:
-    return item not in known.items and known.version(keys.item_key(item)) > seen
+    return item not in known.items and known.get_version(keys.make_item_key(item)) > seen
 
 
 def is_overtaken(part: Part, page: PageListed, known: State) -> bool:
     """Whether a webhook about ``part`` was decided first. A page does not queue in the lanes of its items."""
     match part:
         case ItemWritten(item=item):
-            return item.id in known.items or known.version(keys.item_key(item.id)) > page.seen
+            return (
+                item.id in known.items or known.get_version(keys.make_item_key(item.id)) > page.seen
+            )
         case RelationChanged(link=link, ends=ends):
             gone = any(removed_after(page.seen, one.id, known) for one in ends)
             return gone or (link in known.links and bool(known.links[link].native.heard_at))

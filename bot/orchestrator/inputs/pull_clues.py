@@ -9,9 +9,9 @@ from bot.record.inbound import Inbound, ItemChange, ItemSnapshot, ItemWritten, L
 from bot.record.link import Clue
 from bot.record.listed import PageListed
 from bot.record.snapshots import Branches
-from bot.state.feature_tables.agents import is_mute
+from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.graph import inferred_proofs
+from bot.state.graph import find_inferred_proofs
 from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.text.pull_names import read_title
@@ -60,7 +60,7 @@ def _list_pulls(inbound: Inbound, known: State) -> Iterator[tuple[ItemSnapshot, 
             shown = [(item_of(inbound), None)]
     for item, branches in shown:
         is_pull = item is not None and item.kind is ItemKind.PULL_REQUEST
-        if item and is_pull and not is_mute(item.author, item.id.repo, known):
+        if item and is_pull and not is_unregistered_bot(item.author, item.id.repo, known):
             yield item, branches
 
 
@@ -86,5 +86,5 @@ def _find_branch_number(pull: ItemSnapshot, shown: Branches | None, known: State
     if branches := shown or BRANCHES.of(known).get(pull.id):
         return branches.number
     # The branches of a closed pull request are not kept.
-    proofs = inferred_proofs(known, pull.id)
+    proofs = find_inferred_proofs(known, pull.id)
     return next((link.target.number for link, proof in proofs if proof.clue is Clue.BRANCH), 0)

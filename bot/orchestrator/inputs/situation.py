@@ -15,9 +15,9 @@ from bot.record.fact import Fact
 from bot.record.inbound import Inbound
 from bot.record.message import MistakeKind
 from bot.record.observed import AppSeen, Observed
-from bot.state.fold.facts import fold
+from bot.state.fold.facts import apply_fact
 from bot.state.model import State
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.text.entries import Outline
 from bot.text.escape import QUOTE_LIMIT
 from bot.text.links import LinkStatement, Unread
@@ -145,9 +145,9 @@ class Situation:
 
     def after(self, facts: tuple[Fact, ...]) -> "Situation":
         """With the facts applied, as the fold will apply them once they are committed."""
-        branch = self.known.branch()
+        branch = self.known.create_branch()
         for fact in facts:
-            fold(branch, fact, Index(self.known.applied + 1), self.now)
+            apply_fact(branch, fact, Index(self.known.applied + 1), self.now)
         return replace(self, known=branch)
 
 
@@ -185,7 +185,9 @@ def _may_be_plan(text: IncomingText, inbound: Inbound, known: State) -> bool:
     if text.origin.comment:
         return False
     item = item_of(inbound) or known.items.get(text.origin.item)
-    return item is not None and (item.kind is ItemKind.ISSUE or item.id in masters(known))
+    return item is not None and (
+        item.kind is ItemKind.ISSUE or item.id in find_master_issues(known)
+    )
 
 
 def _is_of_pull(text: IncomingText, inbound: Inbound, known: State) -> bool:

@@ -17,7 +17,7 @@ from bot.record.inbound import (
 )
 from bot.record.listed import PageListed
 from bot.state import keys
-from bot.state.imports import is_scan
+from bot.state.imports import is_scan_installation
 from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, Relation, RepoId
 
@@ -30,13 +30,13 @@ def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, PageListed):
         for part in parts(inbound):
             yield from keys_read(part, state)
-        yield from (keys.item_key(pull.item) for pull in inbound.pulls)
+        yield from (keys.make_item_key(pull.item) for pull in inbound.pulls)
         return
     lane = lane_of(inbound)
     if lane is not None:
-        yield keys.item_key(lane)
+        yield keys.make_item_key(lane)
         if lane in state.links_of:
-            yield from map(keys.item_key, _dependants(lane, state)[:DEPENDANTS])
+            yield from map(keys.make_item_key, _dependants(lane, state)[:DEPENDANTS])
     for one in NEEDS.rows:
         yield from one.keys(inbound, state)
     if not isinstance(inbound, (CommentWritten, ItemWritten)):
@@ -46,15 +46,15 @@ def keys_read(inbound: Inbound, state: State) -> Iterator[str]:
 def _elsewhere(inbound: Inbound, state: State) -> Iterator[str]:
     """The keys that the rarer inbounds read besides their own item."""
     if isinstance(inbound, RelationChanged):
-        yield keys.item_key(inbound.link.target)
+        yield keys.make_item_key(inbound.link.target)
     if isinstance(inbound, ItemDeleted):
-        yield from map(keys.item_key, _related(inbound.item, state))
+        yield from map(keys.make_item_key, _related(inbound.item, state))
     if isinstance(inbound, SweepDue):
-        yield from map(keys.item_key, inbound.items)
+        yield from map(keys.make_item_key, inbound.items)
     if isinstance(inbound, ItemTransferred):
-        yield from map(keys.item_key, _tells_of(inbound.item, state))
+        yield from map(keys.make_item_key, _tells_of(inbound.item, state))
         if inbound.to is not None:
-            yield keys.item_key(inbound.to.id)
+            yield keys.make_item_key(inbound.to.id)
     if isinstance(inbound, InstallationChanged):
         yield from _refused(inbound.installation, state)
     if changed := frozenset(one for one in repositories_of(inbound) if not _scanned(one, state)):
@@ -63,20 +63,24 @@ def _elsewhere(inbound: Inbound, state: State) -> Iterator[str]:
 
 def _scanned(repo: RepoId, state: State) -> bool:
     """Whether only a scan has read ``repo``. Then ecos shows nothing of it anywhere."""
-    return repo in state.repositories and is_scan(state.repositories[repo].installation)
+    return repo in state.repositories and is_scan_installation(
+        state.repositories[repo].installation
+    )
 
 
 def _showing(changed: frozenset[RepoId], state: State) -> Iterator[str]:
     """The keys of the items at which ecos may show something of the ``changed`` repositories."""
     for item, links in state.links_of.items():
         if item.repo in changed:
-            yield from (keys.item_key(end) for one in links for end in (one.source, one.target))
+            yield from (
+                keys.make_item_key(end) for one in links for end in (one.source, one.target)
+            )
     for (item, _), own in state.own.items():
         if own.names and changed.intersection((item.repo, *own.names)):
-            yield keys.item_key(item)
+            yield keys.make_item_key(item)
     for item, spoken in state.spoken.items():
         if any(one.names and changed.intersection((item.repo, *one.names)) for one in spoken):
-            yield keys.item_key(item)
+            yield keys.make_item_key(item)
 
 
 def _tells_of(item: IssueId, state: State) -> Iterator[IssueId]:
@@ -94,14 +98,14 @@ def _refused(installation: InstallationId, state: State) -> Iterator[str]:
     for item in state.refused:
         home = state.repositories.get(item.repo)
         if home is not None and home.installation == installation:
-            yield keys.item_key(item)
+            yield keys.make_item_key(item)
 
 
 def _related(item: IssueId, state: State) -> Iterator[IssueId]:
     """The other ends of the native relations of ``item``. They may have a free slot once it is gone."""
     for link in state.links_of.get(item, ()):
         native = state.links[link].native
-        if native.ours or native.theirs:
+        if native.is_made_by_ecos or native.is_made_by_others:
             yield link.target if link.source == item else link.source
 
 

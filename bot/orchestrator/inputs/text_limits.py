@@ -33,7 +33,7 @@ def leaves_out(heard: ReadText, where: RepositorySnapshot, situation: Situation)
     for claim in claims:
         ref = name_lookup.resolve(claim.mention, where, known)
         found = name_lookup.find(ref, known) if ref is not None else None
-        if found is not None and keys.item_key(found[1]) not in known.versions:
+        if found is not None and keys.make_item_key(found[1]) not in known.versions:
             return True
         if found is None and ref is not None and ref not in asked:
             return True

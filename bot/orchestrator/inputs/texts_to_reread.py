@@ -17,8 +17,8 @@ from bot.record.inbound import Actor, RelationChanged, Source, SweepDue, TextDue
 from bot.record.link import Link, Origin
 from bot.record.payload import Received
 from bot.state.model import State
-from bot.state.repo_settings import all_aliases
-from bot.state.visibility import may_know
+from bot.state.repo_settings import list_all_aliases
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import DeliveryId, Index, IssueRef, RepoId, TextId
 
 WINDOW = 1_000
@@ -60,7 +60,7 @@ def text_at(origin: Origin, state: State) -> TextDue | None:
         text = None
     else:
         text = item.body
-    if text is None or home.installation is None or state.is_cut_off(home):
+    if text is None or home.installation is None or state.is_inaccessible(home):
         return None
     source = Source(AGAIN, home.installation, home.snapshot, item.author)
     return TextDue(
@@ -81,7 +81,9 @@ def linked(repo: RepoId, state: State) -> Iterator[SweepDue]:
     found = links(repo, state)
     for at in range(0, len(found), CHUNK):
         ends = {end for link in found[at : at + CHUNK] for end in (link.source, link.target)}
-        yield SweepDue(tuple(sorted(end for end in ends if may_know(state, repo, end.repo))))
+        yield SweepDue(
+            tuple(sorted(end for end in ends if may_readers_know(state, repo, end.repo)))
+        )
 
 
 def links(repo: RepoId, state: State) -> list[Link]:
@@ -114,7 +116,9 @@ def _called(repo: RepoId, state: State) -> set[str]:
     meant = {repo, *(old.repo for old, item in state.moved.items() if item.repo == repo)}
     known = [*state.names.items(), *state.former.items()]
     names = {name for name, one in known if one in meant}
-    aliases = {row.alias.casefold() for row in all_aliases(state) if row.repo.folded() in names}
+    aliases = {
+        row.alias.casefold() for row in list_all_aliases(state) if row.repo.folded() in names
+    }
     return aliases | {name.name for name in names}
 
 
@@ -129,7 +133,7 @@ def build_text_due(text: TextId, index: Index, state: State, history: Reading) -
     if incoming is None or (incoming.mute and incoming.origin.comment) or written_in is None:
         return None
     home = state.repositories.get(incoming.origin.item.repo)
-    if home is None or home.installation is None or state.is_cut_off(home):
+    if home is None or home.installation is None or state.is_inaccessible(home):
         return None
     source = Source(AGAIN, home.installation, home.snapshot, NOBODY)
     return TextDue(

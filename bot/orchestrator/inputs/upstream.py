@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 
 from bot.orchestrator.inputs import name_lookup
-from bot.state.imports import is_scan
+from bot.state.imports import is_scan_installation
 from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, IssueRef, Relation
 from bot.work.status import build_work_for_readers
@@ -70,5 +70,5 @@ def admitted(
 
 def reader_of(state: State, *, scans: bool = False) -> InstallationId | None:
     """An installation for these requests: any can read public repositories."""
-    usable = (one for one in state.installations if is_scan(one) is scans)
-    return min((one for one in usable if not state.suspended(one)), default=None)
+    usable = (one for one in state.installations if is_scan_installation(one) is scans)
+    return min((one for one in usable if not state.is_suspended(one)), default=None)

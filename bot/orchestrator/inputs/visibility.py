@@ -10,7 +10,7 @@ from bot.orchestrator.inputs.incoming_text import repositories_of
 from bot.record.inbound import Inbound, InstallationChanged
 from bot.record.link import Link
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import RepoId
 
 
@@ -29,7 +29,7 @@ class Readers:
         """Whether the readers of ``where`` may know of all of ``needed``, before or after the decision."""
         repos = tuple(needed)
         return any(
-            all(may_know(state, repo, where) for repo in repos)
+            all(may_readers_know(state, repo, where) for repo in repos)
             for state in (self.before, self.after)
         )
 

@@ -4,8 +4,8 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import IdleObserved
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemChange, ItemWritten
-from bot.state.feature_tables.activity import IDLE, moved_at
-from bot.state.feature_tables.agents import agent_of_bot
+from bot.state.feature_tables.activity import IDLE_PERIODS, get_last_activity_time
+from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.model import State
 
 _Update = CommentWritten | CommentDeleted | ItemWritten
@@ -23,8 +23,12 @@ def activity(inbound: Inbound, situation: Situation) -> Decision:
         return NOTHING
     if _is_remark(inbound, state):
         newer = at > known.updated_at
-        return Decision((IdleObserved(item, moved_at(known, state), at),)) if newer else NOTHING
-    idle = IDLE.of(state).get(item)
+        return (
+            Decision((IdleObserved(item, get_last_activity_time(known, state), at),))
+            if newer
+            else NOTHING
+        )
+    idle = IDLE_PERIODS.of(state).get(item)
     if idle is not None and idle.since < at <= idle.until:  # the bot's webhook arrived first
         return Decision((IdleObserved(item, at, idle.until),))
     return NOTHING
@@ -33,7 +37,7 @@ def activity(inbound: Inbound, situation: Situation) -> Decision:
 def _is_remark(update: _Update, state: State) -> bool:
     """Whether a bot's update is no progress. Its pushes, edits, assignments and closings are, as is an agent's."""
     sender = update.source.sender
-    if not sender.bot or agent_of_bot(sender.login, state):
+    if not sender.bot or find_agent_by_bot_login(sender.login, state):
         return False
     if not isinstance(update, ItemWritten):
         return True

@@ -6,7 +6,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import GONE, EvidenceStated
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWritten
 from bot.record.link import StatedBlocker
-from bot.state.feature_tables.agents import is_mute
+from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.model import State, Statement
 from bot.vocabulary import ItemKind, Relation
 
@@ -40,7 +40,9 @@ def keep_deleted_dependencies(
     if before is None or deleted.item.kind is not ItemKind.PULL_REQUEST:
         return tombstone
     remover = deleted.source.sender
-    is_by_bot = remover.id != before.provenance.by and is_mute(remover, deleted.item.id.repo, known)
+    is_by_bot = remover.id != before.provenance.by and is_unregistered_bot(
+        remover, deleted.item.id.repo, known
+    )
     dependencies = tuple(
         evidence
         for evidence in before.evidence
@@ -55,7 +57,7 @@ def _is_bots_edit_of_comment(written: CommentWritten, known: State) -> bool:
     item = written.item
     editor = written.source.sender
     is_pull = item.kind is ItemKind.PULL_REQUEST
-    return is_pull and written.edited and is_mute(editor, item.id.repo, known)
+    return is_pull and written.edited and is_unregistered_bot(editor, item.id.repo, known)
 
 
 def _repeat_statement(before: Statement, stated: EvidenceStated) -> EvidenceStated:

@@ -28,8 +28,8 @@ from bot.record.inbound import (
 from bot.record.link import Origin, Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted, NotRun
 from bot.record.observed import Hindrance, ReadLate
-from bot.state.feature_tables.silence import silent_until
-from bot.state.feature_tables.standing_back import stands_back
+from bot.state.feature_tables.silence import get_silence_end
+from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import Permission, TextId
 
 _EDITED_UNREAD = MistakeNoted(MistakeKind.EDITED_UNREAD)
@@ -77,7 +77,7 @@ def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation)
     speaker = _make_speaker(heard, text, repository, situation)
     digests = tuple(correction.digest(origin, placed.key) for placed in new)
     answers = [*_answers(new, digests, speaker, situation)]
-    silent = silent_until(origin.item, situation.known) > situation.now
+    silent = get_silence_end(origin.item, situation.known) > situation.now
     muted = silent and not any(one.in_silence for one in answers)
     may_reply = not muted and reply_limit.has_room(origin.item, situation)
     wrong = tuple(
@@ -219,7 +219,7 @@ def _answer(
     needed = Permission.READ if row.only_asks(meant) else row.permission
     if not speaker.provenance.right.covers(needed):
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED, None, row.name, needed.name.lower()))
-    is_left_to_rival = speaker.origin is not None and stands_back(situation.known)
+    is_left_to_rival = speaker.origin is not None and is_standing_back(situation.known)
     if is_left_to_rival and row.group is Group.DRAFTS:  # A draft would be made twice.
         return Answer(NotRun(Hindrance.STOOD_BACK, row.name))
     if (refusal := late_command.refuse(meant, speaker, situation)) is not None:

@@ -32,9 +32,9 @@ from bot.record.message import (
 from bot.record.observed import Lacks
 from bot.registry import Registry, derived
 from bot.state.feature_tables.last_commands import NO_ITEM
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, RepoId
 
@@ -71,7 +71,9 @@ def _list_regrouped(
 ) -> list[IssueId]:
     mentions = _meaning_of(command).regroups(command)
     items = (item_named(mention, here, where, state) for mention in mentions)
-    return [item for item in items if item is not None and may_know(state, item.repo, where.id)]
+    return [
+        item for item in items if item is not None and may_readers_know(state, item.repo, where.id)
+    ]
 
 
 def reads(
@@ -82,7 +84,7 @@ def reads(
     yield from meaning.reads(command, here, state)
     subject = meaning.subject(command)
     if subject.matter and not subject.items:
-        yield item_key(NO_ITEM)
+        yield make_item_key(NO_ITEM)
     if here is not None and where is not None:
         regrouped = _list_regrouped(command, here, where, state)
         for guard in LINK_GUARDS.rows:

@@ -15,8 +15,8 @@ from bot.orchestrator.rules.command_table import subject_of
 from bot.record.fact import CommandRan
 from bot.record.message import NotRun
 from bot.record.observed import OLDEST, EarlierAnswer, Hindrance
-from bot.state.feature_tables.claims import closers
-from bot.state.feature_tables.last_commands import NO_ITEM, is_overruled
+from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.last_commands import NO_ITEM, is_overruled_by_later_command
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
@@ -50,7 +50,10 @@ def refuse(command: Command, speaker: Speaker, situation: Situation) -> NotRun |
         return NotRun(Hindrance.TOO_OLD, name)
     if subject.lasts is not None and late.age >= subject.lasts:
         return NotRun(Hindrance.TIME_OVER, name)
-    if any(is_overruled(ran, situation.known) for ran in record(command, speaker, situation)):
+    if any(
+        is_overruled_by_later_command(ran, situation.known)
+        for ran in record(command, speaker, situation)
+    ):
         return NotRun(Hindrance.OVERRULED, name)
     hindrances = set(subject.hindered_by)
     if speaker.has_run and subject.is_lasting:
@@ -81,7 +84,7 @@ def list_watched(item: IssueId, subject: Subject, state: State) -> list[IssueId]
     """List the items whose changes count. If commits do, an issue stands for its open pull requests too."""
     if Hindrance.PUSHED not in subject.hindered_by:
         return [item]
-    pulls = (pull for pull in closers(item, state) if pull.repo == item.repo)
+    pulls = (pull for pull in find_closing_items(item, state) if pull.repo == item.repo)
     return [item, *sorted(pull for pull in pulls if pull in state.heads)]
 
 

@@ -39,7 +39,7 @@ from bot.record.link import (
 )
 from bot.record.text import Span
 from bot.state import keys
-from bot.state.events import state_of
+from bot.state.events import get_item_state
 from bot.state.model import State
 from bot.text.links import LinkStatement, in_pull_request
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
@@ -136,7 +136,7 @@ def _still_meant(
         for evidence in before
         if evidence.words.end not in ends
         or evidence.link.relation not in wrong
-        or known.links[evidence.link].native.ours
+        or known.links[evidence.link].native.is_made_by_ecos
     )
 
 
@@ -240,10 +240,10 @@ def _missing(
     named: list[tuple[LinkStatement, IssueId]], item: IssueId, known: State
 ) -> Iterable[IssueId]:
     """The items that were looked for and not found, as long as that may matter."""
-    if state_of(known, item) is not ItemState.OPEN:
+    if get_item_state(known, item) is not ItemState.OPEN:
         return ()
     absent = (one for _, one in named if one not in known.items)
-    return dict.fromkeys(one for one in absent if keys.item_key(one) in known.versions)
+    return dict.fromkeys(one for one in absent if keys.make_item_key(one) in known.versions)
 
 
 def _evidence(

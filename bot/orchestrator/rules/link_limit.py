@@ -13,7 +13,7 @@ from bot.orchestrator.inputs.text_limits import leaves_out
 from bot.record.action import Reply
 from bot.record.inbound import Inbound
 from bot.record.message import MistakeKind, MistakeNoted
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.silence import get_silence_end
 from bot.vocabulary import IssueId, Permission
 
 
@@ -31,7 +31,7 @@ def partly(inbound: Inbound, situation: Situation) -> Decision:
             and situation.right(by, source.repository.id).covers(Permission.TRIAGE)
             and not _noticed_before(item, situation)
             and adopted(item.repo, situation.known)
-            and silent_until(item, situation.known) <= situation.now
+            and get_silence_end(item, situation.known) <= situation.now
             and reply_limit.has_room(item, situation)
         ):
             return Decision((), (Reply(item, (MistakeNoted(MistakeKind.TOO_MANY_ITEMS),)),))

@@ -20,8 +20,8 @@ from bot.record.inbound import (
     SweepDue,
 )
 from bot.state.model import State
-from bot.state.pending import TRANSFERRED
-from bot.state.visibility import hidden_in
+from bot.state.pending import TRANSFERRED_REPLIES_ID
+from bot.state.visibility import find_replies_naming_hidden_repos
 from bot.vocabulary import Visibility
 
 
@@ -47,8 +47,10 @@ def _withdrawals(state: State) -> Iterator[Withdraw]:
     """The replies that name something hidden, and those that explain only mistakes that were corrected."""
     for item in sorted(state.spoken):
         if item.repo in state.repositories:
-            gone = {*hidden_in(item, state), *corrected_in(item, state)}
+            gone = {*find_replies_naming_hidden_repos(item, state), *corrected_in(item, state)}
             until = {
-                one.comment: one.at for one in state.spoken[item] if one.comment == TRANSFERRED
+                one.comment: one.at
+                for one in state.spoken[item]
+                if one.comment == TRANSFERRED_REPLIES_ID
             }
             yield from (Withdraw(item, comment, until.get(comment)) for comment in sorted(gone))

@@ -175,7 +175,7 @@ def _repository(
             repository, enterprise=repository.enterprise or known.snapshot.enterprise
         )
         installation = installation or known.installation
-    named = former is None or situation.known.meant(former) is not None
+    named = former is None or situation.known.resolve_repository_name(former) is not None
     if (
         not named
         or known is None
@@ -224,7 +224,10 @@ def _as_fetched(item: ItemSnapshot, situation: Situation) -> ItemSnapshot:
 def _fetched(situation: Situation, source: Source | None) -> Iterator[Fact]:
     own = source.repository if source is not None else None
     for seen in situation.observed.items:
-        if seen.repository is not None and situation.known.meant(seen.ref.repo) is None:
+        if (
+            seen.repository is not None
+            and situation.known.resolve_repository_name(seen.ref.repo) is None
+        ):
             known = situation.known.repositories.get(seen.repository.id)
             snapshot = known.snapshot if known else seen.repository
             other = seen.ref.repo if seen.ref.repo.folded() != snapshot.name.folded() else None
@@ -233,7 +236,9 @@ def _fetched(situation: Situation, source: Source | None) -> Iterator[Fact]:
             if source is not None and own is not None and own.id == snapshot.id:
                 installation = installation or source.installation
             yield RepositoryObserved(snapshot, installation, other)
-        elif (home := situation.known.meant(seen.ref.repo)) and home.installation is None:
+        elif (
+            home := situation.known.resolve_repository_name(seen.ref.repo)
+        ) and home.installation is None:
             # one that GitHub no longer shows is private or deleted; its links stay, in case it comes back
             now = seen.repository or replace(home.snapshot, visibility=Visibility.PRIVATE)
             yield from _repository(now, None, situation)

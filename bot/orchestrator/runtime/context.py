@@ -43,11 +43,11 @@ from bot.record.inbound import (
 )
 from bot.record.payload import Erased, Payload, Received
 from bot.record.text import Place, Text
-from bot.state.feature_tables.standing_back import stands_back
+from bot.state.feature_tables.standing_back import is_standing_back
 from bot.state.fold import evolve
 from bot.state.model import State
-from bot.state.pending import is_ahead
-from bot.state.repo_settings import masters
+from bot.state.pending import is_beyond_clock_skew
+from bot.state.repo_settings import find_master_issues
 from bot.system.notifier import Notifier
 from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
 
@@ -182,7 +182,7 @@ class Context:
             self._latest = reported
             if self.limits.asleep and before and reported - before > self.limits.asleep:
                 self.was_away(self.contact.lost_at if self.contact.offline else before)
-        elif is_ahead(self._latest, reported):
+        elif is_beyond_clock_skew(self._latest, reported):
             self._pacer.set_back(Duration(self._latest - reported))
             self._latest = reported
             self.clock_set_back()
@@ -261,7 +261,7 @@ class Context:
         entry = committed.entry
         before = self.state
         payload = self.own.decode(entry) if committed.first else None
-        after = evolve.fold(before, committed, payload)
+        after = evolve.fold_decoded_entry(before, committed, payload)
         self.state = after
         self._ports.folded(before, after, payload)
         key = entry.key
@@ -373,7 +373,7 @@ class Context:
 
     def is_slow(self, item: IssueId) -> bool:
         """Whether texts for ``item`` must be rendered off the event loop. A proposal reads all links."""
-        return len(self.state.links) >= MANY_LINKS and item in masters(self.state)
+        return len(self.state.links) >= MANY_LINKS and item in find_master_issues(self.state)
 
     async def rendered(self, render: Callable[[Callable[[TextId], str | None]], Result]) -> Result:
         """In one thread for all, since each further one delays the event loop. ``render`` gets a reader of texts."""
@@ -390,7 +390,7 @@ class Context:
             await self._ports.log.confirm(self.fence)
         except NotCommitted as refusal:
             return str(refusal)
-        if self.lookout.unchecked or stands_back(self.state):
+        if self.lookout.unchecked or is_standing_back(self.state):
             return "another installation of ecos seems to write too"
         return None
 

@@ -13,7 +13,7 @@ from bot.orchestrator.runtime.contact import Contact
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.scheduler import Scheduler
 from bot.orchestrator.say.wording import minute
-from bot.state.imports import progress
+from bot.state.imports import get_import_progress
 from bot.state.model import State
 from bot.vocabulary import Duration, Index, InstallationId, Instant, RepoId, Term
 
@@ -262,7 +262,7 @@ class Freshness:
         failure = self._import_failures.get(repo)
         if failure is None or failure.began != state.imports.get(repo):
             return None
-        read = progress(state, repo)
+        read = get_import_progress(state, repo)
         return None if read is not None and read.at > failure.since else failure
 
     def _keeps_failing(self, repo: RepoId) -> bool:
@@ -284,4 +284,4 @@ def can_change(repo: RepoId, state: State) -> bool:
     home = state.repositories.get(repo)
     if home is None or home.installation is None:
         return False
-    return not (state.is_cut_off(home) or home.snapshot.archived)
+    return not (state.is_inaccessible(home) or home.snapshot.archived)

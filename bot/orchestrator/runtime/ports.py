@@ -15,7 +15,7 @@ from bot.log.port import Log
 from bot.orchestrator.runtime.library import Library
 from bot.record.payload import Payload
 from bot.record.session import SessionId
-from bot.state.feature_tables.sessions import Contents
+from bot.state.feature_tables.sessions import SessionContents
 from bot.state.model import State
 from bot.vocabulary import Index, Instant
 
@@ -26,7 +26,9 @@ def _warn(text: str) -> None:
 
 
 class SessionReader(Protocol):
-    def __call__(self, session: SessionId, until: Instant | None = None, /) -> Awaitable[Contents]:
+    def __call__(
+        self, session: SessionId, until: Instant | None = None, /
+    ) -> Awaitable[SessionContents]:
         """Read a session; with ``until``, as it was at that time."""
 
 

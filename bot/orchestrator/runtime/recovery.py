@@ -40,7 +40,7 @@ def recover(history: Reading, upto: Index | None = None) -> State:
     """The state at the end of ``history``, or at entry ``upto``."""
     end = history.head().index if upto is None else upto
     start = from_snapshot(history, end) or State()
-    return evolve.fold_to(history.rows(start.applied), end, start)
+    return evolve.fold_entries_up_to(history.rows(start.applied), end, start)
 
 
 def from_snapshot(history: Reading, end: Index) -> State | None:
@@ -49,7 +49,7 @@ def from_snapshot(history: Reading, end: Index) -> State | None:
     if kept is None or kept.index > end or sha256(kept.blob).hexdigest() != kept.state_hash:
         return None
     try:
-        state = snapshot.load(kept.blob)
+        state = snapshot.deserialize_state(kept.blob)
     except BrokenInvariant:
         return None
     return state if state.applied == kept.index else None
@@ -97,7 +97,7 @@ def recorded_at(history: Reading, index: Index) -> Instant:
 
 
 def snapshot_of(state: State) -> Snapshot:
-    blob = snapshot.save(state)
+    blob = snapshot.serialize_state(state)
     digest = StateHash(sha256(blob).hexdigest())
     return Snapshot(state.applied, evolve.FOLD_VERSION, digest, blob)
 

@@ -16,12 +16,12 @@ from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.session import SessionId
-from bot.state.cycles import Onward, onward
-from bot.state.feature_tables.plans import ENTRIES
-from bot.state.feature_tables.silence import silent_until
+from bot.state.cycles import SuccessorFunction, make_successor_function
+from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
-from bot.state.repo_settings import settings_for
-from bot.state.visibility import may_name
+from bot.state.repo_settings import resolve_settings
+from bot.state.visibility import may_name_repository
 from bot.text.escape import escaped, quoted
 from bot.text.outline import task_words
 from bot.text.templates import Markdown
@@ -42,7 +42,9 @@ def _may_name_in_reach(state: State, where: RepositorySnapshot | None, repo: Rep
     repository = state.repositories.get(repo)
     if repository is None:
         return False
-    return where is None or may_name(repository.snapshot, where, state.policy, state.repositories)
+    return where is None or may_name_repository(
+        repository.snapshot, where, state.policy, state.repositories
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,14 +72,14 @@ class Audience:
         """What is done, blocked and ready for these readers."""
         if not self._work:  # with a bound method, only the garbage collector could free the state
             sees = cache(partial(_may_name, self.state, self.where))
-            wider = self.state.with_out_of_reach()
+            wider = self.state.include_unreachable_repos()
             would_see = partial(_may_name_in_reach, wider, self.where)
             self._work.append(Work(self.state, sees, self.now, would_see))
         return self._work[0]
 
     def tasks(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:
         """The words of these ``entries`` of ``plan``; an ellipsis for each once they are erased."""
-        source = self.words(ENTRIES.of(self.state)[plan].text) if entries else None
+        source = self.words(PLAN_ENTRIES.of(self.state)[plan].text) if entries else None
         words = task_words(source, TASK_WORDS) if source else {}
         return [words.get(one.start, "…") for one in entries]
 
@@ -86,7 +88,7 @@ class Audience:
         """The language of the thread's repository; on the terminal English."""
         if self.where is None:
             return Language.ENGLISH
-        return settings_for(self.state, self.where).language
+        return resolve_settings(self.state, self.where).language
 
     @property
     def reads_statuses(self) -> bool:
@@ -101,8 +103,10 @@ class Audience:
 
     def has_lost_links(self, item: IssueId) -> bool:
         """Whether ``item`` has a link that is hidden here only because its other end is out of reach."""
-        wider = self.state.with_out_of_reach()
-        links = (link for link in wider.links_at(item) if wider.links[link].confirmed)
+        wider = self.state.include_unreachable_repos()
+        links = (
+            link for link in wider.list_links_in_effect(item) if wider.links[link].is_confirmed
+        )
         repos = {other_end(link, item).repo for link in links}
         lost = filter(wider.is_out_of_reach, repos)
         return any(_may_name_in_reach(wider, self.where, repo) for repo in lost)
@@ -111,14 +115,14 @@ class Audience:
         """The links at ``item`` whose other end may be named here; ``confirmed=False`` includes unconfirmed ones."""
         return [
             link
-            for link in self.state.links_at(item)
+            for link in self.state.list_links_in_effect(item)
             if self.readable(other_end(link, item))
-            and (self.state.links[link].confirmed or not confirmed)
+            and (self.state.links[link].is_confirmed or not confirmed)
         ]
 
-    def onward(self, relation: Relation) -> Onward:
+    def onward(self, relation: Relation) -> SuccessorFunction:
         """A function from an item to the visible items to which it has ``relation``."""
-        steps = onward(self.state, relation)
+        steps = make_successor_function(self.state, relation)
         return lambda item: filter(self.readable, steps(item))
 
     def open(self, item: IssueId) -> bool:
@@ -131,7 +135,7 @@ class Audience:
 
     def silent_until(self, item: IssueId) -> Instant | None:
         """When ecos may write in the thread of ``item`` again, if it may not now."""
-        until = silent_until(item, self.state)
+        until = get_silence_end(item, self.state)
         return until if until > (self.now or self.state.recorded_at) else None
 
     def since(self, item: IssueId) -> Instant:

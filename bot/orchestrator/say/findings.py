@@ -8,9 +8,9 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.guesses import guesses
 from bot.orchestrator.say.unresolved import Cause, Unresolved, find_inherited, unresolved
 from bot.record.link import Link, Origin
-from bot.state.cycles import Path, cycle_through
-from bot.state.feature_tables.branches import based_on
-from bot.state.feature_tables.waivers import WAIVED, Waiver
+from bot.state.cycles import ItemPath, find_cycle_through_link
+from bot.state.feature_tables.branches import list_base_pulls
+from bot.state.feature_tables.waivers import WAIVERS, Waiver
 from bot.state.model import Proof
 from bot.vocabulary import Instant, IssueId, ItemState, Relation
 from bot.work.closing import Closer, determine_issue_closers
@@ -58,7 +58,7 @@ class Findings:
     based_on: tuple[IssueId, ...] = ()
     left_open: tuple[tuple[IssueId, Closer], ...] = ()
     closed: tuple[IssueId, ...] = ()
-    circle: Path | None = None
+    circle: ItemPath | None = None
     waiver: Waiver | None = None
 
     @property
@@ -82,7 +82,7 @@ class Findings:
 def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()) -> Findings:
     """``beside``: pull requests that merge together with ``item``, so that it need not wait for them."""
     state = audience.state
-    waiver = WAIVED.of(audience.state).get(item)
+    waiver = WAIVERS.of(audience.state).get(item)
     needed = needs(item, audience, beside)
     left = [one for one in needed if not one.done]
     waived = tuple(one for one in left if one.waived)
@@ -103,7 +103,7 @@ def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
             one for one in unread if not one.inverse and not is_text_waived(item, one.origin, state)
         ),
         guessed=tuple(one for one in _guessed(item, audience) if one[0].target not in stated),
-        based_on=tuple(one for one in based_on(item, state) if one not in stated),
+        based_on=tuple(one for one in list_base_pulls(item, state) if one not in stated),
         left_open=tuple(one for one in closers if not one[1].closes_issue),
         closed=tuple(issue for issue, by in closers if by is Closer.ECOS),
         circle=_cycle(item, left, audience),
@@ -128,24 +128,25 @@ def _needed(item: IssueId, audience: Audience, beside: Collection[IssueId]) -> I
             item=one.item,
             state=audience.state_of(one.item),
             proof=next(
-                (proof for proof in record.live if audience.readable(proof.origin.item)), None
+                (proof for proof in record.active_proofs if audience.readable(proof.origin.item)),
+                None,
             ),
             done=done,
-            since=record.since,
+            since=record.began_at,
             closes=closes,
             waived=not done and not audience.work.is_blocked_by(item, one),
             either=record.is_alternative,
         )
 
 
-def _cycle(item: IssueId, left: list[Dependency], audience: Audience) -> Path | None:
+def _cycle(item: IssueId, left: list[Dependency], audience: Audience) -> ItemPath | None:
     def onward(step: IssueId) -> Iterator[IssueId]:
         return filter(
             audience.open, (one.item for one in audience.work.find_direct_dependencies(step))
         )
 
     for one in left:
-        path = cycle_through(Link(item, Relation.DEPENDS_ON, one.item), onward)
+        path = find_cycle_through_link(Link(item, Relation.DEPENDS_ON, one.item), onward)
         if path is not None:
             return path
     return None
@@ -156,7 +157,9 @@ def _guessed(item: IssueId, audience: Audience) -> Iterator[tuple[Link, Proof]]:
     state = audience.state
     known = state.items.get(item)
     for link, proof in guesses(audience.shown(item, confirmed=False), state).items():
-        counts = proof.by_right or (known is not None and proof.provenance.by == known.author.id)
+        counts = proof.has_triage_rights or (
+            known is not None and proof.provenance.by == known.author.id
+        )
         waits = link.source == item and link.relation is Relation.DEPENDS_ON
         if waits and counts and audience.open(link.target):
             yield link, proof
@@ -183,5 +186,5 @@ def _has_lost(item: IssueId, audience: Audience) -> bool:
     return any(
         one.item.repo in lost and not work.is_dependency_met(item, one)
         for one, _ in work.find_merge_dependencies(item)
-        if one.of != item or not state.links[one.link].live
+        if one.of != item or not state.links[one.link].active_proofs
     )

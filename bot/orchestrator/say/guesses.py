@@ -22,7 +22,7 @@ def guesses(mentions: Iterable[Link], state: State) -> dict[Link, Proof]:
 
 
 def _guessed(mention: Link, state: State) -> Iterator[tuple[Link, Proof]]:
-    for proof in state.links[mention].live:
+    for proof in state.links[mention].active_proofs:
         item = proof.origin.item
         statement = state.statements.get(proof.origin)
         if not statement:

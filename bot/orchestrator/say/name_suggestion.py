@@ -8,7 +8,7 @@ import re
 from bot.commands.arguments import likeness
 from bot.orchestrator.inputs.name_lookup import is_ours, names_in
 from bot.orchestrator.say.audience import Audience
-from bot.state.repo_settings import settings_for
+from bot.state.repo_settings import resolve_settings
 from bot.vocabulary import RepoName
 
 _REFERENCE = re.compile(r"`?(?:([\w.-]+)/)?([\w.-]+)`?\s?(#[1-9][0-9]{0,9})[`>,;]*", re.ASCII)
@@ -22,12 +22,12 @@ def nearest(written: str, audience: Audience) -> str | None:
     owner, name, number = match.groups()
     names = names_in(audience.where, audience.state)
     right = names.meant(name.casefold()) if owner is None else RepoName(owner, name)
-    known = audience.state.named(right) if right is not None else None
+    known = audience.state.find_repository_by_name(right) if right is not None else None
     if known is not None and audience.may_name(known.snapshot.id):
         return None
     near = likeness(name, _sayable(audience))
     found = names.meant(near) if near is not None else None
-    meant = audience.state.named(found) if found is not None else None
+    meant = audience.state.find_repository_by_name(found) if found is not None else None
     if meant is None or near is None:
         return None
     audience.named.add(meant.snapshot.id)
@@ -45,7 +45,7 @@ def _sayable(audience: Audience) -> set[str]:
     }
     short = {
         row.alias.casefold()
-        for row in settings_for(state, audience.where).aliases
+        for row in resolve_settings(state, audience.where).aliases
         if (repo := state.names.get(row.repo.folded())) is not None and audience.may_name(repo)
     }
     return borne | short

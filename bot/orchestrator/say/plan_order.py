@@ -11,7 +11,7 @@ from typing import Any
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import Dependency, findings, needs
-from bot.state.cycles import Path, find_cycles
+from bot.state.cycles import ItemPath, find_cycles
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.graph import find_reachable
 from bot.work.status import Work
@@ -43,8 +43,8 @@ class MergeOrder:
 
     free: tuple[Step, ...]
     stopped: tuple[Step, ...]
-    circles: tuple[Path, ...]
-    halves: tuple[Path, ...]
+    circles: tuple[ItemPath, ...]
+    halves: tuple[ItemPath, ...]
 
 
 def merge_order(item: IssueId, audience: Audience) -> MergeOrder:
@@ -147,7 +147,7 @@ def _only_behind(step: Step, audience: Audience) -> bool:
     )
 
 
-def _halves(pulls: Iterable[IssueId], audience: Audience) -> Iterator[Path]:
+def _halves(pulls: Iterable[IssueId], audience: Audience) -> Iterator[ItemPath]:
     """The partly merged cycles, each starting at a merged item."""
     onward = audience.onward(Relation.DEPENDS_ON)
     both = {ItemState.OPEN, ItemState.MERGED}

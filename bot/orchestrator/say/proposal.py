@@ -69,7 +69,7 @@ def _reach(installations: Collection[InstallationId | None], audience: Audience)
     links = tuple(
         link
         for link, record in state.links.items()
-        if record.stands and record.confirmed
+        if record.is_in_effect and record.is_confirmed
         if shows(link.source, link) or shows(link.target, link)
     )
     return Reach(audience, links, shows, lambda item: there(item.repo) is not None)

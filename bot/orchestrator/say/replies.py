@@ -47,7 +47,7 @@ from bot.record.message import (
 from bot.record.observed import OLDEST, Lacks
 from bot.registry import Registry, derived
 from bot.state import repo_settings
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import Proof
 from bot.text.escape import quoted
 from bot.text.relations import canonical_words
@@ -138,7 +138,9 @@ def _doctor(message: DoctorShown, audience: Audience) -> str:
     )
     notes = (
         "" if adoption.adopted(item.repo, state) else say.not_adopted(),
-        "" if item in repo_settings.masters(state) else say.no_master(name=audience.name(item)),
+        ""
+        if item in repo_settings.find_master_issues(state)
+        else say.no_master(name=audience.name(item)),
         "" if muted is None else say.muted(until=end_of(muted)),
     )
     rows = [*filter(None, (*faults, *notes))]
@@ -147,7 +149,7 @@ def _doctor(message: DoctorShown, audience: Audience) -> str:
 
 def _mistaken_files(where: RepositorySnapshot, audience: Audience) -> Iterator[str]:
     """The configuration files with mistakes that apply in ``where``, as far as its readers may know of them."""
-    for place, file in repo_settings.faulty(audience.state, where):
+    for place, file in repo_settings.find_faulty_config_files(audience.state, where):
         if audience.may_name(place.repo):
             audience.named.add(place.repo)
             name = audience.state.repositories[place.repo].snapshot.name
@@ -258,7 +260,7 @@ def _list_unfound_entries(plan: IssueId, audience: Audience) -> str:
     if not entries:
         return ""
     say = TEXTS[audience.language]
-    source = audience.words(ENTRIES.of(audience.state)[plan].text)
+    source = audience.words(PLAN_ENTRIES.of(audience.state)[plan].text)
     if source is None:
         return ""
     rows = [
@@ -365,7 +367,7 @@ def _reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
     """The link, and below it why it exists."""
     record = audience.state.links[link]
     say = TEXTS[audience.language]
-    unsure = "" if record.confirmed else Markdown(" {}").format(say.not_confirmed())
+    unsure = "" if record.is_confirmed else Markdown(" {}").format(say.not_confirmed())
     yield Markdown("- {}{}").format(phrase(item, link, audience), unsure)
     grounds = []
     if record.declaration is not None:
@@ -377,12 +379,14 @@ def _reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
     if record.native.by is not None:
         login = known_login(record.native.by.login)
         grounds.append(say.made_native(login=login, native=native_name(link, audience)))
-    if audience.where is None and record.native.unmirrored:
+    if audience.where is None and record.native.mirror_failure:
         # the reason may be hidden from the readers of a thread
         quote = record.native.refusal and quoted(record.native.refusal, REASON_LENGTH)
-        grounds.append(say.unmirrored(end=record.native.unmirrored.value, said=Markdown(quote)))
+        grounds.append(say.unmirrored(end=record.native.mirror_failure.value, said=Markdown(quote)))
     grounds += [
-        _proof(proof, audience) for proof in record.live if audience.readable(proof.origin.item)
+        _proof(proof, audience)
+        for proof in record.active_proofs
+        if audience.readable(proof.origin.item)
     ]
     yield from (f"  {row}" for row in listed([f"- {one}" for one in grounds], audience, PARTLY))
 

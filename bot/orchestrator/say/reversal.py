@@ -49,4 +49,4 @@ def stated_at(item: IssueId, link: Link, known: State) -> Instant | None:
     place = command.origin.item if command is not None and command.origin else None
     if command is not None and place != other_end(link, item):
         return command.at
-    return min((one.at for one in record.live if one.origin.item == item), default=None)
+    return min((one.at for one in record.active_proofs if one.origin.item == item), default=None)

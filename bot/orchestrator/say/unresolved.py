@@ -12,7 +12,7 @@ from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.text_parsing import without_notes
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link, Origin
-from bot.state.feature_tables.agents import is_mute
+from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.model import State
 from bot.text.links import read_links
 from bot.text.markdown.reader import read
@@ -84,7 +84,9 @@ def unresolved(item: IssueId, audience: Audience) -> Iterator[Unresolved]:
     grammar = name_lookup.grammar_of(state, state.app, audience.where)
     for origin, text in texts_of(item, state).items():
         if source := audience.words(text):
-            by_bot = not origin.comment and is_mute(state.items[item].author, item.repo, state)
+            by_bot = not origin.comment and is_unregistered_bot(
+                state.items[item].author, item.repo, state
+            )
             yield from _in_text(
                 without_notes(source) if by_bot else source, origin, grammar, audience
             )

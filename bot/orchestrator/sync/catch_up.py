@@ -23,7 +23,7 @@ from bot.github.reconcile import (
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.record.payload import DeliveryMissed, Reconciled
-from bot.state.deliveries import kept
+from bot.state.deliveries import get_redelivery_window
 from bot.vocabulary import Duration, Instant
 
 AT_ONCE = 10
@@ -88,7 +88,7 @@ class CatchUp:
     def is_fetching(self, until: Instant) -> bool:
         """Whether a delivery that GitHub sent ``until`` then is missing, and can still be had."""
         state = self._context.state
-        oldest = self._context.now - kept(state)
+        oldest = self._context.now - get_redelivery_window(state)
         return any(
             oldest <= missed.at <= until and cause not in self._given_up
             for cause, missed in state.missed.items()
@@ -144,7 +144,7 @@ class CatchUp:
         batch = dict[str, DeliveryMissed]()
         while self._heap and len(batch) < AT_ONCE:
             _, at, _, cause = heappop(self._heap)
-            if cause in state.missed and at >= self._context.now - kept(state):
+            if cause in state.missed and at >= self._context.now - get_redelivery_window(state):
                 batch[cause] = state.missed[cause]
             else:
                 self._forget(cause)

@@ -20,10 +20,10 @@ from bot.record.inbound import ItemSnapshot, LookDue, SweepDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
 from bot.record.text import Words
-from bot.state.events import state_of
-from bot.state.feature_tables.plans import ENTRIES, MATCHED, to_entries
+from bot.state.events import get_item_state
+from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, convert_to_plan_entries
 from bot.state.model import State
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.text.entries import Outline
 from bot.text.outline import may_list_work
 from bot.vocabulary import IssueId, ItemKind, ItemState, TextId
@@ -50,15 +50,15 @@ def with_entries(state: State, history: Reading) -> State:
     """``state`` with entries added, for reading a log, or a prefix of it, that no server has upgraded."""
     if not lacks_entries(history, state):
         return state
-    view = state.branch()
+    view = state.create_branch()
     for fact in filter(None, _read_again(state.items, state, history.text)):
-        if (entries := to_entries(fact)) is not None:
-            ENTRIES.put(view, fact.item, entries, None)
+        if (entries := convert_to_plan_entries(fact)) is not None:
+            PLAN_ENTRIES.put(view, fact.item, entries, None)
         else:
-            ENTRIES.discard(view, fact.item)
-    for plan in ENTRIES.of(view):
+            PLAN_ENTRIES.discard(view, fact.item)
+    for plan in PLAN_ENTRIES.of(view):
         if matches := match_parts(plan, view, history.text):
-            MATCHED.put(view, plan, matches, None)
+            MATCHED_PARTS.put(view, plan, matches, None)
     return view
 
 
@@ -72,7 +72,7 @@ def _read_again(
     items: Iterable[IssueId], state: State, words: Words
 ) -> Iterator[EntriesRead | None]:
     """Read the descriptions of ``items``. Yield the entries of each, or ``None`` if the state has the same."""
-    plans = masters(state)
+    plans = find_master_issues(state)
     for item in filter(None, map(state.items.get, sorted(items))):
         body = _description(item, state)
         may_be_plan = item.kind is ItemKind.ISSUE or item.id in plans
@@ -85,13 +85,13 @@ def _read_again(
         fact = resolve_outline(
             outline or Outline(), replace(item, body=body), where, state, state.app.user
         )
-        yield None if to_entries(fact) == ENTRIES.of(state).get(item.id) else fact
+        yield None if convert_to_plan_entries(fact) == PLAN_ENTRIES.of(state).get(item.id) else fact
 
 
 def _find_waiting_texts(state: State) -> Iterator[Origin]:
     """Find the texts of open items that state a dependency. Earlier versions did not log which were not found."""
     for origin, statement in state.statements.items():
-        if statement.waits and state_of(state, origin.item) is ItemState.OPEN:
+        if statement.waits and get_item_state(state, origin.item) is ItemState.OPEN:
             yield origin
 
 
@@ -121,7 +121,9 @@ class EarlierEntries(FeatureWorker):
         state = context.state
         origins = {*_find_waiting_texts(state)} if context.upgrading else set()
         pulls = [
-            item for item in masters(state) if item in state.heads and item not in ENTRIES.of(state)
+            item
+            for item in find_master_issues(state)
+            if item in state.heads and item not in PLAN_ENTRIES.of(state)
         ]
         for fact in _read_again(state.items if context.upgrading else pulls, state, context.words):
             await context.scheduler.let_others_go()
@@ -144,7 +146,7 @@ class EarlierEntries(FeatureWorker):
         causes = []
         for pull in sorted(state.heads):
             installation = state.repositories[pull.repo].installation
-            if installation is not None and not state.suspended(installation):
+            if installation is not None and not state.is_suspended(installation):
                 causes.append(f"pulls-{SINCE}:{pull.repo}/{pull.number}")
                 await context.propose(Received(LookDue(pull)), causes[-1])
         for cause in causes:

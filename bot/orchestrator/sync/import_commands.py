@@ -15,7 +15,7 @@ from bot.record.inbound import CommentSnapshot, CommentWritten, ItemChange, Item
 from bot.record.link import Origin
 from bot.record.snapshots import FROM_A_LIST
 from bot.record.text import Place
-from bot.state.feature_tables.commands_run import commands_have_run
+from bot.state.feature_tables.commands_run import have_commands_run
 from bot.state.imports import SCANS
 from bot.vocabulary import Index, IssueId
 
@@ -61,7 +61,7 @@ def _is_unanswered(work: Import, origin: Origin, found: CommentRead | ItemRead) 
         return False
     if found.created_at < max(work.changed, first.entry.recorded_at):
         return False
-    if commands_have_run(origin, state) or origin.item in state.moved.values():
+    if have_commands_run(origin, state) or origin.item in state.moved.values():
         return False
     grammar = grammar_of(state, state.app, work.home.snapshot)
     return bool(reading_of(found.body or "", grammar, plan=False).placed)

@@ -29,8 +29,8 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin
 from bot.record.text import Place
-from bot.state.feature_tables.holds import open_question
-from bot.state.kept import own_comment
+from bot.state.feature_tables.holds import find_open_question
+from bot.state.kept import find_maintained_comment
 from bot.state.model import Repository
 from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemState, RepoName
 
@@ -72,7 +72,7 @@ async def look_for(work: Import, item: IssueId) -> ItemRead | None:
 
 async def repository_named(work: Import, name: RepoName) -> Repository | None:
     """The repository ``name``, from the state or else from GitHub."""
-    if (known := work.state.named(name)) is not None:
+    if (known := work.state.find_repository_by_name(name)) is not None:
         return known
     outcome = await work.ask(repository_call(work.access, name))
     snapshot = None if _gone(outcome) else read_repository(outcome)
@@ -129,8 +129,11 @@ def kept_comments(work: Import, item: IssueId) -> set[CommentId]:
     origins = state.origins_of.get(item, ())
     kept = {one.comment for one in origins if state.statements[one].text is not None}
     if not work.scans:
-        kept |= {*work.context.history.comments_at(item), own_comment(item, state) or CommentId(0)}
-        kept |= {question.comment} if (question := open_question(item, state)) else set()
+        kept |= {
+            *work.context.history.comments_at(item),
+            find_maintained_comment(item, state) or CommentId(0),
+        }
+        kept |= {question.comment} if (question := find_open_question(item, state)) else set()
     return {one for one in kept if one and comment_of(one)[0] is not CommentKind.REVIEW}
 
 

@@ -30,10 +30,10 @@ from bot.record.link import Origin
 from bot.record.listed import ImportStep, ListedItem, ListedText
 from bot.record.text import Place, Text
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.claims import marked
-from bot.state.feature_tables.holds import open_question
+from bot.state.feature_tables.claims import get_stored_marks
+from bot.state.feature_tables.holds import find_open_question
 from bot.state.imports import SCANS
-from bot.state.kept import own_comment
+from bot.state.kept import find_maintained_comment
 from bot.state.model import State
 from bot.text.mentions import most_mentions
 from bot.text.outline import most_boxes
@@ -118,7 +118,7 @@ class Entries:
             if self._concerns_question(found, found.body):
                 await self._comment(name, found, found.body)
             elif found.author.bot:
-                if found.id == own_comment(item, state):  # somebody may have edited it
+                if found.id == find_maintained_comment(item, state):  # somebody may have edited it
                     await work.say(Piece(name, SweepDue((item,))))
             elif known is None:
                 mentions = most_mentions(found.body)
@@ -205,7 +205,7 @@ class Entries:
         if found.author.bot:
             is_own = state.app is not None and found.author.id == state.app.user
             return is_own and is_question_or_answer(body)
-        question = open_question(item, state)
+        question = find_open_question(item, state)
         return question is not None and found.id > (question.comment or 0)
 
     def _may_read(self, origin: Origin) -> bool:
@@ -303,7 +303,7 @@ def _is_news(found: ItemRead, id_: IssueId, state: State) -> bool:
     known = state.items.get(id_)
     if known is None or known.updated_at < found.updated_at:
         return True
-    if found.kind is ItemKind.ISSUE and found.marks != marked(id_, state).marks:
+    if found.kind is ItemKind.ISSUE and found.marks != get_stored_marks(id_, state).marks:
         return True
     read = (known.body is None, known.draft) == (found.body is None, found.draft)
     dated = found.closed_at in (None, state.since.get(id_))

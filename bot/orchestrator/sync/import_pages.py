@@ -33,7 +33,7 @@ from bot.orchestrator.sync.import_relations import Relations
 from bot.record.inbound import ImportEnded
 from bot.record.listed import ImportStep, Query
 from bot.state import imports
-from bot.state.imports import ITEMS
+from bot.state.imports import ITEM_LIST_NAME
 from bot.text.mentions import most_mentions
 from bot.text.outline import may_list_work
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
@@ -74,24 +74,24 @@ class Importer:
         self.work = work
         self.lists = lists
         self.entries = Entries(work)
-        if (known := imports.progress(work.state, work.repo)) is not None:
-            lists.read |= known.read
+        if (known := imports.get_import_progress(work.state, work.repo)) is not None:
+            lists.read |= known.finished_lists
 
     async def list_items(self) -> None:
         work = self.work
         name = self.work.home.snapshot.name
         if work.changed is None or not work.scans:
-            await self._pages(ITEMS, listing.items_call(work.access, name), self._items)
+            await self._pages(ITEM_LIST_NAME, listing.items_call(work.access, name), self._items)
             return
         closed = listing.items_call(work.access, name, "closed")
         await self._pages("open issues", listing.items_call(work.access, name, "open"), self._items)
-        await self._pages(ITEMS, listing.changed_since(closed, work.changed), self._items)
+        await self._pages(ITEM_LIST_NAME, listing.changed_since(closed, work.changed), self._items)
 
     async def resolve(self) -> None:
         """Read relations and texts, then the texts of other repositories that name the items."""
         work = self.work
         lists = self.lists
-        if ITEMS in lists.read:
+        if ITEM_LIST_NAME in lists.read:
             if lists.followed is None:
                 await self._compare()
             await work.way.run_all(self._bodies, *self._other_lists())
@@ -140,12 +140,12 @@ class Importer:
         if work.changed is not None:
             await find_gone(work, work.changed, self.lists.items)
             await relations.compare(self.lists.items.values(), work.changed)
-        elif (known := imports.progress(work.state, work.repo)) is not None:
+        elif (known := imports.get_import_progress(work.state, work.repo)) is not None:
             await relations.add(known.relatives)
 
     async def _bodies(self) -> None:
         if BODIES not in self.lists.read:
-            known = imports.progress(self.work.state, self.work.repo)
+            known = imports.get_import_progress(self.work.state, self.work.repo)
             if known is not None and known.bodies:
                 await self.entries.bodies(known.bodies, ImportStep(BODIES))
             else:
@@ -184,7 +184,7 @@ class Importer:
         if what in self.lists.read:
             return
         work = self.work
-        known = imports.progress(self.work.state, self.work.repo)
+        known = imports.get_import_progress(self.work.state, self.work.repo)
         later = replace(first, imports=work.home.snapshot.name)
         onward = dict(known.pages).get(what) if known else None
         if known and onward and work.context.now > known.at + PAUSE:

@@ -23,7 +23,7 @@ from bot.record.listed import (
 )
 from bot.record.payload import ParkedChoice, Received, Unparked
 from bot.record.text import Place, Text, salted
-from bot.state.imports import is_scan, scan_installation
+from bot.state.imports import is_scan_installation, make_scan_installation_id
 from bot.state.model import Repository, State
 from bot.vocabulary import (
     DeliveryId,
@@ -144,11 +144,11 @@ class Import:
     @property
     def access(self) -> InstallationId:
         """The installation for requests. A scan has one token, also for repositories that it does not import."""
-        return self.home.installation or scan_installation(self.home.snapshot.owner)
+        return self.home.installation or make_scan_installation_id(self.home.snapshot.owner)
 
     @property
     def scans(self) -> bool:
-        return is_scan(self.home.installation)
+        return is_scan_installation(self.home.installation)
 
     def ref(self, number: int) -> IssueRef:
         return IssueRef(self.home.snapshot.name, number)

@@ -18,7 +18,7 @@ from bot.record.link import Link
 from bot.record.listed import ListedPull
 from bot.record.snapshots import Branches, ItemSnapshot
 from bot.state.feature_tables.branches import BRANCHES, is_on_side_branch
-from bot.state.graph import inferred_proofs
+from bot.state.graph import find_inferred_proofs
 from bot.text.pull_names import may_name_issue
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
@@ -60,7 +60,7 @@ class PullImporter:
     def _is_due(self, pull: ItemSnapshot) -> bool:
         """Whether this import may learn something new about ``pull``."""
         state = self._work.state
-        rights = (proof.provenance.right for _, proof in inferred_proofs(state, pull.id))
+        rights = (proof.provenance.right for _, proof in find_inferred_proofs(state, pull.id))
         visible = self._work.around.rights.get(self._work.repo)
         rights_are_hidden = visible is not None and visible.others is Permission.UNKNOWN
         return (
@@ -135,7 +135,7 @@ class PullImporter:
     def _must_keep_waiting(self, pull: IssueId) -> bool:
         """Whether only a merge may end the wait of ``pull`` on its side branch, since a gate may rest on it."""
         state = self._work.state
-        links = state.links_at(pull)
+        links = state.list_links_in_effect(pull)
         needed = any(link.relation is Relation.DEPENDS_ON and link.target == pull for link in links)
         return is_on_side_branch(pull, state) and (needed or not self._work.scans)
 
@@ -145,7 +145,7 @@ class PullImporter:
         return (
             Link(pull.id, Relation.RELATES, issue) in state.links
             or may_name_issue(self._work.context.words(pull.title) or "")
-            or any(inferred_proofs(state, pull.id))
+            or any(find_inferred_proofs(state, pull.id))
         )
 
     async def _log_pulls(self, pulls: list[ListedPull]) -> None:

@@ -20,8 +20,8 @@ from bot.record.listed import ListedRelation, Relatives
 from bot.record.text import Place
 from bot.state.imports import SCANS
 from bot.state.model import Repository
-from bot.state.native import NOT_NATIVE, Native
-from bot.state.views import ref_of
+from bot.state.native import NO_NATIVE_RELATION, Native
+from bot.state.views import get_issue_ref
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, Relation, RepoName
 
 RELATIONS = 50
@@ -105,7 +105,9 @@ class Relations:
         away = self.work.state.away.get(link)
         # A server removes what a scan read without the App; nothing else would bring this end back.
         lost = work.repo in SCANS.of(work.state) and other not in work.state.items
-        kept = away is not None and (away.native.ours or (away.native.theirs and not lost))
+        kept = away is not None and (
+            away.native.is_made_by_ecos or (away.native.is_made_by_others and not lost)
+        )
         if self._in_hand(link) or kept:
             return
         if self._left_out is not None and await self._left_out(work, link, other):
@@ -152,7 +154,9 @@ class Relations:
         work = self.work
         before = self._native(link)
         other = link.target if link.source.repo == work.repo else link.source
-        at, source, target = (ref_of(work.state, end) for end in (other, link.source, link.target))
+        at, source, target = (
+            get_issue_ref(work.state, end) for end in (other, link.source, link.target)
+        )
         if at is None or source is None or target is None:
             return
         found = read_item(await work.ask(item_call(work.access, at)))
@@ -182,11 +186,15 @@ class Relations:
 
     def _shown(self, item: IssueId, relation: Relation) -> list[Link]:
         links = (one for one in self.work.state.links_of.get(item, ()) if one.relation is relation)
-        return [one for one in links if self._native(one).ours or self._native(one).theirs]
+        return [
+            one
+            for one in links
+            if self._native(one).is_made_by_ecos or self._native(one).is_made_by_others
+        ]
 
     def _native(self, link: Link) -> Native:
         record = self.work.state.links.get(link)
-        return record.native if record is not None else NOT_NATIVE
+        return record.native if record is not None else NO_NATIVE_RELATION
 
     def _in_hand(self, link: Link) -> bool:
         """Whether ecos may be writing this relation."""

@@ -23,10 +23,10 @@ from bot.record.inbound import (
     ItemTransferred,
     RepositorySnapshot,
 )
-from bot.state.backlog import import_work
-from bot.state.imports import ITEMS
-from bot.state.reach import awaits_return, find_out_of_reach
-from bot.state.visibility import may_know
+from bot.state.backlog import format_import_name
+from bot.state.imports import ITEM_LIST_NAME
+from bot.state.reach import find_unreachable_repos, is_cause_out_of_reach
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import DAY, Duration, Index, InstallationId, Instant, RepoId
 
 FEW = 8
@@ -87,9 +87,9 @@ class _Work:
         lists = self.progress.lists
         try:
             await self.turn()
-            if ITEMS not in lists.read:
+            if ITEM_LIST_NAME not in lists.read:
                 await importer.list_items()
-                if ITEMS in lists.read and self.of.changed is None:
+                if ITEM_LIST_NAME in lists.read and self.of.changed is None:
                     return False
             await importer.resolve()
             await importer.end()
@@ -151,7 +151,7 @@ class ImportWorker:
     async def run(self) -> None:
         while True:
             self._name_missing()
-            if find_out_of_reach(self.context.state):
+            if find_unreachable_repos(self.context.state):
                 for cause in sorted(self._undecided):
                     self.noted(cause)
             for installation in sorted({*map(self._home, self.context.state.imports)}):
@@ -195,7 +195,13 @@ class ImportWorker:
         """The next import. Repositories whose items are not listed yet go first, unless they keep failing."""
         new = _Progress()
         todo = (
-            (known.failures > RETRIES, ITEMS in known.lists.read, known.failures, repo, since)
+            (
+                known.failures > RETRIES,
+                ITEM_LIST_NAME in known.lists.read,
+                known.failures,
+                repo,
+                since,
+            )
             for repo, since in self.context.state.imports.items()
             if self._home(repo) == installation
             and not self.context.state.is_out_of_reach(repo)
@@ -219,7 +225,9 @@ class ImportWorker:
             progress.ends += 1
             progress.again = Instant(now + pause)
             why = f"not complete: {'; '.join(unread.values())}"
-            self.context.delays.note(import_work(repo), why, progress.again, now, planned=True)
+            self.context.delays.note(
+                format_import_name(repo), why, progress.again, now, planned=True
+            )
             self._name_missing()
             self._wanted.set()
 
@@ -253,7 +261,7 @@ class ImportWorker:
     async def _pause(self, repo: RepoId, progress: _Progress, reason: str) -> None:
         self._moved()
         name = f"import of {self.context.state.repositories[repo].snapshot.name}"
-        again = self.context.put_off(import_work(repo), reason, progress.failures, name)
+        again = self.context.put_off(format_import_name(repo), reason, progress.failures, name)
         progress.failures += 1
         await self.context.rest(again)
 
@@ -289,7 +297,9 @@ class ImportWorker:
         waiting = self.context.state.waiting.get(cause)
         calm = self.is_calm()
         is_open = (
-            waiting and waiting.parked is None and not awaits_return(waiting, self.context.state)
+            waiting
+            and waiting.parked is None
+            and not is_cause_out_of_reach(waiting, self.context.state)
         )
         if is_open and not cause.startswith(IMPORTED):
             self._undecided.add(cause)
@@ -315,7 +325,7 @@ class ImportWorker:
             work is not None
             and self.is_calm()
             and self.context.now < work.moved + STALLED
-            and (repo in state.imports or may_know(state, work.of.repo, repo))
+            and (repo in state.imports or may_readers_know(state, work.of.repo, repo))
         )
 
     def stalls(self) -> Iterator[Instant]:

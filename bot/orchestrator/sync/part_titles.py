@@ -9,7 +9,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.payload import Received
 from bot.record.text import Words
-from bot.state.feature_tables.plans import ENTRIES, MATCHED, Matches
+from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatches
 from bot.state.model import State
 from bot.text.outline import task_words
 from bot.text.same_work import measure_likeness, read_wording
@@ -22,12 +22,12 @@ MOST_COMPARED = 200
 @kind("parts-compared")
 class PartsCompared(FeatureInbound):
     item: IssueId
-    matches: Matches
+    matches: PartMatches
 
 
 def collect_titles(plan: IssueId, state: State) -> dict[IssueId, TextId]:
     """Collect the titles of the parts that no entry names; none if each entry names an item."""
-    known = ENTRIES.of(state).get(plan)
+    known = PLAN_ENTRIES.of(state).get(plan)
     if known is None or not any(map(_names_nothing, known.entries)):
         return {}
     named = {item for entry in known.entries for item in entry.items}
@@ -43,7 +43,7 @@ def _names_nothing(entry: PlanEntry) -> bool:
     return not entry.items and not entry.unresolved
 
 
-def match_parts(plan: IssueId, state: State, words: Words) -> Matches:
+def match_parts(plan: IssueId, state: State, words: Words) -> PartMatches:
     """Give each part the entry that is most like its title, unless two are equally so.
 
     No part affects the match of another, so a hidden one leaves no trace.
@@ -51,7 +51,7 @@ def match_parts(plan: IssueId, state: State, words: Words) -> Matches:
     titles = collect_titles(plan, state)
     if not titles:
         return ()
-    known = ENTRIES.of(state)[plan]
+    known = PLAN_ENTRIES.of(state)[plan]
     lines = task_words(words(known.text) or "", TASK_WORDS)
     entries = [
         (position, entry) for position, entry in enumerate(known.entries) if _names_nothing(entry)
@@ -76,12 +76,12 @@ async def log_matches(plan: IssueId, context: Context) -> None:
     """Log the matches of ``plan`` if they changed, and wait until they count."""
     state = context.state
     matches = match_parts(plan, state, context.words)
-    if matches != MATCHED.of(state).get(plan, ()):
+    if matches != MATCHED_PARTS.of(state).get(plan, ()):
         cause = f"parts:{plan.repo}/{plan.number}@{state.applied}"
         await context.propose(Received(PartsCompared(plan, matches)), cause)
         await context.decided(cause)
 
 
 async def log_all_matches(context: Context) -> None:
-    for plan in sorted(ENTRIES.of(context.state)):
+    for plan in sorted(PLAN_ENTRIES.of(context.state)):
         await log_matches(plan, context)

@@ -13,8 +13,8 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.catch_up import CatchUp, Receive
 from bot.record.payload import DeliveryMissed, Reconciled, cause_of
-from bot.state.deliveries import kept, lost
-from bot.state.pending import is_ahead
+from bot.state.deliveries import find_start_of_lost_deliveries, get_redelivery_window
+from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import Duration, Index, Instant
 
 SECOND = 1_000
@@ -130,7 +130,7 @@ class ReconcileWorker:
         limits = self._context.limits
         checked = max(self._seen_to, self._marked())
         again = max(checked - limits.overlap, min(checked, self._began()))
-        since = Instant(max(again, context.now - kept(context.state)))
+        since = Instant(max(again, context.now - get_redelivery_window(context.state)))
         window = Window(since, Instant(context.now - limits.grace), limits.grace)
         if window.since >= window.before and context.term == FIRST_TERM:
             return Comparison((), since)
@@ -140,7 +140,7 @@ class ReconcileWorker:
         """When the log began; 0 if its clock was ahead. What GitHub sent before that is not missing."""
         first = self._context.history.entry(Index(1))
         at = first.entry.recorded_at if first is not None else Instant(0)
-        return Instant(0) if is_ahead(at, self._context.now) else at
+        return Instant(0) if is_beyond_clock_skew(at, self._context.now) else at
 
     async def _report(self, looked: Comparison) -> None:
         """Log what is new. A time counts as checked once every missing delivery before it is in the log."""
@@ -161,7 +161,7 @@ class ReconcileWorker:
 
     async def _mark(self, upto: Instant, *, often: bool = False) -> None:
         """Log how far GitHub's list was checked: at once if webhooks are lost for good, else from time to time."""
-        since = lost(self._context.state, self._context.now)
+        since = find_start_of_lost_deliveries(self._context.state, self._context.now)
         if since is not None or (often and upto - self._marked() >= MARK_EVERY):
             self._told = upto
             await self._context.propose(Reconciled(upto, since), MARK)
@@ -169,4 +169,4 @@ class ReconcileWorker:
     def _marked(self) -> Instant:
         """Up to when deliveries were checked, by the log; if a clock was ahead then, by this term's own entries."""
         marked = self._context.state.reconciled
-        return self._told if is_ahead(marked, self._context.now) else marked
+        return self._told if is_beyond_clock_skew(marked, self._context.now) else marked

@@ -27,9 +27,14 @@ from bot.record.inbound import (
     Source,
 )
 from bot.record.policy import Policy, Selection, is_left_out_by_name
-from bot.state.imports import is_made_up, is_of_token, is_scan, outgrown
+from bot.state.imports import (
+    is_scan_installation,
+    is_synthetic_installation,
+    is_token_installation,
+    list_obsolete_installations,
+)
 from bot.state.model import Repository, State
-from bot.state.reach import list_deadlines
+from bot.state.reach import list_retention_deadlines
 from bot.vocabulary import FOREVER, InstallationId, Instant, RepoId, Visibility
 
 CHUNK = 200
@@ -145,7 +150,7 @@ async def _gone(
 async def _is_out_of_reach(send: Send, repo: RepoId, state: State) -> bool:
     """Whether a repository that is not served any more only lacks a wider token. Raises Outage."""
     home = state.repositories.get(repo)
-    if home is None or home.installation is None or not is_of_token(home.installation):
+    if home is None or home.installation is None or not is_token_installation(home.installation):
         return False
     if is_left_out_by_name(state.policy.selection, home.snapshot.name):
         return False
@@ -159,7 +164,7 @@ async def _is_out_of_reach(send: Send, repo: RepoId, state: State) -> bool:
 
 def give_up_overdue(found: Found, state: State, now: Instant) -> Found:
     """Count as gone what has been out of reach for too long, and still is."""
-    deadlines = list_deadlines(state)
+    deadlines = list_retention_deadlines(state)
     overdue = [repo for repo in found.out_of_reach if deadlines.get(repo, FOREVER) <= now]
     return replace(found, gone=(*found.gone, *overdue))
 
@@ -191,7 +196,7 @@ def await_app(found: Iterable[Found], state: State) -> None:
     """Raise Outage while the App is missing for an owner that a token served: its claims and notes would be lost."""
     installed = {one.installation.account.id for one in found if one.repositories}
     for id_, account in sorted(state.installations.items()):
-        by_token = is_made_up(id_) and not is_scan(id_)
+        by_token = is_synthetic_installation(id_) and not is_scan_installation(id_)
         if by_token and account.id not in installed and account.login.casefold() in served(state):
             raise Outage(
                 f"the App has no repository of {account.login}, which was served with a token: "
@@ -220,7 +225,7 @@ def taken_over(state: State, *, as_user: bool) -> list[InstallationChanged]:
             ),
         )
         for id_, account in sorted(state.installations.items())
-        if id_ in outgrown(state, as_user=as_user)
+        if id_ in list_obsolete_installations(state, as_user=as_user)
     ]
 
 

@@ -19,7 +19,7 @@ from bot.orchestrator.sync.survey import Found, await_app, give_up_overdue, news
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.payload import Received
 from bot.state.model import State
-from bot.state.reach import list_deadlines
+from bot.state.reach import list_retention_deadlines
 from bot.vocabulary import InstallationId, Instant
 
 SURVEY = "survey"
@@ -94,7 +94,7 @@ class SurveyWorker:
         """
         if self._deciding or installation in self._strangers:
             return True
-        if self._context.state.suspended(installation):
+        if self._context.state.is_suspended(installation):
             return True
         return self.expect(installation)
 
@@ -126,7 +126,7 @@ class SurveyWorker:
     def refused(self, installation: InstallationId) -> None:
         """Called when ``installation`` gets no token: check whether it is suspended, unless just checked."""
         just_now = self._context.now < self._looked_at + self._context.limits.longest_retry
-        if not just_now and not self._context.state.suspended(installation):
+        if not just_now and not self._context.state.is_suspended(installation):
             self._want()
 
     def adopted(self) -> None:
@@ -150,7 +150,7 @@ class SurveyWorker:
 
     def _look_again_at(self) -> Instant | None:
         state = self._context.state
-        deadlines = list_deadlines(state).values()
+        deadlines = list_retention_deadlines(state).values()
         is_overdue = any(deadline <= self._looked_at for deadline in deadlines)
         is_suspended = any(account.suspended for account in state.installations.values())
         if self._refusals or is_suspended or is_overdue:
@@ -166,7 +166,7 @@ class SurveyWorker:
         return (
             account is not None
             and account.id == source.repository.owner
-            and not account.called(source.repository.name.owner)
+            and not account.has_or_had_login(source.repository.name.owner)
         )
 
     async def _decided(self, found: tuple[Found, ...]) -> None:

@@ -13,8 +13,8 @@ from bot.state import keys, repo_settings
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.standing_back import find_take_over
 from bot.state.model import State
-from bot.state.native import MIRRORED
-from bot.state.repo_settings import level_of
+from bot.state.native import MIRRORED_RELATIONS
+from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, IssueId
 
 CHUNK = 200
@@ -24,7 +24,7 @@ CHUNK = 200
 def sweeps(state: State) -> Iterator[tuple[str, SweepDue]]:
     """Cause and inbound of each piece of work that the last change of the policy, adoption and upgrade require."""
     items = sorted(_kept(state))
-    reasons = [f"policy:{state.version(keys.POLICY)}", f"rules:{RULES_VERSION}"]
+    reasons = [f"policy:{state.get_version(keys.POLICY)}", f"rules:{RULES_VERSION}"]
     allowed = adoption.last_change(state)
     if allowed is not None:
         reasons.append(f"adopted:{allowed}")
@@ -37,10 +37,10 @@ def sweeps(state: State) -> Iterator[tuple[str, SweepDue]]:
 
 def _kept(state: State) -> set[IssueId]:
     """The items where ecos keeps something on GitHub, or should."""
-    kept = {item for item, _ in state.own} | repo_settings.masters(state)
-    kept |= {link.source for link in state.links if link.relation in MIRRORED}
+    kept = {item for item, _ in state.own} | repo_settings.find_master_issues(state)
+    kept |= {link.source for link in state.links if link.relation in MIRRORED_RELATIONS}
     kept.update(CLAIMS.of(state))
-    gates = {repo for repo in state.repositories if level_of(state, repo) is CheckLevel.GATE}
+    gates = {repo for repo in state.repositories if get_check_level(state, repo) is CheckLevel.GATE}
     # a required check must be on every pull request
     return kept | {
         item for item, known in state.items.items() if known.is_open_pull and item.repo in gates

@@ -75,7 +75,9 @@ def took_hold(event: Event, life: tuple[Event, ...], history: Reading) -> bool:
     if sum(isinstance(other.payload, Decided) for other in life) == 1:
         return True
     before = recover(history, Index(event.entry.index - 1))
-    return event.payload.cause in before.waiting and evolve.holds(before, event.payload)
+    return event.payload.cause in before.waiting and evolve.is_decision_current(
+        before, event.payload
+    )
 
 
 def leader_of(term: Term, history: Reading) -> str | None:

@@ -11,7 +11,7 @@ from bot.orchestrator.say.log_text import when
 from bot.record import codec
 from bot.record.action import ActionId
 from bot.record.payload import Failed
-from bot.state.backlog import Backlog, WaitKind, backlog
+from bot.state.backlog import Backlog, BacklogKind, list_backlogs
 from bot.state.model import State
 from bot.vocabulary import Instant
 
@@ -20,10 +20,10 @@ AT_WORK = "in progress"
 OFFLINE = "it goes on when GitHub answers again"
 STOPPED: Mapping[str, Any] = {"running": False}
 _NOUNS = {
-    WaitKind.EVENTS: ("event to decide", "events to decide"),
-    WaitKind.IMPORTS: ("import of {} repository", "import of {} repositories"),
-    WaitKind.UPDATES: ("update to write on GitHub", "updates to write on GitHub"),
-    WaitKind.PARKED: ("parked event", "parked events"),
+    BacklogKind.EVENTS: ("event to decide", "events to decide"),
+    BacklogKind.IMPORTS: ("import of {} repository", "import of {} repositories"),
+    BacklogKind.UPDATES: ("update to write on GitHub", "updates to write on GitHub"),
+    BacklogKind.PARKED: ("parked event", "parked events"),
 }
 
 
@@ -31,7 +31,7 @@ _NOUNS = {
 class Wait:
     """``number`` pieces of work of one kind wait in one installation, the oldest ``since`` then."""
 
-    what: WaitKind
+    what: BacklogKind
     number: int
     since: Instant
     why: str
@@ -44,22 +44,22 @@ class Wait:
 
 def waits(state: State, history: Reading, report: Mapping[str, Any] | None) -> Iterator[Wait]:
     """The pending work. ``report``: the running bot's report; ``None`` for a state in the past."""
-    for group in backlog(state, partial(recorded_at, history)):
+    for group in list_backlogs(state, partial(recorded_at, history)):
         why = _why(group, state, history, report)
         yield Wait(group.what, len(group.works), group.since, why)
 
 
 def _why(group: Backlog, state: State, history: Reading, report: Mapping[str, Any] | None) -> str:
-    if group.what is WaitKind.PARKED:
+    if group.what is BacklogKind.PARKED:
         return "`ecos parked` lists them"
-    if state.suspended(group.home) and group.home is not None:
+    if state.is_suspended(group.home) and group.home is not None:
         return f"{state.installations[group.home].login} is suspended on GitHub"
     if report == STOPPED:
         return "ecos does not answer: does `ecos serve` run?"
     report = report or {}
     if report.get("polling", {}).get("unreachable"):
         return OFFLINE
-    calls = ("read", "write") if group.what is WaitKind.UPDATES else ("read",)
+    calls = ("read", "write") if group.what is BacklogKind.UPDATES else ("read",)
     held = report.get("held", {})
     until = max((held.get(f"{call} {group.home}", 0) for call in calls), default=0)
     if until:
@@ -68,7 +68,7 @@ def _why(group: Backlog, state: State, history: Reading, report: Mapping[str, An
     named = [delays[work] for work in (*group.works, SURVEY) if work in delays]
     if named:
         return f"{named[0]['why']}; tried again at {_minute(named[0]['until'])}"
-    if group.what is WaitKind.UPDATES:
+    if group.what is BacklogKind.UPDATES:
         return _failed(group, state, history) or AT_WORK
     return AT_WORK
 

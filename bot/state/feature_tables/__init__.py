@@ -1,1 +1,1 @@
-"""The tables that one feature writes and others read too."""
+"""The tables of the state that one feature writes and that other code reads too."""

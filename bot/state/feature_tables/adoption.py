@@ -1,4 +1,7 @@
-"""Where somebody has ended the adoption. ``features/adoption`` writes this table."""
+"""The table of the installations where somebody has stopped ecos from writing by itself.
+
+``features/adoption`` writes this table.
+"""
 
 from bot.frozen import dataclass
 from bot.state.model import State
@@ -8,22 +11,26 @@ from bot.vocabulary import Index, InstallationId, RepoId
 
 @dataclass(frozen=True, slots=True)
 class Stop:
-    """``by_operator``: the stop overrides ``adopted`` in the policy, and ecos cleans up in muted threads too."""
+    """The record that somebody ended the adoption of ecos for an installation."""
 
     since: Index
     by_operator: bool
+    """Whether the operator made the stop. It then overrides the policy's ``adopted``, and muted threads are
+    cleaned too.
+    """
 
 
-STOPPED = FeatureTable("adoption-stopped", InstallationId, Stop, whole=True)
+ADOPTION_STOPS = FeatureTable("adoption-stopped", InstallationId, Stop, whole=True)
 
 
-def stop_in(repo: RepoId, state: State) -> Stop | None:
-    known = state.repositories.get(repo)
-    installation = known.installation if known else None
-    return None if installation is None else STOPPED.of(state).get(installation)
+def find_adoption_stop(repo: RepoId, state: State) -> Stop | None:
+    """Return the stop that applies to the installation of ``repo``, or None if there is none."""
+    repository = state.repositories.get(repo)
+    installation = repository.installation if repository else None
+    return None if installation is None else ADOPTION_STOPS.of(state).get(installation)
 
 
-def has_left(repo: RepoId, state: State) -> bool:
-    """Whether the operator has stopped ecos in ``repo``."""
-    stop = stop_in(repo, state)
+def is_stopped_by_operator(repo: RepoId, state: State) -> bool:
+    """Return whether the operator has stopped ecos in ``repo``."""
+    stop = find_adoption_stop(repo, state)
     return stop is not None and stop.by_operator

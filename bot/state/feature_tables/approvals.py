@@ -1,64 +1,79 @@
-"""Who edited an item's texts, and who approved them for agents. ``features/approvals`` writes these tables."""
+"""The tables of who edited an item's texts, and who approved those texts for agents.
 
+``features/approvals`` writes these tables.
+"""
 
 from bot.frozen import dataclass
 from bot.record.kind import Fact, kind
 from bot.record.observed import STAND_IN
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.agents import bot_works_in
-from bot.state.feature_tables.claims import marked
+from bot.state.feature_tables.agents import is_registered_bot
+from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Duration, Index, Instant, IssueId, RepoId, UserId
 
-SETTLING = Duration(120_000)
-"""An approval this soon after somebody else's edit does not count: the approver may have read the text before it."""
-DESCRIPTION = Instant(0)
-"""In place of a comment's time: the title and body."""
+MIN_TIME_FROM_EDIT_TO_APPROVAL = Duration(120_000)
+"""An approval that comes sooner than this after somebody else's edit does not count.
+
+The approver may have read the text as it was before the edit.
+"""
+DESCRIPTION_PLACEHOLDER_TIME = Instant(0)
+"""The value that stands for an item's title and body where a comment would be identified by its creation time."""
 
 
 @dataclass(frozen=True, slots=True)
-class Edit:
-    """The title or body changed ``at`` this time, or before. ``by`` is ``None`` for the author, or if unknown."""
+class DescriptionEdit:
+    """A change to the title or body of an item."""
 
     at: Instant
+    """The change was made at this time or before it."""
     by: UserId | None = None
+    """The editor, or None if that is the item's author or is unknown."""
 
-    def voids(self, approver: UserId, at: Instant) -> bool:
-        """Whether an approval ``at`` this time may be for another text than the one after this edit."""
-        return self.at > (at if self.by == approver else at - SETTLING)
+    def invalidates_approval(self, approver: UserId, approved_at: Instant) -> bool:
+        """Return whether an approval given at ``approved_at`` may have been meant for the text before this edit."""
+        return self.at > (
+            approved_at if self.by == approver else approved_at - MIN_TIME_FROM_EDIT_TO_APPROVAL
+        )
 
 
 @dataclass(frozen=True, slots=True)
 class Approval:
-    """``label``: the digest of the label that gave it, as in ``Marks``; it holds while the issue has that label."""
+    """A person's approval of an item's title and body for agents to work on."""
 
     by: Actor
     at: Instant
     label: str | None = None
+    """The digest, as in ``Marks``, of the label that gave the approval. The approval holds while the issue
+    has that label.
+    """
 
 
 @kind("text-approved")
 class TextApproved(Fact):
+    """The fact that somebody approved the title and body of ``item`` for agents."""
+
     item: IssueId
     approval: Approval
 
 
 @dataclass(frozen=True, slots=True)
 class BotEdit:
-    """``comment``: when the edited comment was created, which a transfer keeps; or ``DESCRIPTION``.
+    """The record that a bot edited a comment or the description of an item.
 
     People who can edit the texts of others have rights, so only bots are recorded.
     """
 
     comment: Instant
+    """When the edited comment was created, which a transfer keeps, or ``DESCRIPTION_PLACEHOLDER_TIME``."""
     by: Actor
 
 
-EDITS = FeatureTable("edits", IssueId, tuple[Edit, ...])
-"""The last edit of an item, and those within ``SETTLING`` before it."""
+EDITS = FeatureTable("edits", IssueId, tuple[DescriptionEdit, ...])
+"""For each item, its last edit, and the edits within ``MIN_TIME_FROM_EDIT_TO_APPROVAL`` before that one."""
 APPROVALS = FeatureTable("approvals", IssueId, Approval)
-"""They do not move with a transfer: the new repository has other maintainers."""
+"""The approval of each item. It does not move with a transfer, since the new repository has other maintainers."""
 BOT_EDITS = FeatureTable(
     "bot_edits",
     IssueId,
@@ -67,48 +82,62 @@ BOT_EDITS = FeatureTable(
 )
 
 
-def note_edit(branch: State, item: IssueId, edit: Edit, index: Index) -> None:
-    """An edit with its editor takes the place of the anonymous one of the same time."""
+def record_description_edit(
+    branch: State, item: IssueId, edit: DescriptionEdit, index: Index
+) -> None:
+    """Record an edit of the title or body of ``item``, and drop the item's approval if the edit invalidates it.
+
+    An edit that names its editor replaces an anonymous edit of the same time.
+    """
     edits = (*EDITS.of(branch).get(item, ()), edit)
     if len(edits) > 1 and edits[-2].at >= edit.at:
-        others = {*edits} - {Edit(edit.at)}
-        edits = tuple(sorted({*others, edit}, key=lambda other: (other.at, other.by or 0)))
-    settled_until = edits[-1].at - SETTLING
-    first = 0
-    while edits[first].at <= settled_until:
-        first += 1
-    EDITS.put(branch, item, edits[first:], index)
-    given = APPROVALS.of(branch).get(item)
-    if given is not None and edit.voids(given.by.id, given.at):
+        other_edits = {*edits} - {DescriptionEdit(edit.at)}
+        edits = tuple(sorted({*other_edits, edit}, key=lambda other: (other.at, other.by or 0)))
+    settled_until = edits[-1].at - MIN_TIME_FROM_EDIT_TO_APPROVAL
+    first_kept = 0
+    while edits[first_kept].at <= settled_until:
+        first_kept += 1
+    EDITS.put(branch, item, edits[first_kept:], index)
+    approval = APPROVALS.of(branch).get(item)
+    if approval is not None and edit.invalidates_approval(approval.by.id, approval.at):
         APPROVALS.drop(branch, item, index)
 
 
-def approval_of(item: IssueId, state: State) -> Approval | None:
-    """The approval of the title and body as they are now."""
-    given = APPROVALS.of(state).get(item)
-    holds = given is not None and (given.label is None or has_label(item, given.label, state))
-    return given if holds else None
+def find_current_approval(item: IssueId, state: State) -> Approval | None:
+    """Return the approval of the item's title and body as they are now, or None if there is none."""
+    approval = APPROVALS.of(state).get(item)
+    is_valid = approval is not None and (
+        approval.label is None or has_label(item, approval.label, state)
+    )
+    return approval if is_valid else None
 
 
 def has_label(item: IssueId, digest: str, state: State) -> bool:
-    marks = marked(item, state).marks
+    """Return whether ``item`` has the label, or the skill label, with this ``digest``."""
+    marks = get_stored_marks(item, state).marks
     return digest in marks.labels or digest in marks.skills
 
 
-def bot_editors(item: IssueId, comment: Instant, state: State) -> list[Actor]:
-    return [edit.by for edit in BOT_EDITS.of(state).get(item, ()) if edit.comment == comment]
+def list_bot_editors(item: IssueId, comment_created_at: Instant, state: State) -> list[Actor]:
+    """List the bots that edited the comment of ``item`` that was created at ``comment_created_at``."""
+    return [
+        edit.by for edit in BOT_EDITS.of(state).get(item, ()) if edit.comment == comment_created_at
+    ]
 
 
-def is_agent(account: Actor, repo: RepoId, state: State) -> bool:
-    """Whether ``account`` is a registered bot, or ecos, which files what agents and models wrote."""
-    own = account.id in (STAND_IN, state.app and state.app.user)
-    return own or bot_works_in(account, repo, state)
+def is_agent_account(account: Actor, repo: RepoId, state: State) -> bool:
+    """Return whether ``account`` is a registered bot, or is ecos itself, which files what agents and models wrote."""
+    is_ecos = account.id in (STAND_IN, state.app and state.app.user)
+    return is_ecos or is_registered_bot(account, repo, state)
 
 
-def awaits_approval(item: IssueId, state: State) -> bool:
-    """Whether an agent filed or edited ``item``, and the policy wants a person to approve that first."""
+def needs_approval(item: IssueId, state: State) -> bool:
+    """Return whether an agent filed or edited ``item``, and a person has yet to approve it as the policy requires."""
     if not state.policy.agent_rules.approve_filed or item not in state.items:
         return False
-    writers = (state.items[item].author, *bot_editors(item, DESCRIPTION, state))
-    by_agent = any(is_agent(writer, item.repo, state) for writer in writers)
-    return by_agent and approval_of(item, state) is None
+    writers = (
+        state.items[item].author,
+        *list_bot_editors(item, DESCRIPTION_PLACEHOLDER_TIME, state),
+    )
+    by_agent = any(is_agent_account(writer, item.repo, state) for writer in writers)
+    return by_agent and find_current_approval(item, state) is None

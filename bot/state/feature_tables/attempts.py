@@ -1,39 +1,48 @@
-"""What runners did at each issue, and what each profile may still use. ``features/claims/runs`` writes the tables."""
+"""The tables of what runners did at each issue, and of how much each agent profile may still use.
+
+``features/claims/runs`` writes the tables.
+"""
 
 from enum import StrEnum
 
 from bot.frozen import dataclass, replace
 from bot.record.clients import Ending
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.holds import open_question
+from bot.state.feature_tables.holds import find_open_question
 from bot.state.model import State
-from bot.state.tables import FeatureTable, unless_newer
+from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId
 
-DOLLAR = 1_000_000
-"""Costs are whole millionths of a dollar."""
-MOST_TURNS = 2
-"""After so many repairs that failed, a run asks a person."""
-KEPT_ATTEMPTS = 20
-"""Of one issue."""
-ALL_PROFILES = IssueId(RepoId(0), 1)
-"""In place of an item for :data:`ACCOUNTS`. Only decisions about runs read its key."""
+MICROS_PER_DOLLAR = 1_000_000
+"""The number of cost units in a dollar. Costs are whole millionths of a dollar."""
+MAX_REPAIR_TURNS = 2
+"""After this many failed repairs of its pull request, an agent run asks a person."""
+MAX_ATTEMPTS_KEPT = 20
+"""How many attempts are kept for one issue."""
+PROFILES_PLACEHOLDER_ITEM = IssueId(RepoId(0), 1)
+"""The made-up item that all rows of :data:`PROFILE_ACCOUNTS` belong to. Only decisions about agent runs read
+its key.
+"""
 
-Settings = tuple[tuple[str, int], ...]
-"""Limits by name, sorted. Times are milliseconds."""
+LimitSettings = tuple[tuple[str, int], ...]
+"""Limits as pairs of a name and a value, sorted by name. Times are in milliseconds."""
 
 
 @dataclass(frozen=True, slots=True)
-class Use:
-    """``attempts`` and ``turns``: those that count against a limit. ``time``: with a live agent."""
+class Usage:
+    """How many attempts, repair turns, time and money agents have used."""
 
     attempts: int = 0
+    """The number of attempts that count against a limit."""
     turns: int = 0
+    """The number of repair turns that count against a limit."""
     time: int = 0
+    """The time during which an agent was running, in milliseconds."""
     cost: int = 0
+    """The cost in millionths of a dollar."""
 
-    def __add__(self, other: "Use") -> "Use":
-        return Use(
+    def __add__(self, other: "Usage") -> "Usage":
+        return Usage(
             self.attempts + other.attempts,
             self.turns + other.turns,
             self.time + other.time,
@@ -42,31 +51,35 @@ class Use:
 
 
 @dataclass(frozen=True, slots=True)
-class Attempt:
-    """``number``: from 1, turns included. ``slot``: ``RUNNER-N``, one of that runner's ``slots``. ``token``: its claim.
-
-    ``repairs``: why it is a turn. ``ending`` is ``None`` while it runs; ``time`` and ``cost`` are set with it.
-    ``cost`` is ``None`` if unknown, and ``estimated`` if it is the allowance of an agent that reported none.
-    """
+class AgentAttempt:
+    """One attempt of a runner's agent to solve an issue, or to repair its pull request."""
 
     number: int
+    """The attempt's position among those of its issue, counted from 1, including repair turns."""
     profile: str
     slot: str
+    """The runner's slot that the attempt ran in, as ``RUNNER-N``."""
     slots: int
+    """The number of slots that the runner has."""
     token: Index
+    """The token of the attempt's claim."""
     began: Instant
     repairs: tuple[str, ...] = ()
+    """The flaws that the attempt is to repair. If there are any, the attempt is a repair turn."""
     ending: Ending | None = None
+    """How the attempt ended, or None while it runs. ``time`` and ``cost`` are set together with it."""
     ended: Instant | None = None
     time: int = 0
     cost: int | None = None
+    """The cost in millionths of a dollar, or None if it is unknown."""
     estimated: bool = False
+    """Whether ``cost`` is the agent's allowance, because the agent reported no cost."""
     broke_off: bool = False
-    """The agent did not finish the work that was pushed."""
+    """Whether the agent did not finish the work that was pushed."""
 
 
-class Need(StrEnum):
-    """Why no runner takes an issue until a person acts."""
+class InterventionReason(StrEnum):
+    """The reasons why no runner takes an issue until a person acts."""
 
     ATTEMPTS = "attempts"
     TURNS = "turns"
@@ -75,24 +88,26 @@ class Need(StrEnum):
     WORKFLOW_FILES = "workflow-files"
     FOREIGN_COMMITS = "foreign-commits"
     REJECTED = "rejected"
-    """Its pull request was closed without a merge."""
+    """The issue's pull request was closed without a merge."""
     STOPPED = "stopped"
 
 
 @dataclass(frozen=True, slots=True)
 class Run:
-    """``attempts``: the newest, the oldest first. ``total``: of all that ended. ``used``: since a person allowed more.
-
-    ``began``: its first attempt. ``pull``: the runner's pull request, which ecos may not know yet.
-    ``need``: read it with :func:`need_of`.
-    """
+    """Everything that runners have done for one issue."""
 
     began: Instant
-    attempts: tuple[Attempt, ...] = ()
-    total: Use = Use()
-    used: Use = Use()
+    """When the first attempt began."""
+    attempts: tuple[AgentAttempt, ...] = ()
+    """The most recent attempts, oldest first."""
+    total: Usage = Usage()
+    """The usage of all attempts that have ended."""
+    used: Usage = Usage()
+    """The usage since a person last allowed more."""
     pull: IssueId | None = None
-    need: Need | None = None
+    """The runner's pull request, which ecos may not know yet."""
+    need: InterventionReason | None = None
+    """Why the run waits for a person. Read it with :func:`find_intervention_reason`."""
 
     @property
     def is_running(self) -> bool:
@@ -101,134 +116,186 @@ class Run:
 
 @dataclass(frozen=True, slots=True)
 class Booking:
-    """A running attempt. ``time`` and ``cost``: as last reported, and ``most_time`` and ``most_cost`` its allowance.
-
-    ``digest``: the SHA-256 of its agent's token. ``seen``: its last beat in the log. ``declared``: the limits of
-    the profile's file on its machine. ``earlier_cost``: the largest ``most_cost`` at an earlier beat.
-    """
+    """A running attempt as it is booked on its profile's account, with its usage so far and its allowance."""
 
     item: IssueId
     token: Index
     runner: str
     slot: str
     digest: str
+    """The SHA-256 digest of the token of the attempt's agent."""
     lasting: Duration
     seen: Instant
+    """The time of the attempt's last heartbeat in the log."""
     time: int = 0
+    """The time that the attempt has used, as last reported."""
     cost: int | None = None
+    """The cost of the attempt, as last reported."""
     most_time: int | None = None
+    """The time that the attempt is allowed to use."""
     most_cost: int | None = None
+    """The cost that the attempt is allowed to reach."""
     turn: bool = False
-    declared: Settings = ()
+    """Whether the attempt is a repair turn."""
+    declared: LimitSettings = ()
+    """The limits that the profile's file sets on the runner's machine."""
     earlier_cost: int | None = None
+    """The largest ``most_cost`` at an earlier heartbeat."""
     shares_pull: bool = False
-    """It joins a pull request that is open, or that another attempt will open."""
+    """Whether the attempt joins a pull request that is open, or that another attempt will open."""
 
     @property
     def largest_allowance(self) -> int | None:
-        """What an agent that reports no cost may have spent. A lowered limit does not reach it."""
-        return larger(self.most_cost, self.earlier_cost)
+        """The most that an agent which reports no cost may have spent.
+
+        A limit that was lowered later does not reach the running agent.
+        """
+        return pick_larger_cost(self.most_cost, self.earlier_cost)
 
     @property
-    def use(self) -> Use:
-        return Use(int(not self.turn), int(self.turn), self.time, self.cost or 0)
+    def usage(self) -> Usage:
+        """What the attempt has used so far, counting itself as one attempt or one turn."""
+        return Usage(int(not self.turn), int(self.turn), self.time, self.cost or 0)
 
 
 @dataclass(frozen=True, slots=True)
-class Pause:
-    """A profile starts nothing. After a fault it is tried again at ``until``, and this stays until it has worked."""
+class ProfilePause:
+    """A pause during which a profile starts no attempts.
+
+    After a fault, the profile is tried again at ``until``, and this record stays until the profile has
+    worked.
+    """
 
     cause: Ending | None = None
     """One of ``PROFILE_FAULTS``, or ``None`` if a person asked for the pause."""
     until: Instant | None = None
     faults: int = 0
-    """How many came in a row."""
+    """How many faults came in a row."""
     only: IssueId | None = None
-    """The one issue that has shown the fault so far. It may just be hard, so the others can start."""
+    """The only issue that has shown the fault so far. That issue may just be hard, so other issues can still start."""
 
     def is_in_force(self, now: Instant) -> bool:
         return self.until is None or now < self.until
 
 
 @dataclass(frozen=True, slots=True)
-class Backoff:
-    """After ``faults`` of its machine in a row, ``runner`` starts nothing in ``repo``, or at all, ``until`` then."""
+class RunnerBackoff:
+    """A period in which a runner starts no attempts, because its machine had faults."""
 
     runner: str
     repo: RepoId | None
+    """The repository in which the runner starts nothing, or None for all repositories."""
     cause: Ending
     faults: int
+    """How many faults the runner's machine had in a row."""
     until: Instant
+    """When the runner tries again."""
     since: Instant = Instant(0)
-    """For a fault of the base: when the first in this row was seen."""
+    """For a failure of the base branch, when the first of the consecutive failures was seen."""
 
     def is_in_force(self, now: Instant) -> bool:
-        """A failing base would waste an agent. So at ``until`` the runner tries it without one, and reports."""
+        """Return whether the runner must still hold back at ``now``.
+
+        A backoff for a failing base branch does not expire, since that base would waste an agent. At
+        ``until`` the runner tests the base without an agent instead, and reports the result.
+        """
         return self.cause is Ending.BASE_FAILED or now < self.until
 
 
 @dataclass(frozen=True, slots=True)
-class Account:
-    """A profile's limits and use. ``declared``: by its file, at the last start. ``chosen``: by a person.
+class ProfileAccount:
+    """The limits of one agent profile, and what the profile has used."""
 
-    ``today``: what ended on ``day`` (UTC). It is apart from the issues, so that deleting one resets nothing.
-    ``opened``: how many pull requests it ever opened.
-    """
-
-    declared: Settings = ()
-    chosen: Settings = ()
-    pause: Pause | None = None
+    declared: LimitSettings = ()
+    """The limits that the profile's file declared at the last start."""
+    chosen: LimitSettings = ()
+    """The limits that a person has set."""
+    pause: ProfilePause | None = None
     day: int = 0
-    today: Use = Use()
+    """The day (UTC) that ``today`` refers to."""
+    today: Usage = Usage()
+    """The usage of the attempts that ended on ``day``.
+
+    It is stored apart from the issues, so that deleting an issue resets nothing.
+    """
     running: tuple[Booking, ...] = ()
-    backoffs: tuple[Backoff, ...] = ()
+    backoffs: tuple[RunnerBackoff, ...] = ()
     opened: int = 0
+    """How many pull requests the profile has ever opened."""
 
 
-def _moved(account: Account, item: IssueId, to: IssueId) -> Account:
+def _update_account_after_transfer(
+    account: ProfileAccount, item: IssueId, new_item: IssueId
+) -> ProfileAccount:
+    """Return ``account`` with its bookings for the transferred ``item`` pointing to ``new_item``."""
     if all(booking.item != item for booking in account.running):
         return account
-    running = (replace(b, item=to) if b.item == item else b for b in account.running)
+    running = (
+        replace(booking, item=new_item) if booking.item == item else booking
+        for booking in account.running
+    )
     return replace(account, running=tuple(running))
 
 
-AGENT_RUNS = FeatureTable("agent_runs", IssueId, Run, carried=unless_newer)
-ACCOUNTS = FeatureTable("accounts", str, Account, item=lambda *_: ALL_PROFILES, moved=_moved)
-"""By profile, which is an agent's name."""
+AGENT_RUNS = FeatureTable("agent_runs", IssueId, Run, carried=prefer_new_item_row)
+PROFILE_ACCOUNTS = FeatureTable(
+    "accounts",
+    str,
+    ProfileAccount,
+    item=lambda *_: PROFILES_PLACEHOLDER_ITEM,
+    moved=_update_account_after_transfer,
+)
+"""The account of each profile, keyed by the profile's name, which is an agent's name."""
 
 
-def larger(cost: int | None, other: int | None) -> int | None:
-    return max((known for known in (cost, other) if known is not None), default=None)
+def pick_larger_cost(cost: int | None, other: int | None) -> int | None:
+    """Return the larger of two costs, ignoring None. The result is None only if both are None."""
+    return max((candidate for candidate in (cost, other) if candidate is not None), default=None)
 
 
-def attempt_in(run: Run | None, profile: str, token: Index) -> Attempt | None:
+def find_attempt(run: Run | None, profile: str, token: Index) -> AgentAttempt | None:
+    """Return the attempt in ``run`` that ``profile`` made with the claim ``token``, or None if there is none."""
     attempts = run.attempts if run else ()
-    return next((one for one in attempts if (one.profile, one.token) == (profile, token)), None)
+    return next(
+        (attempt for attempt in attempts if (attempt.profile, attempt.token) == (profile, token)),
+        None,
+    )
 
 
-def need_of(item: IssueId, state: State) -> Need | None:
-    """A stop lasts until ``/ecos release``, every other need until its question is answered."""
+def find_intervention_reason(item: IssueId, state: State) -> InterventionReason | None:
+    """Return why the agent run of ``item`` waits for a person, or None if it does not.
+
+    A stop lasts until ``/ecos release``. Every other reason lasts until its question is answered.
+    """
     run = AGENT_RUNS.of(state).get(item)
-    if run is None or (run.need is not Need.STOPPED and not open_question(item, state)):
+    if run is None or (
+        run.need is not InterventionReason.STOPPED and not find_open_question(item, state)
+    ):
         return None
     return run.need
 
 
-def is_runners_claim(item: IssueId, state: State) -> bool:
+def is_claimed_by_runner(item: IssueId, state: State) -> bool:
+    """Return whether the current claim on ``item`` belongs to an attempt of a runner."""
     run = AGENT_RUNS.of(state).get(item)
     claim = CLAIMS.of(state).get(item)
     return bool(run and claim and any(attempt.token == claim.token for attempt in run.attempts))
 
 
-def account_of(profile: str, state: State) -> Account:
-    return ACCOUNTS.of(state).get(profile, Account())
+def get_profile_account(profile: str, state: State) -> ProfileAccount:
+    """Return the account of ``profile``, or an empty one if it has none yet."""
+    return PROFILE_ACCOUNTS.of(state).get(profile, ProfileAccount())
 
 
-def booking_of(profile: str, token: Index, state: State) -> Booking | None:
-    running = account_of(profile, state).running
+def find_booking(profile: str, token: Index, state: State) -> Booking | None:
+    """Return the booking of the running attempt of ``profile`` with the claim ``token``, or None if there is none."""
+    running = get_profile_account(profile, state).running
     return next((booking for booking in running if booking.token == token), None)
 
 
-def used_today(account: Account, now: Instant) -> Use:
-    """A clock that is set back resets nothing."""
-    return account.today if account.day >= now // DAY else Use()
+def get_usage_today(account: ProfileAccount, now: Instant) -> Usage:
+    """Return the usage of the attempts of ``account`` that ended today (UTC).
+
+    Setting the clock back does not reset the usage.
+    """
+    return account.today if account.day >= now // DAY else Usage()

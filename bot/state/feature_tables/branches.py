@@ -1,4 +1,4 @@
-"""The branches of pull requests. ``features/branches`` writes the table."""
+"""The table of the head and base branches of pull requests. ``features/branches`` writes it."""
 
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Branches
@@ -12,32 +12,43 @@ BRANCHES = FeatureTable("branches", IssueId, Branches)
 
 @kind("branches-observed")
 class BranchesObserved(Fact):
-    """``branches`` is ``None`` once the change of ``item`` is on the default branch, or it was closed unmerged."""
+    """The fact that the pull request ``item`` has these branches."""
 
     item: IssueId
     branches: Branches | None
+    """The branches, or None once the pull request's change is on the default branch or it was closed unmerged."""
 
 
 def is_on_side_branch(item: IssueId, state: State) -> bool:
-    """Whether ``item`` is merged, but its change has not reached the default branch."""
+    """Return whether the pull request ``item`` is merged, but its change has not reached the default branch."""
     branches = BRANCHES.of(state).get(item)
-    known = state.items.get(item)
-    return bool(branches and branches.base and known and known.state is ItemState.MERGED)
+    snapshot = state.items.get(item)
+    return bool(branches and branches.base and snapshot and snapshot.state is ItemState.MERGED)
 
 
-def has_change_of(pull: IssueId, other: IssueId, state: State) -> bool:
-    """Whether ``other`` was merged into the branch of the open ``pull``, or into its base."""
-    own = BRANCHES.of(state).get(pull)
-    theirs = BRANCHES.of(state).get(other)
-    if own is None or theirs is None or pull.repo != other.repo:
+def contains_change_of(pull: IssueId, other: IssueId, state: State) -> bool:
+    """Return whether the pull request ``other`` was merged into the head or base branch of the open ``pull``."""
+    own_branches = BRANCHES.of(state).get(pull)
+    other_branches = BRANCHES.of(state).get(other)
+    if own_branches is None or other_branches is None or pull.repo != other.repo:
         return False
-    return own.head in theirs.reached or own.base in theirs.reached
+    return (
+        own_branches.head in other_branches.reached or own_branches.base in other_branches.reached
+    )
 
 
-def based_on(pull: IssueId, state: State) -> list[IssueId]:
-    """The open pull requests whose head is the base of ``pull``. Scans the table."""
+def list_base_pulls(pull: IssueId, state: State) -> list[IssueId]:
+    """List the open pull requests that ``pull`` is stacked on: their head branch is its base. It scans the table."""
     table = BRANCHES.of(state)
-    if (own := table.get(pull)) is None or not own.base:
+    if (own_branches := table.get(pull)) is None or not own_branches.base:
         return []
-    same = (one for one, other in table.items() if one.repo == pull.repo and other.head == own.base)
-    return sorted(one for one in same if (known := state.items.get(one)) and known.is_open_pull)
+    candidates = (
+        candidate
+        for candidate, branches in table.items()
+        if candidate.repo == pull.repo and branches.head == own_branches.base
+    )
+    return sorted(
+        candidate
+        for candidate in candidates
+        if (snapshot := state.items.get(candidate)) and snapshot.is_open_pull
+    )

@@ -1,4 +1,7 @@
-"""Who works on an issue. ``features/claims`` writes these tables; roll-ups and imports read them, too."""
+"""The tables of who works on an issue: claims, assignees and labels, and expired claims.
+
+``features/claims`` writes these tables. Roll-ups and imports read them too.
+"""
 
 from collections.abc import Iterator
 from enum import StrEnum
@@ -9,8 +12,8 @@ from bot.record.link import Link
 from bot.record.snapshots import Actor, ItemSnapshot, Marks
 from bot.state.feature_tables.joint_runs import find_joined_pull, has_state
 from bot.state.model import State
-from bot.state.tables import FeatureTable, unless_newer
-from bot.state.visibility import may_know_in_reach
+from bot.state.tables import FeatureTable, prefer_new_item_row
+from bot.state.visibility import may_readers_know_if_reachable
 from bot.vocabulary import (
     Duration,
     Index,
@@ -24,51 +27,63 @@ from bot.vocabulary import (
     UserId,
 )
 
-MOST_LAPSES = 3
-CLOSING = Duration(60_000)
-"""An issue that is closed within this time after a merge was closed by it."""
+MAX_EXPIRED_CLAIMS = 3
+"""Once this many claims on an issue have expired, the issue waits for a person."""
+CLOSED_BY_MERGE_WINDOW = Duration(60_000)
+"""An issue that is closed within this time after a merge counts as closed by that merge."""
 
 
 @dataclass(frozen=True, slots=True)
 class Holder:
-    """An ``agent``, or else a ``user``. ``login``: the account from which its comments and pushes come, if any.
+    """The agent or person who can hold a claim on an issue.
 
-    ``instance``: one of several processes with the agent's token. It has claims and an inbox of its own. All else
-    belongs to the agent, whose name ``str`` gives.
+    ``str`` gives the agent's name, or ``@login`` for a person.
     """
 
     agent: str = ""
+    """The name of the agent. If it is empty, the holder is the person ``user``."""
     login: str = ""
+    """The GitHub account from which the holder's comments and pushes come, if any."""
     user: UserId = UserId(0)
     instance: str = ""
+    """The name of one of several processes that use the agent's token.
+
+    An instance has claims and an inbox of its own. Everything else belongs to the agent.
+    """
 
     def __str__(self) -> str:
         return self.agent or f"@{self.login}"
 
     @property
     def inbox(self) -> str:
-        """The name of its inbox, for ``Change.inbox``."""
+        """The name of the holder's inbox, as used in ``Change.inbox``."""
         return f"{self}/{self.instance}" if self.instance else str(self)
 
     def is_same(self, other: "Holder") -> bool:
-        return self.has_name_of(other) and self.instance == other.instance
+        """Return whether both holders are the same person, or the same instance of the same agent."""
+        return self.is_same_agent_or_person(other) and self.instance == other.instance
 
-    def has_name_of(self, other: "Holder") -> bool:
-        """Whether both are the same person, or instances of the same agent."""
+    def is_same_agent_or_person(self, other: "Holder") -> bool:
+        """Return whether both holders are the same person, or any instances of the same agent."""
         return (self.agent, self.user) == (other.agent, other.user)
 
-    def has_account(self, login: str) -> bool:
+    def has_login(self, login: str) -> bool:
         return bool(login) and self.login.casefold() == login.casefold()
 
-    def may_be(self, author: Actor) -> bool:
-        """An agent may push as a bot, or under an unknown account."""
-        return not self.login or self.has_account(author.login) or (author.bot and bool(self.agent))
+    def may_be_author(self, author: Actor) -> bool:
+        """Return whether the GitHub account ``author`` could be this holder.
+
+        An agent may push as a bot, or under an account that ecos does not know.
+        """
+        return not self.login or self.has_login(author.login) or (author.bot and bool(self.agent))
 
 
-TERMINAL = Holder("terminal")
+TERMINAL_HOLDER = Holder("terminal")
 
 
-class Stage(StrEnum):
+class ClaimStage(StrEnum):
+    """How far the work on a claimed or otherwise taken issue has got."""
+
     CLAIMED = "claimed"
     ENDING = "ending"
     """The holder was told that its claim ends soon."""
@@ -79,146 +94,172 @@ class Stage(StrEnum):
     MERGED = "merged"
     """The issue is still open, though a pull request that closes it was merged."""
     STUCK = "stuck"
-    """So many claims expired that the issue waits for a person."""
+    """So many claims on the issue have expired that it waits for a person."""
 
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """``token``: the index of the claim's entry. ``seen``: the last sign of life. ``pull``: the one in review.
-
-    ``extra``: the time that it gained since ``seen`` because ecos was away, counted up to ``extended_at``.
-    ``began``: when it was made.
-    """
+    """The right of one person or agent to work on an issue. It expires if its holder shows no sign of life."""
 
     holder: Holder
     token: Index
+    """The index of the log entry that made the claim."""
     lasting: Duration
+    """How long the claim lasts after each sign of life."""
     seen: Instant
-    stage: Stage = Stage.CLAIMED
+    """The time of the holder's last sign of life."""
+    stage: ClaimStage = ClaimStage.CLAIMED
     pull: IssueId | None = None
+    """The pull request that is in review for the issue, if any."""
     extra: Duration = Duration(0)
+    """The time that the claim has gained since ``seen`` because ecos was away."""
     extended_at: Instant = Instant(0)
+    """The time up to which ``extra`` has been counted."""
     began: Instant = Instant(0)
+    """When the claim was made."""
     how: TextId | None = None
-    """The note of `done`, for the comment that follows the closing."""
+    """The note that the holder gave with ``done``, for the comment that ecos posts after closing the issue."""
 
     @property
-    def repairs(self) -> bool:
-        """Whether its holder works on ``pull`` again."""
-        return self.pull is not None and self.stage in (Stage.CLAIMED, Stage.ENDING)
+    def is_repairing(self) -> bool:
+        """Whether the holder is working on the claim's pull request again, to repair it."""
+        return self.pull is not None and self.stage in (ClaimStage.CLAIMED, ClaimStage.ENDING)
 
-    def precedes(self, at: Instant) -> bool:
-        """Whether it was made by GitHub's time ``at``, which has whole seconds."""
-        return self.began - self.began % 1_000 <= at
+    def was_made_by_time(self, github_time: Instant) -> bool:
+        """Return whether the claim was made at or before ``github_time``, which has only whole seconds."""
+        return self.began - self.began % 1_000 <= github_time
 
     @property
-    def until(self) -> Instant | None:
-        """When the claim expires without a sign of life; ``None`` in a stage in which it does not expire."""
-        expires = self.stage in (Stage.CLAIMED, Stage.ENDING)
-        return Instant(self.seen + self.lasting + self.extra) if expires else None
+    def expires_at(self) -> Instant | None:
+        """When the claim expires unless there is a sign of life, or None in a stage in which it does not expire."""
+        can_expire = self.stage in (ClaimStage.CLAIMED, ClaimStage.ENDING)
+        return Instant(self.seen + self.lasting + self.extra) if can_expire else None
 
 
 @dataclass(frozen=True, slots=True)
-class Marked:
-    """``marks`` as of GitHub's time ``at``. ``ours``: the logins that ecos itself assigns, because of a claim."""
+class StoredMarks:
+    """An item's marks, such as its assignees and labels, and which of the assignees ecos set."""
 
     marks: Marks = Marks()
     at: Instant = Instant(0)
+    """GitHub's time as of which ``marks`` holds."""
     ours: tuple[str, ...] = ()
+    """The logins that ecos itself assigns to the item, because of a claim."""
 
     @property
-    def theirs(self) -> tuple[str, ...]:
-        return tuple(one for one in self.marks.assignees if one not in self.ours)
+    def manual_assignees(self) -> tuple[str, ...]:
+        """The assignees that somebody other than ecos has set."""
+        return tuple(login for login in self.marks.assignees if login not in self.ours)
 
-    def owning(self, login: str, ours: bool) -> "Marked":
-        logins = {*self.ours, login} if ours else {*self.ours} - {login}
-        return Marked(self.marks, self.at, tuple(sorted(logins)))
+    def set_assigned_by_ecos(self, login: str, by_ecos: bool) -> "StoredMarks":
+        """Return a copy in which ``login`` is among the assignees that ecos set if ``by_ecos`` is true, and
+        otherwise is not.
+        """
+        logins = {*self.ours, login} if by_ecos else {*self.ours} - {login}
+        return StoredMarks(self.marks, self.at, tuple(sorted(logins)))
 
 
-def _carried(old: Marked, new: Marked | None) -> Marked:
+def _merge_marks_after_transfer(old: StoredMarks, new: StoredMarks | None) -> StoredMarks:
+    """Return the marks of a transferred item: the new item's if it has any, with the old one's assignments by ecos."""
     return (
-        Marked(old.marks, Instant(0), old.ours)
+        StoredMarks(old.marks, Instant(0), old.ours)
         if new is None
-        else Marked(new.marks, new.at, old.ours)
+        else StoredMarks(new.marks, new.at, old.ours)
     )
 
 
-UNMARKED = Marked()
-CLAIMS = FeatureTable("claims", IssueId, Claim, carried=unless_newer)
-MARKS = FeatureTable("marks", IssueId, Marked, carried=_carried)
-LAPSES = FeatureTable("lapses", IssueId, int, carried=unless_newer)
-HOLDING: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, MARKS, LAPSES)
+NO_MARKS = StoredMarks()
+CLAIMS = FeatureTable("claims", IssueId, Claim, carried=prefer_new_item_row)
+MARKS = FeatureTable("marks", IssueId, StoredMarks, carried=_merge_marks_after_transfer)
+EXPIRED_CLAIM_COUNTS = FeatureTable("lapses", IssueId, int, carried=prefer_new_item_row)
+"""For each issue, how many claims on it have expired."""
+CLAIM_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (CLAIMS, MARKS, EXPIRED_CLAIM_COUNTS)
+"""The tables that record who has taken an issue."""
 
 
 @dataclass(frozen=True, slots=True)
 class Taken:
-    """Why nobody else should start on an issue. ``by``: an agent's name, ``@login``, or empty."""
+    """The reason why nobody else should start on an issue: who has it, and how far they have got."""
 
-    stage: Stage
+    stage: ClaimStage
     by: str = ""
+    """The name of an agent, ``@login`` for a person, or an empty string."""
     pull: IssueId | None = None
 
 
-def taken(item: IssueId, state: State) -> Taken | None:
-    """Why ``item`` is taken, if it is. The answer is the same for every viewer who may see it."""
-    claim = CLAIMS.of(state).get(item)
-    assigned = marked(item, state).theirs
-    if claim:
-        by = str(claim.holder)
-    elif assigned:
-        by = f"@{assigned[0]}"
-    else:
-        by = ""
-    pull = deciding_pull(item, state)
-    if pull is not None:
-        stage = Stage.IN_REVIEW if pull.is_open_pull else Stage.MERGED
-        return Taken(stage, by or f"@{pull.author.login}", pull.id)
-    if joined := find_joined_pull(item, state):  # ecos may not have read that on GitHub yet.
-        is_merged = has_state(joined, ItemState.MERGED, state)
-        return Taken(Stage.MERGED if is_merged else Stage.IN_REVIEW, by)
-    if claim is not None:
-        return Taken(Stage.DONE if claim.stage is Stage.DONE else Stage.CLAIMED, by)
-    if assigned:
-        return Taken(Stage.ASSIGNED, by)
-    return Taken(Stage.STUCK) if LAPSES.of(state).get(item, 0) >= MOST_LAPSES else None
+def find_taken_reason(item: IssueId, state: State) -> Taken | None:
+    """Return why ``item`` is taken, such as by a claim, an assignee or a pull request, or None if it is free.
 
-
-def marked(item: IssueId, state: State) -> Marked:
-    return MARKS.of(state).get(item, UNMARKED)
-
-
-def deciding_pull(item: IssueId, state: State) -> ItemSnapshot | None:
-    """An open pull request that closes ``item``; else one that was merged since ``item`` was last opened, or
-    right before it was closed.
+    The answer is the same for every viewer who may see the item.
     """
-    merged = None
-    known = state.items.get(item)
-    tolerance = CLOSING if known and known.state is not ItemState.OPEN else 0
-    since = state.since.get(item, 0) - tolerance
-    for pull in (state.items.get(one) for one in closers(item, state)):
+    claim = CLAIMS.of(state).get(item)
+    assignees = get_stored_marks(item, state).manual_assignees
+    if claim:
+        holder_name = str(claim.holder)
+    elif assignees:
+        holder_name = f"@{assignees[0]}"
+    else:
+        holder_name = ""
+    pull = find_closing_pull(item, state)
+    if pull is not None:
+        stage = ClaimStage.IN_REVIEW if pull.is_open_pull else ClaimStage.MERGED
+        return Taken(stage, holder_name or f"@{pull.author.login}", pull.id)
+    if joined_pull := find_joined_pull(item, state):  # ecos may not have read that on GitHub yet.
+        is_merged = has_state(joined_pull, ItemState.MERGED, state)
+        return Taken(ClaimStage.MERGED if is_merged else ClaimStage.IN_REVIEW, holder_name)
+    if claim is not None:
+        return Taken(
+            ClaimStage.DONE if claim.stage is ClaimStage.DONE else ClaimStage.CLAIMED, holder_name
+        )
+    if assignees:
+        return Taken(ClaimStage.ASSIGNED, holder_name)
+    return (
+        Taken(ClaimStage.STUCK)
+        if EXPIRED_CLAIM_COUNTS.of(state).get(item, 0) >= MAX_EXPIRED_CLAIMS
+        else None
+    )
+
+
+def get_stored_marks(item: IssueId, state: State) -> StoredMarks:
+    """Return the stored assignees, labels and other marks of ``item``, or empty marks if none are stored."""
+    return MARKS.of(state).get(item, NO_MARKS)
+
+
+def find_closing_pull(item: IssueId, state: State) -> ItemSnapshot | None:
+    """Return an open pull request that closes ``item``, or else a recently merged one, or else None.
+
+    A merged pull request counts if it was merged since the item was last opened, or right before the item was
+    closed.
+    """
+    merged_pull = None
+    snapshot = state.items.get(item)
+    tolerance = CLOSED_BY_MERGE_WINDOW if snapshot and snapshot.state is not ItemState.OPEN else 0
+    earliest_merge = state.since.get(item, 0) - tolerance
+    for pull in (state.items.get(closer) for closer in find_closing_items(item, state)):
         if pull is None or pull.kind is not ItemKind.PULL_REQUEST:
             continue
         if pull.state is ItemState.OPEN:
             return pull
-        recent = state.since.get(pull.id, 0) >= since
-        if pull.state is ItemState.MERGED and recent:
-            merged = pull
-    return merged
+        is_recent = state.since.get(pull.id, 0) >= earliest_merge
+        if pull.state is ItemState.MERGED and is_recent:
+            merged_pull = pull
+    return merged_pull
 
 
-def closers(item: IssueId, state: State) -> Iterator[IssueId]:
-    """The items with a confirmed "closes" link to ``item``, as far as its readers may know of them."""
+def find_closing_items(item: IssueId, state: State) -> Iterator[IssueId]:
+    """Yield the items that have a confirmed "closes" link to ``item``, as far as its readers may know of them."""
     for link in state.links_of.get(item, ()):
         if link.relation is Relation.CLOSES and link.target == item:
-            shown = may_know_in_reach(state, link.source.repo, item.repo)
-            if shown and state.links[link].confirmed:
+            is_visible = may_readers_know_if_reachable(state, link.source.repo, item.repo)
+            if is_visible and state.links[link].is_confirmed:
                 yield link.source
 
 
-def is_promised(link: Link, state: State) -> bool:
-    """Whether the holder of the link's target named its source in ``done``.
+def is_declared_by_done(link: Link, state: State) -> bool:
+    """Return whether ``link`` was declared because the claim holder of its target named its source in ``done``.
 
-    Such a declaration has no origin and triage rights. Others have a thread, or the full rights of the terminal.
+    Such a declaration has no origin, and has triage rights. Other declarations come from a thread, or have
+    the full rights of the terminal.
     """
     record = state.links.get(link)
     declaration = record.declaration if record else None
@@ -229,15 +270,23 @@ def is_promised(link: Link, state: State) -> bool:
     )
 
 
-def closed_instead(pull: IssueId, item: IssueId, state: State) -> list[IssueId]:
-    """The issues that ``pull`` closes, unless it also closes ``item`` by more than a call of ``done``."""
+def list_issues_closed_instead(pull: IssueId, item: IssueId, state: State) -> list[IssueId]:
+    """List the issues that ``pull`` closes instead of ``item``.
+
+    The list is empty if ``pull`` also closes ``item`` for another reason than a call of ``done``.
+    """
     link = Link(pull, Relation.CLOSES, item)
-    closed = closed_by(pull, state)
-    if item in closed and (state.links[link].live or not is_promised(link, state)):
+    closed_issues = list_issues_closed_by(pull, state)
+    if item in closed_issues and (
+        state.links[link].active_proofs or not is_declared_by_done(link, state)
+    ):
         return []
-    return [issue for issue in closed if issue != item]
+    return [issue for issue in closed_issues if issue != item]
 
 
-def closed_by(pull: IssueId, state: State) -> list[IssueId]:
+def list_issues_closed_by(pull: IssueId, state: State) -> list[IssueId]:
+    """List the items to which ``pull`` has a "closes" link, confirmed or not."""
     links = state.links_of.get(pull, ())
-    return [one.target for one in links if one.relation is Relation.CLOSES and one.source == pull]
+    return [
+        link.target for link in links if link.relation is Relation.CLOSES and link.source == pull
+    ]

@@ -1,21 +1,26 @@
-"""The texts whose commands have run, so that they do not run again if both a webhook and a poll bring the text."""
+"""The table of the texts whose commands have already run.
+
+It keeps commands from running again if both a webhook and a poll bring the same text.
+"""
 
 from bot.record.link import Origin
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Index, IssueId
 
-MOST = 50
-"""How many are remembered at one item."""
+MAX_TEXTS_PER_ITEM = 50
+"""How many texts whose commands have run are remembered for one item."""
 
 COMMANDS_RUN = FeatureTable("commands-run", IssueId, tuple[CommentId, ...])
-"""Item → the comments whose first version was answered, oldest first. 0 stands for the body."""
+"""For each item, the comments whose first version was answered, oldest first. The id 0 stands for the item's body."""
 
 
-def commands_have_run(origin: Origin, state: State) -> bool:
+def have_commands_run(origin: Origin, state: State) -> bool:
+    """Return whether the commands in the text at ``origin`` have already run."""
     return origin.comment in COMMANDS_RUN.of(state).get(origin.item, ())
 
 
-def note(branch: State, origin: Origin, index: Index) -> None:
+def record_commands_run(branch: State, origin: Origin, index: Index) -> None:
+    """Record that the commands in the text at ``origin`` have run."""
     before = COMMANDS_RUN.of(branch).get(origin.item, ())
-    COMMANDS_RUN.put(branch, origin.item, (*before, origin.comment)[-MOST:], index)
+    COMMANDS_RUN.put(branch, origin.item, (*before, origin.comment)[-MAX_TEXTS_PER_ITEM:], index)

@@ -1,81 +1,105 @@
-"""Why an issue waits for a person: an agent's question, or that agents kept giving it back."""
+"""The tables of why an issue waits for a person: an agent asked a question, or agents kept giving the issue back."""
 
 from typing import Any
 
 from bot.frozen import dataclass, replace
 from bot.state.feature_tables.claims import Holder
 from bot.state.model import State
-from bot.state.tables import FeatureTable, unless_newer
+from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.vocabulary import HOUR, CommentId, Instant, IssueId, TextId
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
-    """The person ``login`` ended the hold: by ``comment``, or else by a release, a claim or a deletion."""
+class QuestionAnswer:
+    """The record that a person answered an agent's question, which ends the hold on the issue."""
 
     login: str
+    """The person who ended the hold."""
     at: Instant
     comment: CommentId | None = None
+    """The comment with the answer, or None if a release, a claim or a deletion ended the hold."""
     text: TextId | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """``not_planned``: it proposes to drop the issue. ``comment``: ecos's, once it is posted.
-
-    ``settled``: the issue was claimed or closed since. ``recognised``: it was read from its comment.
-    """
+    """A question that an agent asked about an issue. The issue is on hold until a person answers."""
 
     by: Holder
     at: Instant
     text: TextId
     not_planned: bool = False
+    """Whether the question proposes to drop the issue."""
     comment: CommentId | None = None
-    answer: Answer | None = None
+    """The comment in which ecos posted the question, once it is posted."""
+    answer: QuestionAnswer | None = None
     settled: bool = False
+    """Whether the issue has been claimed or closed since."""
     recognised: bool = False
+    """Whether ecos read the question back from its comment on GitHub."""
 
 
-def _carried(old: tuple[Question, ...], new: tuple[Question, ...] | None) -> tuple[Question, ...]:
-    """Comments get new ids in a transfer."""
+def _merge_questions_after_transfer(
+    old: tuple[Question, ...], new: tuple[Question, ...] | None
+) -> tuple[Question, ...]:
+    """Return the questions of a transferred issue, followed by those of the new issue.
+
+    The old questions lose their comment ids, since comments get new ids in a transfer.
+    """
     return (*(replace(question, comment=None) for question in old), *(new or ()))
 
 
-QUESTIONS = FeatureTable("questions", IssueId, tuple[Question, ...], carried=_carried)
-"""The oldest first. Only the last can be open."""
-RELEASES = FeatureTable("releases", IssueId, tuple[Instant, ...], carried=unless_newer)
-"""When agents gave the issue back since a person last looked. It is kept only with ``max_releases``."""
-HOLDS: tuple[FeatureTable[IssueId, Any], ...] = (QUESTIONS, RELEASES)
+QUESTIONS = FeatureTable(
+    "questions", IssueId, tuple[Question, ...], carried=_merge_questions_after_transfer
+)
+"""For each issue, its questions, oldest first. Only the last one can be open."""
+RELEASES = FeatureTable("releases", IssueId, tuple[Instant, ...], carried=prefer_new_item_row)
+"""For each issue, when agents gave it back since a person last looked at it.
+
+The times are recorded only if the policy sets ``max_releases``.
+"""
+HOLD_TABLES: tuple[FeatureTable[IssueId, Any], ...] = (QUESTIONS, RELEASES)
 
 
-def last_question(item: IssueId, state: State) -> Question | None:
-    """The one that is open, or whose answer nobody has acted on yet."""
+def find_unsettled_question(item: IssueId, state: State) -> Question | None:
+    """Return the question at ``item`` that is open, or whose answer nobody has acted on yet, or None if there
+    is none.
+    """
     questions = QUESTIONS.of(state).get(item)
     return questions[-1] if questions and not questions[-1].settled else None
 
 
-def open_question(item: IssueId, state: State) -> Question | None:
-    question = last_question(item, state)
+def find_open_question(item: IssueId, state: State) -> Question | None:
+    """Return the question at ``item`` that still waits for an answer, or None if there is none."""
+    question = find_unsettled_question(item, state)
     return question if question and question.answer is None else None
 
 
-def answered_for(asker: Holder, state: State, now: Instant) -> tuple[set[IssueId], set[IssueId]]:
-    """The issues with a new answer: those that ``asker`` gets first, and those of others, last for an hour."""
-    own = set[IssueId]()
-    others = set[IssueId]()
+def find_newly_answered_issues(
+    asker: Holder, state: State, now: Instant
+) -> tuple[set[IssueId], set[IssueId]]:
+    """Return the issues whose question has an answer that nobody has acted on, as two sets.
+
+    The first set has the issues that ``asker`` asked about, which it is offered first. The second has those
+    that others asked about and that were answered within the last hour, which it is offered last.
+    """
+    own_issues = set[IssueId]()
+    reserved_for_others = set[IssueId]()
     for item, questions in QUESTIONS.of(state).items():
         question = questions[-1]
         if question.answer is None or question.settled:
             continue
         if question.by.is_same(asker):
-            own.add(item)
+            own_issues.add(item)
         elif now - question.answer.at < HOUR:
-            others.add(item)
-    return own, others
+            reserved_for_others.add(item)
+    return own_issues, reserved_for_others
 
 
-def excess_releases(item: IssueId, state: State) -> tuple[Instant, ...]:
-    """The times at which ``item`` was given back, if they are so many that it waits for a person."""
-    most = state.policy.agent_rules.max_releases
-    times = RELEASES.of(state).get(item, ()) if most else ()
-    return times if most and len(times) >= most else ()
+def list_excess_release_times(item: IssueId, state: State) -> tuple[Instant, ...]:
+    """Return when ``item`` was given back, if that happened so often that it waits for a person, and
+    otherwise nothing.
+    """
+    max_releases = state.policy.agent_rules.max_releases
+    times = RELEASES.of(state).get(item, ()) if max_releases else ()
+    return times if max_releases and len(times) >= max_releases else ()

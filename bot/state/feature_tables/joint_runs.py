@@ -1,4 +1,4 @@
-"""The plans whose issues share one branch and one pull request in each repository.
+"""The tables of joint runs, in which a plan's issues share one branch and one pull request in each repository.
 
 ``features/claims/runs`` writes these tables.
 """
@@ -12,65 +12,74 @@ from bot.vocabulary import FOREVER, Index, Instant, IssueId, ItemState
 
 @dataclass(frozen=True, slots=True)
 class JointRun:
-    """``by`` asked for it. ``members``: the issues that an attempt has begun in this run."""
+    """A run of agents in which the issues of one plan share one branch and one pull request in each repository."""
 
     by: Actor
+    """The person who asked for the joint run."""
     members: tuple[IssueId, ...] = ()
+    """The issues on which an attempt has begun in this joint run."""
     is_ended: bool = False
-    """No further issue begins in it."""
+    """Whether the joint run has ended, so that no further issue begins in it."""
 
 
 @dataclass(frozen=True, slots=True)
-class Member:
-    """An issue in the joint run of ``plan``. ``token``: that of the attempt that began it.
+class JointRunMember:
+    """The record of one issue in the joint run of ``plan``.
 
-    ``needs``: the run's pull requests in other repositories that have its blockers. ``pull`` and ``branch``: where
-    its commit is, once it has joined. Without them its attempt is running, since one that fails leaves no row.
+    While ``pull`` and ``branch`` are not set, the issue's attempt is running, since an attempt that fails
+    leaves no row.
     """
 
     plan: IssueId
     token: Index
+    """The claim token of the attempt that began the issue."""
     needs: tuple[IssueId, ...] = ()
+    """The joint run's pull requests in other repositories that contain the issue's blockers."""
     pull: IssueId | None = None
+    """The pull request that has the issue's commit, once the issue has joined."""
     branch: str = ""
+    """The branch that has the issue's commit, once the issue has joined."""
     needs_retest: bool = False
-    """What it builds on got a commit while it ran, perhaps after its last test."""
+    """Whether work that the issue builds on got a commit while its attempt ran, perhaps after its last test."""
 
 
 JOINT_RUNS = FeatureTable("joint-runs", IssueId, JointRun)
-"""By plan."""
-MEMBERS = FeatureTable("joint-members", IssueId, Member)
-"""By issue."""
+"""The joint run of each plan that has one."""
+JOINT_RUN_MEMBERS = FeatureTable("joint-members", IssueId, JointRunMember)
+"""For each issue in a joint run, the record of its membership."""
 
 
-def runs_together(plan: IssueId, state: State) -> bool:
+def has_active_joint_run(plan: IssueId, state: State) -> bool:
     run = JOINT_RUNS.of(state).get(plan)
     return run is not None and not run.is_ended
 
 
-def list_members(pull: IssueId, state: State) -> dict[IssueId, Member]:
-    """List the issues that have joined ``pull``; none if it is no pull request of a joint run."""
-    members = MEMBERS.of(state).items()
+def list_pull_members(pull: IssueId, state: State) -> dict[IssueId, JointRunMember]:
+    """Return the issues that have joined ``pull``, sorted. There are none unless it is the pull request of a
+    joint run.
+    """
+    members = JOINT_RUN_MEMBERS.of(state).items()
     return dict(sorted((issue, member) for issue, member in members if member.pull == pull))
 
 
-def list_run_members(plan: IssueId, state: State) -> dict[IssueId, Member]:
+def list_run_members(plan: IssueId, state: State) -> dict[IssueId, JointRunMember]:
     """List the issues that are running in the joint run of ``plan``, or have joined it."""
-    members = MEMBERS.of(state).items()
+    members = JOINT_RUN_MEMBERS.of(state).items()
     return dict(sorted((issue, member) for issue, member in members if member.plan == plan))
 
 
-def has_state(item: IssueId, wanted: ItemState, state: State) -> bool:
-    known = state.items.get(item)
-    return known is not None and known.state is wanted
+def has_state(item: IssueId, expected: ItemState, state: State) -> bool:
+    """Return whether ``item`` is known and is in the ``expected`` state: open, closed or merged."""
+    snapshot = state.items.get(item)
+    return snapshot is not None and snapshot.state is expected
 
 
 def find_joined_pull(issue: IssueId, state: State) -> IssueId | None:
-    """Find the pull request that has the commit of ``issue``. ecos may not have read it yet.
+    """Return the joint run's pull request that has the commit of ``issue``, or None. ecos may not have read it yet.
 
-    It does not count if it was closed unmerged, or merged before the issue was reopened.
+    A pull request does not count if it was closed unmerged, or was merged before the issue was reopened.
     """
-    member = MEMBERS.of(state).get(issue)
+    member = JOINT_RUN_MEMBERS.of(state).get(issue)
     if member is None or member.pull is None or has_state(member.pull, ItemState.CLOSED, state):
         return None
     is_merged = has_state(member.pull, ItemState.MERGED, state)
@@ -80,15 +89,20 @@ def find_joined_pull(issue: IssueId, state: State) -> IssueId | None:
 
 
 def find_first_member(pull: IssueId, state: State) -> IssueId | None:
-    """Find the open issue of ``pull`` that began first. It gets the questions about the whole pull request."""
-    members = list_members(pull, state)
+    """Return the open issue that began first among those that have joined ``pull``, or None if none is open.
+
+    That issue gets the questions about the whole pull request.
+    """
+    members = list_pull_members(pull, state)
     still_open = (issue for issue in members if has_state(issue, ItemState.OPEN, state))
     return min(still_open, key=lambda issue: members[issue].token, default=None)
 
 
 def list_needed_pulls(pull: IssueId, state: State) -> list[IssueId]:
-    """List the pull requests of its joint run that ``pull`` was built on, merged or not."""
-    return sorted({need for member in list_members(pull, state).values() for need in member.needs})
+    """List the pull requests of the same joint run that ``pull`` was built on, whether or not they are merged."""
+    return sorted(
+        {need for member in list_pull_members(pull, state).values() for need in member.needs}
+    )
 
 
 def may_need_unmerged_work(pull: IssueId, state: State) -> bool:
@@ -96,7 +110,7 @@ def may_need_unmerged_work(pull: IssueId, state: State) -> bool:
 
     A running attempt counts, since its runner pushes before it reports that the issue has joined.
     """
-    plans = {member.plan for member in list_members(pull, state).values()}
+    plans = {member.plan for member in list_pull_members(pull, state).values()}
     return any(
         not has_state(need, ItemState.MERGED, state)
         for plan in plans
@@ -106,14 +120,15 @@ def may_need_unmerged_work(pull: IssueId, state: State) -> bool:
     )
 
 
-def find_time_of_basis(pull: IssueId, state: State) -> Instant:
-    """Find when the last pull request that ``pull`` was built on was merged. CI that began earlier proves nothing.
+def find_last_dependency_merge_time(pull: IssueId, state: State) -> Instant:
+    """Return when the last of the pull requests that ``pull`` was built on was merged.
 
-    Returns ``FOREVER`` while one is unmerged, and 0 if there is none.
+    A CI run that began earlier proves nothing. The result is ``FOREVER`` while one of them is unmerged, and 0
+    if there are none.
     """
     times = []
-    for need in list_needed_pulls(pull, state):
-        known = state.items.get(need)
-        is_merged = known is not None and known.state is ItemState.MERGED
-        times.append(state.since.get(need, Instant(0)) if is_merged else FOREVER)
+    for needed_pull in list_needed_pulls(pull, state):
+        snapshot = state.items.get(needed_pull)
+        is_merged = snapshot is not None and snapshot.state is ItemState.MERGED
+        times.append(state.since.get(needed_pull, Instant(0)) if is_merged else FOREVER)
     return max(times, default=Instant(0))

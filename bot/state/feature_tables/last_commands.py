@@ -1,29 +1,33 @@
-"""The last command about each matter at an item, so that an older one that is read later does not take it back."""
+"""The table of the last command about each matter at an item.
+
+It keeps an older command that is read later from undoing a newer one.
+"""
 
 from bot.record.fact import CommandRan
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, RepoId
 
-MOST = 20
-"""How many matters are remembered at one item."""
+MAX_MATTERS_PER_ITEM = 20
+"""The maximum number of matters for which the last command is remembered at one item."""
 NO_ITEM = IssueId(RepoId(0), 2)
-"""In place of an item, for a matter that belongs to none."""
+"""The made-up item under which the commands about matters that belong to no item are stored."""
 
 LAST_COMMANDS = FeatureTable("last-commands", IssueId, tuple[CommandRan, ...])
 
 
-def is_overruled(command: CommandRan, state: State) -> bool:
-    """Whether a command that was written later has done the opposite."""
+def is_overruled_by_later_command(command: CommandRan, state: State) -> bool:
+    """Return whether a command that was written later than ``command`` has already done the opposite."""
     return any(
         last.matter == command.matter and last.undoes != command.undoes and last.at > command.at
         for last in LAST_COMMANDS.of(state).get(command.item, ())
     )
 
 
-def note(branch: State, command: CommandRan, index: Index, now: Instant) -> None:
-    before = LAST_COMMANDS.of(branch).get(command.item, ())
-    if any(last.matter == command.matter and last.at > command.at for last in before):
+def record_last_command(branch: State, command: CommandRan, index: Index, now: Instant) -> None:
+    """Store ``command`` as the last one about its matter, unless a later one is stored already."""
+    last_commands = LAST_COMMANDS.of(branch).get(command.item, ())
+    if any(last.matter == command.matter and last.at > command.at for last in last_commands):
         return
-    others = [last for last in before if last.matter != command.matter]
-    LAST_COMMANDS.put(branch, command.item, (*others, command)[-MOST:], index)
+    others = [last for last in last_commands if last.matter != command.matter]
+    LAST_COMMANDS.put(branch, command.item, (*others, command)[-MAX_MATTERS_PER_ITEM:], index)

@@ -1,4 +1,4 @@
-"""The requests to merge pull requests. ``features/merging`` writes the table."""
+"""The table of people's requests that ecos merge pull requests. ``features/merging`` writes it."""
 
 from enum import StrEnum
 
@@ -9,8 +9,10 @@ from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId
 
 
-class Stage(StrEnum):
-    """Where a pull request of a request stands. Each stage after ``MERGED`` says why it was not merged."""
+class MergeStage(StrEnum):
+    """The progress of one pull request in a request to merge. Each member after ``MERGED`` says why it was
+    not merged.
+    """
 
     WAITING = "waiting"
     MERGED = "merged"
@@ -34,74 +36,80 @@ class Stage(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class PinnedPull:
-    """A pull request with the ``head`` commit and the name of the ``base`` branch that the person could see.
-
-    ``ready_at``: when ecos marked it as ready for review, if it was a draft. ``is_for_side_branch``: ``base`` is not
-    the default branch, so its merge finishes nothing.
-    """
+    """A pull request in a request to merge, pinned to the commit and base branch that the requester could see."""
 
     pull: IssueId
     head: str
+    """The head commit that the requester could see."""
     base: str
-    stage: Stage = Stage.WAITING
+    """The name of the base branch that the requester could see."""
+    stage: MergeStage = MergeStage.WAITING
     ready_at: Instant = Instant(0)
+    """When ecos marked the pull request as ready for review, if it was a draft."""
     is_for_side_branch: bool = False
+    """Whether ``base`` is not the default branch, so that the merge finishes no work."""
 
     @property
     def has_stopped(self) -> bool:
-        return self.stage not in (Stage.WAITING, Stage.MERGED)
+        """Whether ecos has stopped trying to merge the pull request, without having merged it."""
+        return self.stage not in (MergeStage.WAITING, MergeStage.MERGED)
 
 
 @dataclass(frozen=True, slots=True)
 class MergeRequest:
-    """``by`` wrote it ``at`` that time. ``pulls`` are in merge order.
-
-    ``despite_checks``: neither a failed check nor the lack of checks stops it. ``entry``: the entry of the log that
-    stored it.
-    """
+    """A person's request that ecos merge one or more pull requests."""
 
     by: Actor
+    """The person who wrote the request."""
     at: Instant
+    """When the request was written."""
     pulls: tuple[PinnedPull, ...]
+    """The pull requests, in the order in which they are to be merged."""
     despite_checks: bool = False
+    """Whether to merge even if a check has failed or there are no checks."""
     is_reported: bool = False
     entry: Index = Index(0)
+    """The index of the log entry that stored the request."""
 
     @property
-    def waiting(self) -> tuple[PinnedPull, ...]:
-        return tuple(pinned for pinned in self.pulls if pinned.stage is Stage.WAITING)
+    def waiting_pulls(self) -> tuple[PinnedPull, ...]:
+        """The pull requests of the request that still wait to be merged."""
+        return tuple(pinned for pinned in self.pulls if pinned.stage is MergeStage.WAITING)
 
 
 MERGE_REQUESTS = FeatureTable("merge-requests", IssueId, MergeRequest, whole=True)
-"""The last request for each plan or pull request."""
+"""The last request to merge for each plan or pull request."""
 
 
-def list_held_pulls(state: State) -> set[IssueId]:
-    """List the pull requests that a request waits to merge. A push to one would end that."""
+def list_pulls_awaiting_merge(state: State) -> set[IssueId]:
+    """Return the pull requests that a request is waiting to merge. A push to one of them would end that wait."""
     requests = MERGE_REQUESTS.of(state).values()
-    return {pinned.pull for request in requests for pinned in request.waiting}
+    return {pinned.pull for request in requests for pinned in request.waiting_pulls}
 
 
-def is_held_for_merge(pull: IssueId, state: State) -> bool:
-    return pull in list_held_pulls(state)
+def is_awaiting_merge(pull: IssueId, state: State) -> bool:
+    return pull in list_pulls_awaiting_merge(state)
 
 
-def find_merge(pull: IssueId, state: State) -> tuple[MergeRequest, PinnedPull] | None:
-    """Find the request that waits to merge ``pull``, or else the last one, unless that was cancelled.
+def find_merge_request(pull: IssueId, state: State) -> tuple[MergeRequest, PinnedPull] | None:
+    """Return the request that waits to merge ``pull``, or else the last request for it, with its ``PinnedPull``.
 
-    After a push, the reason for which it stopped may be gone, so its stage is then ``NEW_COMMIT``.
+    The result is None if there is no request, or if the last one was cancelled. After a push, the reason for
+    which the merge stopped may be gone, so the stage is then reported as ``NEW_COMMIT``.
     """
-    found = [
+    candidates = [
         (request, pinned)
         for request in MERGE_REQUESTS.of(state).values()
         for pinned in request.pulls
         if pinned.pull == pull
     ]
-    if not found:
+    if not candidates:
         return None
-    request, pinned = max(found, key=lambda pair: (pair[1].stage is Stage.WAITING, pair[0].entry))
-    if pinned.stage is Stage.CANCELLED:
+    request, pinned = max(
+        candidates, key=lambda pair: (pair[1].stage is MergeStage.WAITING, pair[0].entry)
+    )
+    if pinned.stage is MergeStage.CANCELLED:
         return None
     if pinned.has_stopped and state.heads.get(pull, pinned.head) != pinned.head:
-        pinned = replace(pinned, stage=Stage.NEW_COMMIT)
+        pinned = replace(pinned, stage=MergeStage.NEW_COMMIT)
     return request, pinned

@@ -1,4 +1,7 @@
-"""The entries of plans, and the issues that people gave a role by command. Features register these tables."""
+"""The tables of the entries of plans, and of the issues that people gave a role by command.
+
+Features register these tables.
+"""
 
 from functools import partial
 
@@ -7,29 +10,34 @@ from bot.record.fact import EntriesRead, PlanEntry, PlanOrdering
 from bot.record.kind import Fact, kind
 from bot.record.link import Provenance
 from bot.state.model import State
-from bot.state.tables import FeatureTable, unless_newer
+from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 
 @dataclass(frozen=True, slots=True)
-class Entries:
-    """The work that the description ``text`` lists, in its order."""
+class PlanEntries:
+    """The entries of work that an item's description lists, in their order."""
 
     text: TextId
+    """The id of the description from which the entries were read."""
     entries: tuple[PlanEntry, ...]
     criteria: tuple[PlanEntry, ...] = ()
-    """The boxes that say when the work is finished."""
+    """The checkboxes that say when the work is finished."""
     order: tuple[PlanOrdering, ...] = ()
     by_bot: bool = False
-    """The issue was opened by a bot that is neither ecos nor a registered agent."""
+    """Whether the issue was opened by a bot that is neither ecos nor a registered agent."""
 
 
-def _move_items(items: tuple[IssueId, ...], old: IssueId, new: IssueId) -> tuple[IssueId, ...]:
+def _replace_transferred_item(
+    items: tuple[IssueId, ...], old: IssueId, new: IssueId
+) -> tuple[IssueId, ...]:
+    """Return ``items`` with ``old`` replaced by ``new``, or the same tuple if it does not contain ``old``."""
     return tuple(new if item == old else item for item in items) if old in items else items
 
 
-def _move_entries(known: Entries, old: IssueId, new: IssueId) -> Entries:
-    move = partial(_move_items, old=old, new=new)
+def _update_entries_after_transfer(stored: PlanEntries, old: IssueId, new: IssueId) -> PlanEntries:
+    """Return the entries with each reference to ``old`` replaced by ``new``, or the same object if there is none."""
+    move = partial(_replace_transferred_item, old=old, new=new)
     entries = tuple(
         replace(
             entry,
@@ -38,7 +46,7 @@ def _move_entries(known: Entries, old: IssueId, new: IssueId) -> Entries:
             cites=move(entry.cites),
             alternatives=tuple(map(move, entry.alternatives)),
         )
-        for entry in known.entries
+        for entry in stored.entries
     )
     order = tuple(
         replace(
@@ -46,78 +54,95 @@ def _move_entries(known: Entries, old: IssueId, new: IssueId) -> Entries:
             earlier=replace(ordering.earlier, items=move(ordering.earlier.items)),
             later=replace(ordering.later, items=move(ordering.later.items)),
         )
-        for ordering in known.order
+        for ordering in stored.order
     )
-    moved = replace(known, entries=entries, order=order)
-    return known if moved == known else moved
+    moved = replace(stored, entries=entries, order=order)
+    return stored if moved == stored else moved
 
 
-ENTRIES = FeatureTable("entries", IssueId, Entries, moved=_move_entries)
-OVERRULED = FeatureTable(
-    "overruled-order", IssueId, tuple[IssueId, ...], moved=_move_items, carried=unless_newer
+PLAN_ENTRIES = FeatureTable("entries", IssueId, PlanEntries, moved=_update_entries_after_transfer)
+OVERRULED_PREDECESSORS = FeatureTable(
+    "overruled-order",
+    IssueId,
+    tuple[IssueId, ...],
+    moved=_replace_transferred_item,
+    carried=prefer_new_item_row,
 )
-"""For an item, those that it need not wait for, whatever the order of a plan says."""
+"""For each item, the items that it need not wait for, whatever the order of a plan says."""
 
-Matches = tuple[tuple[int, IssueId], ...]
-
-
-def _move_matches(known: Matches, old: IssueId, new: IssueId) -> Matches:
-    moved = tuple((position, new if part == old else part) for position, part in known)
-    return known if moved == known else moved
+PartMatches = tuple[tuple[int, IssueId], ...]
 
 
-MATCHED = FeatureTable("matched-parts", IssueId, Matches, moved=_move_matches)
-"""For a plan, the parts whose title says what an entry says, each with the entry's position. The best come first.
+def _update_matches_after_transfer(matches: PartMatches, old: IssueId, new: IssueId) -> PartMatches:
+    moved = tuple((position, new if part == old else part) for position, part in matches)
+    return matches if moved == matches else moved
 
-Unlike an offset, a position stays right between a tick or a rewording and the next comparison.
+
+MATCHED_PARTS = FeatureTable(
+    "matched-parts", IssueId, PartMatches, moved=_update_matches_after_transfer
+)
+"""For each plan, the parts whose title matches the words of an entry, each with the entry's position.
+
+The best matches come first. Unlike an offset, a position stays right between a tick or a rewording and the
+next comparison.
 """
 
 
 @dataclass(frozen=True, slots=True)
-class ServedLine:
-    """``item`` was filed for the entry at ``start``. While it is being filed, it has only its ``key`` in the split."""
+class FiledLine:
+    """A line of a plan for which a split has filed an issue, or is filing one."""
 
     start: int
+    """The offset of the entry in the plan's description."""
     key: str = ""
+    """The key of the issue within the split. It alone identifies the issue while that is being filed."""
     item: IssueId | None = None
+    """The issue that was filed for the entry, or None while it is being filed."""
 
 
 @dataclass(frozen=True, slots=True)
-class Served:
-    """The entries of the description ``text`` for which a split filed issues."""
+class FiledLines:
+    """The entries of the plan description ``text`` for which a split has filed issues."""
 
     text: TextId
-    lines: tuple[ServedLine, ...]
+    lines: tuple[FiledLine, ...]
 
 
-def _served_moved(known: Served, item: IssueId, to: IssueId) -> Served:
-    lines = tuple(replace(one, item=to) if one.item == item else one for one in known.lines)
-    return known if lines == known.lines else Served(known.text, lines)
+def _update_filed_lines_after_transfer(
+    filed: FiledLines, item: IssueId, new_item: IssueId
+) -> FiledLines:
+    lines = tuple(
+        replace(line, item=new_item) if line.item == item else line for line in filed.lines
+    )
+    return filed if lines == filed.lines else FiledLines(filed.text, lines)
 
 
-SERVED = FeatureTable("served", IssueId, Served, moved=_served_moved)
-TRACKED = FeatureTable("tracked", IssueId, bool, whole=True, carried=unless_newer)
-"""The master issues that were made by ``/ecos track`` or a split, not by a file."""
-DIGESTS = FeatureTable("digests", IssueId, Instant, carried=unless_newer)
-"""When the next digest is due in a thread."""
+FILED_LINES = FeatureTable("served", IssueId, FiledLines, moved=_update_filed_lines_after_transfer)
+TRACKED_MASTERS = FeatureTable("tracked", IssueId, bool, whole=True, carried=prefer_new_item_row)
+"""The master issues that were made by ``/ecos track`` or by a split, rather than named in a configuration file."""
+DIGEST_DUE_TIMES = FeatureTable("digests", IssueId, Instant, carried=prefer_new_item_row)
+"""For each thread that gets a periodic digest, when the next digest is due."""
 
 
-def to_entries(fact: EntriesRead) -> Entries | None:
-    """Convert ``fact`` to its row of the table; ``None`` if the description lists nothing."""
+def convert_to_plan_entries(fact: EntriesRead) -> PlanEntries | None:
+    """Convert ``fact`` to its row of ``PLAN_ENTRIES``, or return None if the description lists nothing."""
     if fact.text is None or not (fact.entries or fact.criteria or fact.order):
         return None
-    return Entries(fact.text, fact.entries, fact.criteria, fact.order, fact.by_bot)
+    return PlanEntries(fact.text, fact.entries, fact.criteria, fact.order, fact.by_bot)
 
 
-def read(branch: State, fact: EntriesRead, index: Index) -> None:
-    if (entries := to_entries(fact)) is not None:
-        ENTRIES.put(branch, fact.item, entries, index)
+def store_plan_entries(branch: State, fact: EntriesRead, index: Index) -> None:
+    """Store the entries that were read from an item's description, or remove its row if it lists nothing."""
+    if (entries := convert_to_plan_entries(fact)) is not None:
+        PLAN_ENTRIES.put(branch, fact.item, entries, index)
     else:
-        ENTRIES.drop(branch, fact.item, index)
+        PLAN_ENTRIES.drop(branch, fact.item, index)
 
 
 @kind("tracking-changed")
 class TrackingChanged(Fact):
+    """The fact that somebody made ``item`` a tracked master issue, or stopped tracking it."""
+
     item: IssueId
     tracked: bool
     provenance: Provenance

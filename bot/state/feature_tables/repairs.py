@@ -1,4 +1,7 @@
-"""Which pull requests of agents need repair. ``features/claims/repairs`` writes the table."""
+"""The table of the repairs of agents' pull requests, with the rules for which ones need repair.
+
+``features/claims/repairs`` writes the table.
+"""
 
 from enum import StrEnum
 from sys import maxsize
@@ -7,39 +10,51 @@ from typing import NamedTuple
 from bot.frozen import dataclass
 from bot.record.text import Span
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.claims import CLAIMS, Holder, closed_by, closers
-from bot.state.feature_tables.joint_runs import MEMBERS, list_members, may_need_unmerged_work
-from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    Holder,
+    find_closing_items,
+    list_issues_closed_by,
+)
+from bot.state.feature_tables.joint_runs import (
+    JOINT_RUN_MEMBERS,
+    list_pull_members,
+    may_need_unmerged_work,
+)
+from bot.state.feature_tables.runs import Blame, blame_failure, list_failed_head_runs
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, ItemState, UserId
 
-MOST_REPAIRS = 3
-"""After so many that failed, a pull request waits until a person asks for another."""
+MAX_FAILED_REPAIRS = 3
+"""After this many failed repairs, a pull request waits until a person asks for another repair."""
 
 
 class Flaw(StrEnum):
+    """The kinds of problem for which a pull request needs repair."""
+
     FAILED = "checks-failed"
     CHANGES = "changes-requested"
     ASKED = "repair-requested"
     CONFLICTS = "conflicts"
     BASE_FIXED = "base-fixed"
-    """A check failed as it did on the base, which was fixed since. Merging the base should be enough."""
+    """A check failed as it did on the base branch, which has been fixed since. Merging the base should be enough."""
     DEPENDENCY_CHANGED = "dependency-changed"
-    """A pull request of its joint run that it was built on has a new commit. Its tests must run again."""
+    """The pull request was built on another one of its joint run, which has a new commit. Its tests must run again."""
 
 
-class Cause(NamedTuple):
-    """``key`` is the same for a check that fails again on the same commit."""
+class RepairCause(NamedTuple):
+    """One reason why a pull request needs repair."""
 
     key: str
+    """The identifier of the cause. It stays the same for a check that fails again on the same commit."""
     flaw: Flaw
     at: Instant
 
 
 @dataclass(frozen=True, slots=True)
-class Wish:
-    """The words after ``/ecos repair``, if they were written elsewhere than on the pull request."""
+class RepairInstruction:
+    """The words that somebody wrote after ``/ecos repair``, if they were written elsewhere than on the pull request."""
 
     by: Holder
     words: Span
@@ -47,23 +62,24 @@ class Wish:
 
 @dataclass(frozen=True, slots=True)
 class Request:
-    """The changes that a ``reviewer`` requested in ``review``, or else ``/ecos repair`` or a conflict.
-
-    ``heads``: it stands while the newest commit is one of these. Without any, no commit ends it.
-    ``written``: no commit up to then answers it. GitHub's time of the review, or the start of its repair.
-    """
+    """A request to change a pull request, which comes from a review, from ``/ecos repair`` or from a conflict."""
 
     key: str
     at: Instant
     heads: tuple[str, ...] = ()
+    """The request stays open while the newest commit is one of these. If there are none, no commit ends it."""
     reviewer: UserId | None = None
+    """The reviewer who requested the changes, if the request comes from a review."""
     review: CommentId | None = None
+    """The review in which the changes were requested, if any."""
     written: Instant = Instant(0)
-    wish: Wish | None = None
+    """No commit up to this time answers the request. It is GitHub's time of the review, or the start of its repair."""
+    wish: RepairInstruction | None = None
     by_agent: bool = False
 
     @property
     def flaw(self) -> Flaw:
+        """The kind of problem that the request is about."""
         if self.reviewer is not None:
             return Flaw.CHANGES
         if self.key.startswith(Flaw.DEPENDENCY_CHANGED):
@@ -72,82 +88,100 @@ class Request:
 
 
 @dataclass(frozen=True, slots=True)
-class Repair:
-    """``maker``: the agent that opened the pull request, named it in ``done``, or last took it; empty if none did.
-
-    ``verdicts``: for each reviewer, the rank of the newest one. ``handed``: the keys of the causes that the last repair
-    began with. ``answered``: those of failures that an agent called ``done`` for. ``approvers``: the people whose
-    newest verdict approves.
-    """
+class RepairState:
+    """The reviews, repair requests and repair attempts of one open pull request."""
 
     maker: str = ""
+    """The agent that opened the pull request, named it in ``done``, or last took it. It is empty if no agent did."""
     verdicts: tuple[tuple[UserId, int], ...] = ()
+    """For each reviewer, the rank of their newest verdict."""
     requests: tuple[Request, ...] = ()
     handed: tuple[str, ...] = ()
+    """The keys of the causes that the last repair began with."""
     answered: tuple[str, ...] = ()
+    """The keys of the failures for which an agent has called ``done``."""
     attempts: int = 0
     approvers: tuple[UserId, ...] = ()
+    """The people whose newest verdict approves the pull request."""
     excusable_after: str | None = None
-    """The commit at which the last repair began, if a new one that ends its causes takes it out of ``attempts``."""
+    """The commit at which the last repair began, if that repair can still be taken out of ``attempts``.
+
+    A new commit that ends the causes of the repair takes it out.
+    """
     failed_checks: tuple[int, ...] = ()
     """The workflows that failed when the repairs in ``attempts`` began."""
     resets: int = 0
     """How often ``attempts`` was reset since a person last asked for a repair."""
 
 
-UNKNOWN = Repair()
-REPAIRS = FeatureTable("repairs", IssueId, Repair)
-"""By open pull request."""
+EMPTY_REPAIR_STATE = RepairState()
+REPAIRS = FeatureTable("repairs", IssueId, RepairState)
+"""The repair state of each open pull request that has one."""
 
 
-def repair_of(pull: IssueId, state: State) -> Repair:
-    return REPAIRS.of(state).get(pull, UNKNOWN)
+def get_repair_state(pull: IssueId, state: State) -> RepairState:
+    """Return the repair state of ``pull``, or an empty one if none is stored."""
+    return REPAIRS.of(state).get(pull, EMPTY_REPAIR_STATE)
 
 
-def is_own_branch(pull: IssueId, state: State) -> bool:
-    """Whether ``pull`` is open, and known to be from a branch of its repository."""
+def is_open_same_repo_pull(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` is open, and is known to come from a branch of its own repository rather than a fork."""
     snapshot = state.items.get(pull)
     branches = BRANCHES.of(state).get(pull)
     return bool(snapshot and snapshot.is_open_pull and branches and branches.head)
 
 
-def is_agents(pull: IssueId, state: State) -> bool:
-    return bool(repair_of(pull, state).maker) and is_own_branch(pull, state)
+def is_agent_pull(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` is an open pull request of an agent, from a branch of its own repository."""
+    return bool(get_repair_state(pull, state).maker) and is_open_same_repo_pull(pull, state)
 
 
-def failures(pull: IssueId, state: State) -> list[Cause]:
-    """Return the failed checks that a push can repair. The others wait for CI, the base or a dependency."""
-    runs = [*failed_runs(pull, state)]
-    if runs and may_need_unmerged_work(pull, state):
+def list_repairable_failures(pull: IssueId, state: State) -> list[RepairCause]:
+    """List the failed checks of ``pull`` that a push can repair.
+
+    The other failures wait for CI, for the base branch or for a dependency.
+    """
+    failed_ci_runs = [*list_failed_head_runs(pull, state)]
+    if failed_ci_runs and may_need_unmerged_work(pull, state):
         return []
-    found = []
-    for run in runs:
+    repairable = []
+    for run in failed_ci_runs:
         blame = blame_failure(run)
-        check = f"{run.workflow}:{run.commit}"
+        check_key = f"{run.workflow}:{run.commit}"
         if blame is Blame.WORK:
-            found.append(Cause(f"run:{check}", Flaw.FAILED, run.at))
+            repairable.append(RepairCause(f"run:{check_key}", Flaw.FAILED, run.at))
         elif blame is Blame.BASE_FIXED and run.base_fix:
-            found.append(Cause(f"{Flaw.BASE_FIXED}:{check}", Flaw.BASE_FIXED, run.base_fix.at))
-    return found
+            repairable.append(
+                RepairCause(f"{Flaw.BASE_FIXED}:{check_key}", Flaw.BASE_FIXED, run.base_fix.at)
+            )
+    return repairable
 
 
-def causes(pull: IssueId, state: State) -> list[Cause]:
-    """Why ``pull`` needs repair; none if it does not."""
-    if not is_agents(pull, state):
+def list_repair_causes(pull: IssueId, state: State) -> list[RepairCause]:
+    """List the reasons why ``pull`` needs repair. The list is empty if it needs none, or is not an agent's
+    pull request.
+    """
+    if not is_agent_pull(pull, state):
         return []
-    answered = repair_of(pull, state).answered
-    unanswered = [cause for cause in failures(pull, state) if cause.key not in answered]
+    answered_keys = get_repair_state(pull, state).answered
+    unanswered = [
+        cause for cause in list_repairable_failures(pull, state) if cause.key not in answered_keys
+    ]
     requested = [
-        Cause(request.key, request.flaw, request.at) for request in open_requests(pull, state)
+        RepairCause(request.key, request.flaw, request.at)
+        for request in list_open_repair_requests(pull, state)
     ]
     return unanswered + requested
 
 
-def open_requests(pull: IssueId, state: State) -> list[Request]:
-    """Those that no commit has answered. In a joint run only a repair answers, since other issues push too."""
+def list_open_repair_requests(pull: IssueId, state: State) -> list[Request]:
+    """List the requests to change ``pull`` that no commit has answered yet.
+
+    In a joint run only a repair answers a request, since other issues push commits too.
+    """
     head = state.heads.get(pull)
-    requests = repair_of(pull, state).requests
-    is_joint = bool(requests and list_members(pull, state))
+    requests = get_repair_state(pull, state).requests
+    is_joint = bool(requests and list_pull_members(pull, state))
     return [
         request
         for request in requests
@@ -157,51 +191,69 @@ def open_requests(pull: IssueId, state: State) -> list[Request]:
     ]
 
 
-def flaws(pull: IssueId, state: State) -> list[str]:
-    return [*dict.fromkeys(cause.flaw.value for cause in causes(pull, state))]
+def list_flaw_names(pull: IssueId, state: State) -> list[str]:
+    """List the distinct kinds of problem for which ``pull`` needs repair, as values of ``Flaw``."""
+    return [*dict.fromkeys(cause.flaw.value for cause in list_repair_causes(pull, state))]
 
 
-def is_unrepaired(pull: IssueId, state: State) -> bool:
-    """Whether something that the last repair began with is left."""
-    return any(cause.key in repair_of(pull, state).handed for cause in causes(pull, state))
+def has_unrepaired_cause(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` still has one of the causes that its last repair began with."""
+    return any(
+        cause.key in get_repair_state(pull, state).handed
+        for cause in list_repair_causes(pull, state)
+    )
 
 
-def issue_of(pull: IssueId, state: State) -> IssueId | None:
-    """The one issue whose claim covers the repair, though ``pull`` may close several."""
-    maker = repair_of(pull, state).maker
+def find_issue_for_repair(pull: IssueId, state: State) -> IssueId | None:
+    """Return the one issue whose claim covers a repair of ``pull``, even if it closes several, or None if
+    there is none.
+    """
+    maker = get_repair_state(pull, state).maker
     claims = CLAIMS.of(state)
 
-    def order(item: IssueId) -> tuple[bool, int, bool, bool, IssueId]:
+    def compute_sort_key(item: IssueId) -> tuple[bool, int, bool, bool, IssueId]:
         claim = claims.get(item)
-        member = MEMBERS.of(state).get(item)
-        repairs = claim is not None and claim.repairs and claim.pull == pull
-        began = member.token if member and member.pull == pull else maxsize
-        return not repairs, began, not claim or claim.holder.agent != maker, not claim, item
+        member = JOINT_RUN_MEMBERS.of(state).get(item)
+        is_repairing = claim is not None and claim.is_repairing and claim.pull == pull
+        join_token = member.token if member and member.pull == pull else maxsize
+        return (
+            not is_repairing,
+            join_token,
+            not claim or claim.holder.agent != maker,
+            not claim,
+            item,
+        )
 
     issues = (
         item
-        for item in closed_by(pull, state)
+        for item in list_issues_closed_by(pull, state)
         if (issue := state.items.get(item)) and issue.kind is ItemKind.ISSUE
-        if issue.state is ItemState.OPEN and pull in closers(item, state)
+        if issue.state is ItemState.OPEN and pull in find_closing_items(item, state)
     )
-    return min(issues, key=order, default=None)
+    return min(issues, key=compute_sort_key, default=None)
 
 
-def pull_to_repair(item: IssueId, state: State) -> IssueId | None:
-    """The pull request whose repair a claim of ``item`` would be."""
-    for pull in sorted(closers(item, state)):
-        allowed = repair_of(pull, state).attempts < MOST_REPAIRS
-        if allowed and causes(pull, state) and issue_of(pull, state) == item:
+def find_pull_to_repair(item: IssueId, state: State) -> IssueId | None:
+    """Return the pull request that an agent would repair by claiming ``item``, or None if there is none."""
+    for pull in sorted(find_closing_items(item, state)):
+        has_attempts_left = get_repair_state(pull, state).attempts < MAX_FAILED_REPAIRS
+        if (
+            has_attempts_left
+            and list_repair_causes(pull, state)
+            and find_issue_for_repair(pull, state) == item
+        ):
             return pull
     return None
 
 
-def is_given_up(pull: IssueId, state: State) -> bool:
-    """Whether it still fails or has requests, and no agent has it or will get it."""
-    if not is_agents(pull, state) or (item := issue_of(pull, state)) is None:
+def is_repair_given_up(pull: IssueId, state: State) -> bool:
+    """Return whether an agent's ``pull`` still fails or has open requests, but no agent is repairing it or
+    will do so.
+    """
+    if not is_agent_pull(pull, state) or (item := find_issue_for_repair(pull, state)) is None:
         return False
-    if (claim := CLAIMS.of(state).get(item)) and claim.repairs:
+    if (claim := CLAIMS.of(state).get(item)) and claim.is_repairing:
         return False
-    if causes(pull, state):
-        return repair_of(pull, state).attempts >= MOST_REPAIRS
-    return bool(failures(pull, state))
+    if list_repair_causes(pull, state):
+        return get_repair_state(pull, state).attempts >= MAX_FAILED_REPAIRS
+    return bool(list_repairable_failures(pull, state))

@@ -1,45 +1,51 @@
-"""The issues that the operator asked to have run. ``features/claims/runs`` writes the table."""
+"""The table of the issues on which the operator has asked an agent to work. ``features/claims/runs`` writes it."""
 
 from functools import lru_cache
 
 from bot.frozen import dataclass
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import has_label
-from bot.state.feature_tables.claims import deciding_pull
+from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.text.skills import label_digest
 from bot.vocabulary import Instant, IssueId
 
-_label_digest = lru_cache(maxsize=1)(label_digest)
+_get_cached_label_digest = lru_cache(maxsize=1)(label_digest)
 
 
 @dataclass(frozen=True, slots=True)
 class RunRequest:
-    """It stands in for the policy's label, and ends when somebody removes that label."""
+    """The operator's request that an agent work on an issue.
+
+    It stands in for the label that the policy requires, and it ends when somebody removes that label.
+    """
 
     by: Actor
     profile: str = ""
-    """The only agent that may begin the work. Empty: any agent."""
+    """The only agent that may begin the work. If it is empty, any agent may."""
     despite_base: bool = False
-    """The base branch was known to fail, so the issue may be its fix. This ends with that failure."""
+    """Whether the base branch was known to fail, so that the issue may be its fix. This ends when that failure does."""
     at: Instant = Instant(0)
-    """When it was stored."""
+    """When the request was stored."""
 
 
 RUN_REQUESTS = FeatureTable("run_requests", IssueId, RunRequest)
-"""They do not move with a transfer, as approvals do not."""
+"""The request for each issue. Like an approval, a request does not move with a transferred issue."""
 
 
-def lacks_label(item: IssueId, state: State) -> bool:
-    """Whether the policy asks for a label that ``item`` does not have."""
+def lacks_required_label(item: IssueId, state: State) -> bool:
+    """Return whether the policy requires a label for work by agents that ``item`` does not have."""
     label = state.policy.agent_rules.label
-    return bool(label and not has_label(item, _label_digest(label), state))
+    return bool(label and not has_label(item, _get_cached_label_digest(label), state))
 
 
-def is_requested(item: IssueId, agent: str, state: State) -> bool:
-    """Whether ``agent`` needs no label for ``item``. Any agent may repair its pull request."""
+def is_run_requested(item: IssueId, agent: str, state: State) -> bool:
+    """Return whether a request lets ``agent`` work on ``item`` without the required label.
+
+    Even if the request names another agent, any agent may repair the issue's pull request.
+    """
     request = RUN_REQUESTS.of(state).get(item)
     if request is None:
         return False
-    return request.profile in ("", agent) or deciding_pull(item, state) is not None
+    return request.profile in ("", agent) or find_closing_pull(item, state) is not None

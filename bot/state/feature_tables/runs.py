@@ -1,4 +1,4 @@
-"""The newest results of CI, and whose fault a failure is. ``features/ci`` writes the table."""
+"""The table of the newest CI results, with the rule for what a failure is blamed on. ``features/ci`` writes it."""
 
 from enum import Enum, auto
 
@@ -8,64 +8,73 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, IssueId, RepoId
 
-RUNS = FeatureTable("runs", IssueId, tuple[RunSnapshot, ...])
-"""Pull request → the newest run of each workflow, check and status on its newest commit, sorted.
+CI_RUNS = FeatureTable("runs", IssueId, tuple[RunSnapshot, ...])
+"""For each pull request, the newest run of each workflow, check and status on its newest commit, sorted.
 
-The number 0, which no item has, stands for the repository. It holds the newest runs on the default branch, and recent
-ones on other commits, since the webhook about their pull request may come later.
+The number 0, which no item has, stands for the repository. Its row holds the newest runs on the default
+branch, and recent runs on other commits, since the webhook about their pull request may come later.
 """
 
 
 class Blame(Enum):
-    """Why a check of a pull request failed."""
+    """The possible causes of a failed check of a pull request."""
 
     WORK = auto()
-    """As far as ecos knows, because of the pull request's own change."""
+    """As far as ecos knows, the check failed because of the pull request's own change."""
     NOT_STARTED = auto()
     BASE_FAILS = auto()
     BASE_FIXED = auto()
-    """It failed on the base too, which has a newer commit that does not."""
+    """The check failed on the base branch too, and the base has a newer commit on which it does not fail."""
     BASE_PASSED = auto()
-    """It failed on the base too, and has passed there since on the same commit."""
+    """The check failed on the base branch too, and has passed there since on the same commit."""
     DEPENDENCY_UNMERGED = auto()
-    """It was built on a pull request of its joint run that CI cannot see yet."""
+    """The pull request was built on another one of its joint run, which CI cannot see yet."""
     DEPENDENCY_MERGED = auto()
-    """It began before that pull request was merged."""
+    """The check began before a pull request that this one was built on was merged."""
 
 
 @kind("run-observed")
 class RunObserved(Fact):
-    """``run`` is the newest of its workflow at ``item``: a pull request or, with the number 0, a repository."""
+    """The fact that ``run`` is the newest CI run of its workflow at ``item``."""
 
     item: IssueId
+    """A pull request or, with the number 0, a repository."""
     run: RunSnapshot
 
 
-def home(repo: RepoId) -> IssueId:
+def make_repository_item_id(repo: RepoId) -> IssueId:
+    """Return the made-up item, with the number 0, under which the CI runs of ``repo`` itself are stored."""
     return IssueId(repo, 0)
 
 
-def failing(state: State, item: IssueId) -> tuple[RunSnapshot, ...]:
-    """The newest runs that failed: of a pull request, or on the default branch of a repository (number 0)."""
-    known = RUNS.of(state).get(item, ())
-    return tuple(one for one in known if one.failed and (item.number or one.on_default))
+def list_latest_failed_runs(state: State, item: IssueId) -> tuple[RunSnapshot, ...]:
+    """Return the newest CI runs at ``item`` that failed.
+
+    ``item`` is a pull request or, with the number 0, a repository. For a repository, only runs on the default
+    branch count.
+    """
+    ci_runs = CI_RUNS.of(state).get(item, ())
+    return tuple(run for run in ci_runs if run.failed and (item.number or run.on_default))
 
 
-def head_runs(pull: IssueId, state: State) -> list[RunSnapshot]:
-    """Return the results on the newest commit of ``pull``, without ecos's own."""
+def list_head_runs(pull: IssueId, state: State) -> list[RunSnapshot]:
+    """List the CI results on the newest commit of ``pull``, without ecos's own check."""
     head = state.heads.get(pull)
-    runs = RUNS.of(state).get(pull, ())
+    runs = CI_RUNS.of(state).get(pull, ())
     return [run for run in runs if run.commit == head and run.kind is not RunKind.GATE]
 
 
-def failed_runs(pull: IssueId, state: State) -> list[RunSnapshot]:
-    """Return the failures on the newest commit of ``pull``, whoever is to blame."""
-    return [run for run in head_runs(pull, state) if run.failed]
+def list_failed_head_runs(pull: IssueId, state: State) -> list[RunSnapshot]:
+    """List the failed CI runs on the newest commit of ``pull``, whatever caused them to fail."""
+    return [run for run in list_head_runs(pull, state) if run.failed]
 
 
-def is_green(pull: IssueId, state: State) -> bool:
-    """Whether the newest commit of ``pull`` has results, and all passed. Checks that still run are not known."""
-    return bool(head_runs(pull, state)) and not failed_runs(pull, state)
+def has_passed_all_checks(pull: IssueId, state: State) -> bool:
+    """Return whether the newest commit of ``pull`` has CI results, and all of them passed.
+
+    Checks that are still running are not known, and so are not considered.
+    """
+    return bool(list_head_runs(pull, state)) and not list_failed_head_runs(pull, state)
 
 
 def needs_person_to_rerun(run: RunSnapshot) -> bool:
@@ -74,7 +83,7 @@ def needs_person_to_rerun(run: RunSnapshot) -> bool:
 
 
 def blame_failure(run: RunSnapshot) -> Blame:
-    """Decide why the failed ``run`` of a pull request failed. No other code decides that."""
+    """Return what caused the failed CI ``run`` of a pull request to fail. No other code decides that."""
     if not run.started:
         return Blame.NOT_STARTED
     if run.basis == FOREVER:

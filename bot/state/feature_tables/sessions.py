@@ -1,5 +1,7 @@
-"""What the log says about sessions. ``features/sessions`` writes this table; ``bot/features/sessions/yjs`` has their
-documents."""
+"""The table of what the log records about sessions, in which agents and people share notes on an issue.
+
+``features/sessions`` writes this table. ``bot/features/sessions/yjs`` has the documents of the sessions.
+"""
 
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
@@ -12,37 +14,42 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, TextId
 
-OPEN_FOR = Duration(90 * DAY)
-KEPT_FOR = Duration(90 * DAY)
-WARNED_FOR = Duration(14 * DAY)
-"""How long a session stays open, how long it is then kept, and how early ecos warns of each end."""
-NOTE_SIZE = 4_000
+SESSION_OPEN_DURATION = Duration(90 * DAY)
+"""How long a session stays open before it closes automatically."""
+CLOSED_SESSION_RETENTION = Duration(90 * DAY)
+"""How long a closed session is kept before it is deleted."""
+SESSION_WARNING_LEAD_TIME = Duration(14 * DAY)
+"""How long before a session closes, or is deleted, ecos warns of that."""
+MAX_NOTE_CHARACTERS = 4_000
 """The maximum length of a note, in characters."""
-MOST_LOGGED = 2_000
+MAX_LOGGED_NOTES = 2_000
 """The maximum number of logged notes in one session."""
-MOST_SESSIONS = 20
-"""The maximum per issue, closed sessions included."""
-MOST_REPLICAS = 100
-MOST_PARTICIPANTS = 200
-MOST_EDITORS = 1_000
-"""Yjs client ids of one participant in one session."""
-WARNING_SHARE = 0.8
-"""The share of a limit at which ecos warns."""
+MAX_SESSIONS_PER_ISSUE = 20
+"""The maximum number of sessions of one issue, including closed ones."""
+MAX_SESSION_REPLICAS = 100
+MAX_SESSION_PARTICIPANTS = 200
+MAX_EDITORS_PER_PARTICIPANT = 1_000
+"""The maximum number of Yjs client ids that one participant may have in one session."""
+LIMIT_WARNING_FRACTION = 0.8
+"""ecos warns when a session has used this fraction of a limit."""
 
 
 @dataclass(frozen=True, slots=True)
-class Logged:
-    """A note in the log. All notes of a strong session are logged, and so are notes from comments."""
+class LoggedNote:
+    """A note of a session that is stored in the log.
+
+    All notes of a session with the strong strategy are logged, and so are notes that come from comments.
+    """
 
     by: str
     at: Instant
     kind: NoteKind
     words: Span
 
-    def note(self, words: Callable[[TextId], str | None]) -> Note | None:
-        """The note with its text; ``None`` if the text was erased."""
+    def load_note(self, get_text: Callable[[TextId], str | None]) -> Note | None:
+        """Return the note with its text, which ``get_text`` looks up, or None if the text was erased."""
         span = self.words
-        text = words(self.words.text)
+        text = get_text(self.words.text)
         if text is None:
             return None
         text = text[span.start : span.end].encode(errors="replace").decode()
@@ -53,16 +60,17 @@ class Logged:
 
 @dataclass(frozen=True, slots=True)
 class Participant:
-    """``editors``: the Yjs client ids under which only this participant may write."""
+    """An agent or person who takes part in a session."""
 
     name: str
     since: Instant
     editors: tuple[int, ...] = ()
+    """The Yjs client ids under which only this participant may write."""
 
 
 @dataclass(frozen=True, slots=True)
-class Source:
-    """A restored session began as a copy of ``session``, as it was ``at`` a time."""
+class RestoreSource:
+    """The origin of a restored session: it began as a copy of ``session``, as that was at the time ``at``."""
 
     session: SessionId
     at: Instant
@@ -70,33 +78,39 @@ class Source:
 
 @dataclass(frozen=True, slots=True)
 class Session:
-    """``index``: the entry that opened the session. ``replicas``: the minimum number of copies that was asked for.
-
-    ``logged`` and ``erasures`` are append-only. ``closer`` is ``None`` if the session closed automatically. ``warned``:
-    its thread was warned of that.
-    """
+    """What the log records about one session of shared notes on an issue."""
 
     item: IssueId
     strategy: Strategy
     replicas: int
+    """The minimum number of copies that was asked for."""
     index: Index
+    """The index of the log entry that opened the session."""
     opened: Instant
     participants: tuple[Participant, ...] = ()
-    logged: tuple[Logged, ...] = ()
+    logged: tuple[LoggedNote, ...] = ()
+    """The notes that are stored in the log. Notes are only ever appended."""
     erasures: tuple[Erasure, ...] = ()
-    source: Source | None = None
+    """The erasures of the session's contents. They are only ever appended."""
+    source: RestoreSource | None = None
     closed: Instant | None = None
     closer: Holder | None = None
+    """Who closed the session, or None if it is open or closed automatically."""
     warned: bool = False
+    """Whether the session's thread was warned that the session will close automatically."""
 
     @property
-    def ends(self) -> Instant:
+    def ends_at(self) -> Instant:
         """When the session closes automatically or, once it is closed, when it is deleted."""
-        return Instant(self.opened + OPEN_FOR if self.closed is None else self.closed + KEPT_FOR)
+        return Instant(
+            self.opened + SESSION_OPEN_DURATION
+            if self.closed is None
+            else self.closed + CLOSED_SESSION_RETENTION
+        )
 
     def is_expired(self, now: Instant) -> bool:
         """Whether the session is due for deletion."""
-        return self.closed is not None and now >= self.ends
+        return self.closed is not None and now >= self.ends_at
 
 
 SESSIONS = FeatureTable(
@@ -109,50 +123,63 @@ SESSIONS = FeatureTable(
 
 
 @dataclass(frozen=True, slots=True)
-class Contents:
-    """One replica's copy of a session. ``notes``: oldest first. ``filled``: the used share of the size limit.
-
-    ``unheard``: how many replicas may have updates that this one lacks.
-    """
+class SessionContents:
+    """One replica's copy of the contents of a session."""
 
     notes: tuple[Note, ...] = ()
+    """The notes, oldest first."""
     pad: str = ""
     filled: float = 0.0
+    """The fraction of the size limit that is used."""
     unheard: int = 0
+    """How many replicas may have updates that this replica lacks."""
 
 
-def sessions_at(item: IssueId, state: State) -> list[tuple[SessionId, Session]]:
-    """The sessions of ``item``: open before closed, then newest first. The first is "the session of the issue"."""
-    found = [(name, one) for name, one in SESSIONS.of(state).items() if one.item == item]
-    return sorted(found, key=lambda pair: (pair[1].closed is not None, -pair[1].index, pair[0]))
+def list_item_sessions(item: IssueId, state: State) -> list[tuple[SessionId, Session]]:
+    """List the sessions of ``item`` with their ids: open ones before closed ones, and then the newest first.
+
+    The first one is what is called "the session of the issue".
+    """
+    sessions = [
+        (session_id, session)
+        for session_id, session in SESSIONS.of(state).items()
+        if session.item == item
+    ]
+    return sorted(sessions, key=lambda pair: (pair[1].closed is not None, -pair[1].index, pair[0]))
 
 
-def last_opened(
+def find_last_opened_session(
     sessions: Iterable[tuple[SessionId, Session]], until: Instant
 ) -> tuple[SessionId, Session] | None:
-    begun = (pair for pair in sessions if pair[1].opened <= until)
-    return max(begun, key=lambda pair: pair[1].index, default=None)
+    """Return the session that was opened last, at or before ``until``, with its id, or None if there is none."""
+    candidates = (pair for pair in sessions if pair[1].opened <= until)
+    return max(candidates, key=lambda pair: pair[1].index, default=None)
 
 
-def instant_in(words: str) -> Instant | None:
-    """A time in ISO 8601; UTC unless it names a zone."""
+def parse_iso_time(text: str) -> Instant | None:
+    """Parse a time in ISO 8601, or return None if ``text`` is not one. The time is in UTC unless it names a zone."""
     try:
-        time = datetime.fromisoformat(words.strip().upper())
+        time = datetime.fromisoformat(text.strip().upper())
     except ValueError:
         return None
     return Instant(round(time.replace(tzinfo=time.tzinfo or UTC).timestamp() * 1000))
 
 
-def logged_notes(
-    logged: Iterable[Logged], words: Callable[[TextId], str | None]
+def load_logged_notes(
+    logged: Iterable[LoggedNote], get_text: Callable[[TextId], str | None]
 ) -> tuple[Note, ...]:
-    return tuple(filter(None, (one.note(words) for one in logged)))
+    """Return the ``logged`` notes with their texts, leaving out those whose text was erased."""
+    return tuple(filter(None, (logged_note.load_note(get_text) for logged_note in logged)))
 
 
-def task_name(text: str) -> str:
+def normalize_task_name(text: str) -> str:
     return " ".join(text.casefold().split())
 
 
-def board(notes: Iterable[Note]) -> list[Note]:
-    """The last note about each task, in the order in which the tasks were added."""
-    return [*{task_name(one.text): one for one in notes if one.kind in TASK_KINDS}.values()]
+def build_task_board(notes: Iterable[Note]) -> list[Note]:
+    """Return the last note about each task, in the order in which the tasks were added."""
+    return [
+        *{
+            normalize_task_name(note.text): note for note in notes if note.kind in TASK_KINDS
+        }.values()
+    ]

@@ -1,21 +1,26 @@
-"""Until when ecos writes nothing in a thread, according to the tables of features."""
+"""Determines until when ecos must write nothing in a thread, according to the tables that features register."""
 
 from bot.registry import Registry
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Instant, IssueId
 
-SILENCES = Registry[FeatureTable[IssueId, Instant]]()
+SILENCE_TABLES = Registry[FeatureTable[IssueId, Instant]]()
+"""The feature tables that can silence a thread. Each maps an item to the time at which the silence ends."""
 
 
-def silent_until(item: IssueId, state: State) -> Instant:
-    """When ecos may write in the thread of ``item`` again; 0 if nothing silences it."""
-    ends = (table.of(state).get(item, Instant(0)) for table in SILENCES.rows)
-    return max(ends, default=Instant(0))
+def get_silence_end(item: IssueId, state: State) -> Instant:
+    """Return when ecos may write in the thread of ``item`` again, or 0 if nothing silences it."""
+    end_times = (table.of(state).get(item, Instant(0)) for table in SILENCE_TABLES.rows)
+    return max(end_times, default=Instant(0))
 
 
-def changed(before: State, after: State) -> frozenset[IssueId]:
-    """The items of a slice whose :func:`silent_until` may have changed."""
+def find_items_with_changed_silence(before: State, after: State) -> frozenset[IssueId]:
+    """Return the items whose :func:`get_silence_end` may differ between the slice ``before`` and its branch
+    ``after``.
+    """
     if before.tables is after.tables:
         return frozenset()
-    return frozenset(item for table in SILENCES.rows for item in table.changed(before, after))
+    return frozenset(
+        item for table in SILENCE_TABLES.rows for item in table.find_changed_keys(before, after)
+    )

@@ -1,16 +1,18 @@
-"""What language models used on one day: crews of all features share one budget."""
+"""Tracks how much language models have used on one day. The crews of all features share one daily budget."""
 
 from bot.record.draft import Spent
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant
 
 
-def spent_today(state: State, now: Instant) -> Spent:
-    """What language models used on the day (UTC) of ``now``."""
+def get_model_usage_today(state: State, now: Instant) -> Spent:
+    """Return what language models have used on the day (UTC) of ``now``."""
     day, spent = state.spent
     return spent if day == now // DAY else Spent()
 
 
-def spend(branch: State, spent: Spent, booked: Spent, now: Instant) -> None:
-    """Count ``spent`` in place of what was ``booked`` for it today."""
-    branch.spent = (now // DAY, spent_today(branch, now).less(booked) + spent)
+def record_model_usage(branch: State, spent: Spent, booked: Spent, now: Instant) -> None:
+    """Add ``spent`` to today's usage of language models, in place of the amount that was ``booked`` for it in
+    advance.
+    """
+    branch.spent = (now // DAY, get_model_usage_today(branch, now).less(booked) + spent)

@@ -1,4 +1,4 @@
-"""Dependencies that a pull request need not wait for. ``features/checks`` writes the table."""
+"""The table of the dependencies that a pull request need not wait for. ``features/checks`` writes it."""
 
 from bot.frozen import dataclass, replace
 from bot.record.link import Provenance
@@ -9,26 +9,34 @@ from bot.vocabulary import Instant, IssueId, TextId
 
 @dataclass(frozen=True, slots=True)
 class Waiver:
-    """Somebody with the right to merge lets a pull request merge before ``targets``. ``reason``: in their words.
-
-    ``body``: the description at that time. Until it changes, its dependency lines that name no item are ignored.
+    """The permission, given by somebody with the right to merge, to merge a pull request before some of its
+    dependencies.
     """
 
     targets: tuple[IssueId, ...]
+    """The dependencies that the pull request need not wait for."""
     by: Provenance
     at: Instant
     reason: Span | None = None
+    """The reason, in the words of the person who gave the waiver."""
     body: TextId | None = None
+    """The pull request's description at the time of the waiver.
 
-    def covers(self, target: IssueId, since: Instant) -> bool:
-        """Whether the waiver covers a dependency on ``target`` that began at ``since``."""
+    Until the description changes, its dependency lines that name no item are ignored.
+    """
+
+    def covers_dependency(self, target: IssueId, since: Instant) -> bool:
+        """Return whether the waiver covers a dependency on ``target`` that began at ``since``."""
         return target in self.targets and since <= self.at
 
 
-def _moved(waiver: Waiver, item: IssueId, to: IssueId) -> Waiver:
+def _update_waiver_after_transfer(waiver: Waiver, item: IssueId, new_item: IssueId) -> Waiver:
+    """Return ``waiver`` with the transferred ``item`` replaced by ``new_item`` among its targets."""
     if item not in waiver.targets:
         return waiver
-    return replace(waiver, targets=tuple(to if one == item else one for one in waiver.targets))
+    return replace(
+        waiver, targets=tuple(new_item if target == item else target for target in waiver.targets)
+    )
 
 
-WAIVED = FeatureTable("waived", IssueId, Waiver, moved=_moved)
+WAIVERS = FeatureTable("waived", IssueId, Waiver, moved=_update_waiver_after_transfer)

@@ -1,1 +1,1 @@
-"""How one committed entry changes the state. ``evolve`` is the entry point."""
+"""The fold, which applies one committed log entry to the state. The module ``evolve`` is the entry point."""

@@ -1,7 +1,7 @@
-"""The current and former names of repositories, and the data kept for an unreachable repository until it returns.
+"""Maintains the current and former names of repositories, and retains data of a removed repository until it returns.
 
-Links from texts are found again when the texts are read again. Commands about links are in none of these texts, so
-their effects are kept. All of this data is bounded.
+Links from texts are found again when the texts are read again. Commands about links are in none of these
+texts, so their effects are retained. All of this data is bounded.
 """
 
 from bot.frozen import replace
@@ -12,29 +12,33 @@ from bot.state import graph
 from bot.state.model import LinkRecord, State
 from bot.vocabulary import Index, RepoId, RepoName, TextId
 
-NAMES = 16
+MAX_FORMER_NAMES = 16
 """How many former names of one repository are kept."""
-MOST = 1_000
-"""How many links, and how many names, are kept of repositories that are out of reach."""
+MAX_RETAINED_ROWS = 1_000
+"""How many links, and how many names, are retained of repositories that were removed and may return."""
 
 
-def call(branch: State, repository: RepositorySnapshot, other: RepoName | None) -> None:
-    """Give ``repository`` its current name, even if another repository had it. Its former names, including ``other``,
-    resolve to it until another repository takes them.
+def assign_repository_name(
+    branch: State, repository: RepositorySnapshot, former_name: RepoName | None
+) -> None:
+    """Register the current name of ``repository``, even if another repository had that name.
+
+    The repository's former names, including ``former_name``, resolve to it until another repository takes
+    them.
     """
     name = repository.name.folded()
     repo = repository.id
-    bearer = branch.names.get(name)
-    former_holder = other is None or branch.former.get(other.folded())
-    if bearer == repo and former_holder in (True, repo) and name not in branch.former:
+    current_holder = branch.names.get(name)
+    former_holder = former_name is None or branch.former.get(former_name.folded())
+    if current_holder == repo and former_holder in (True, repo) and name not in branch.former:
         return  # Both names are registered already.
-    if bearer is not None and bearer != repo:
-        _distrust(branch, name)
-    old_names = _borne(branch, repo)
-    if other is not None:
-        old_names.add(other.folded())
+    if current_holder is not None and current_holder != repo:
+        _remove_from_trust_groups(branch, name)
+    old_names = _find_current_names(branch, repo)
+    if former_name is not None:
+        old_names.add(former_name.folded())
     if branch.names.get(name) != repo:
-        _unname(branch, repo)
+        _release_current_name(branch, repo)
         branch.names = branch.names.set(name, repo)
     if name in branch.former:
         branch.former = branch.former.delete(name)
@@ -42,105 +46,142 @@ def call(branch: State, repository: RepositorySnapshot, other: RepoName | None) 
         if old_name not in branch.names:
             branch.former = branch.former.set(old_name, repo)
     former_names = sorted(old_name for old_name, holder in branch.former.items() if holder == repo)
-    for old_name in former_names[NAMES:]:
+    for old_name in former_names[MAX_FORMER_NAMES:]:
         branch.former = branch.former.delete(old_name)
 
 
-def entrust(branch: State, policy: Policy) -> None:
-    """Apply ``policy``. Its trust groups keep their repositories, even if another one gets such a name later."""
+def apply_policy(branch: State, policy: Policy) -> None:
+    """Store ``policy`` in the state, with the names in its trust groups updated to today's names.
+
+    So a trust group keeps its repositories, even if another repository gets one of their old names later.
+    """
     groups = (tuple(_follow_rename(branch, name) for name in group) for group in policy.trust)
     branch.policy = replace(policy, trust=tuple(groups)) if policy.trust else policy
 
 
 def _follow_rename(branch: State, name: RepoName) -> RepoName:
-    """Return today's name of a trusted repository, or a pattern with today's login of its owner."""
-    if known := branch.meant(name):
-        return known.snapshot.name
+    """Return today's name of the trusted repository ``name``. For a pattern, return it with today's login of
+    its owner.
+    """
+    if repository := branch.resolve_repository_name(name):
+        return repository.snapshot.name
     if "*" in name.name or "?" in name.name:
         accounts = branch.installations.values()
-        logins = {account.login for account in accounts if account.called(name.owner)}
+        logins = {account.login for account in accounts if account.has_or_had_login(name.owner)}
         if len(logins) == 1:
             return RepoName(logins.pop(), name.name)
     return name
 
 
-def _distrust(branch: State, name: RepoName) -> None:
+def _remove_from_trust_groups(branch: State, name: RepoName) -> None:
     """Remove ``name`` from all trust groups, so that the next repository with this name is not trusted."""
-    groups = (tuple(one for one in group if one.folded() != name) for group in branch.policy.trust)
+    groups = (
+        tuple(member for member in group if member.folded() != name)
+        for group in branch.policy.trust
+    )
     branch.policy = replace(branch.policy, trust=tuple(groups))
 
 
-def keep(branch: State, repo: RepoId) -> None:
-    """Before ``repo`` is removed, keep its names and the effects of commands on its links: it may return."""
-    for name in _borne(branch, repo):
+def retain_repository_data(branch: State, repo: RepoId) -> None:
+    """Retain the names of ``repo`` and the effects of commands on its links, since it may return.
+
+    Call this before the repository is removed.
+    """
+    for name in _find_current_names(branch, repo):
         branch.former = branch.former.set(name, repo)
-    _unname(branch, repo)
-    lost = [name for name, one in branch.former.items() if one not in branch.repositories]
-    if len(lost) > MOST:
-        for name in lost:
+    _release_current_name(branch, repo)
+    orphaned_names = [
+        name for name, holder in branch.former.items() if holder not in branch.repositories
+    ]
+    if len(orphaned_names) > MAX_RETAINED_ROWS:
+        for name in orphaned_names:
             branch.former = branch.former.delete(name)
     for link, record in [*branch.links.items()]:
-        if repo in (link.source.repo, link.target.repo) and (kept := _declared(record)) is not None:
-            branch.away = branch.away.set(link, kept)
-    for link in sorted(branch.away, key=lambda link: (branch.away[link].since, link))[:-MOST]:
+        if (
+            repo in (link.source.repo, link.target.repo)
+            and (retained := _extract_data_to_retain(record)) is not None
+        ):
+            branch.away = branch.away.set(link, retained)
+    for link in sorted(branch.away, key=lambda link: (branch.away[link].began_at, link))[
+        :-MAX_RETAINED_ROWS
+    ]:
         branch.away = branch.away.delete(link)
 
 
-def forget(branch: State, repo: RepoId) -> None:
-    """Drop all that is kept for ``repo``, which will not return."""
-    _unname(branch, repo)
-    for name in [name for name, one in branch.former.items() if one == repo]:
+def discard_repository_data(branch: State, repo: RepoId) -> None:
+    """Drop the names and the retained links of ``repo``, which will not return."""
+    _release_current_name(branch, repo)
+    for name in [name for name, holder in branch.former.items() if holder == repo]:
         branch.former = branch.former.delete(name)
     for link in [*branch.away]:
         if repo in (link.source.repo, link.target.repo):
             branch.away = branch.away.delete(link)
 
 
-def restore(branch: State, link: Link, index: Index) -> None:
-    """Restore the kept data of ``link``, whose ends are both known again: which texts are overruled, and the state of
-    ecos's own relation on GitHub. Declared links are restored by facts of their own.
+def restore_retained_link(branch: State, link: Link, index: Index) -> None:
+    """Restore the retained data of ``link``, whose ends are both known again.
 
-    An overruled text is identified by its origin, since it is read again with its repository. A text that has not been
-    read again yet stays overruled.
+    That data says which texts are overruled, and gives the state of ecos's own relation on GitHub. Declared
+    links are restored by facts of their own.
+
+    An overruled text is identified by its origin, since it is read again with its repository. A text that has
+    not been read again yet stays overruled.
     """
-    kept = branch.away.get(link)
-    if kept is None:
+    retained = branch.away.get(link)
+    if retained is None:
         return
-    record = branch.links.get(link, graph.NO_RECORD)
+    record = branch.links.get(link, graph.EMPTY_LINK_RECORD)
     native = record.native
-    if native.by is None and kept.native.by is None and native.heard_at <= kept.native.heard_at:
-        native = kept.native
+    if (
+        native.by is None
+        and retained.native.by is None
+        and native.heard_at <= retained.native.heard_at
+    ):
+        native = retained.native
         if native.declined is not None:
-            native = replace(native, declined=_now(native.declined, kept, record))
-    declined = tuple(sorted({*record.declined, *_now(kept.declined, kept, record)}))
-    graph.put(branch, link, record, replace(record, declined=declined, native=native), index)
-    here = {proof.origin for proof in record.proofs}
-    rest = tuple(proof for proof in kept.proofs if proof.origin not in here)
+            native = replace(
+                native, declined=_map_to_current_texts(native.declined, retained, record)
+            )
+    declined = tuple(
+        sorted({*record.declined, *_map_to_current_texts(retained.declined, retained, record)})
+    )
+    graph.store_link_record(
+        branch, link, record, replace(record, declined=declined, native=native), index
+    )
+    reread_origins = {proof.origin for proof in record.proofs}
+    unread_proofs = tuple(proof for proof in retained.proofs if proof.origin not in reread_origins)
     branch.away = branch.away.delete(link)
-    if rest:
-        left = LinkRecord(rest, declined=graph.proving(kept.declined, rest))
-        branch.away = branch.away.set(link, left)
+    if unread_proofs:
+        remaining_record = LinkRecord(
+            unread_proofs, declined=graph.filter_proving_texts(retained.declined, unread_proofs)
+        )
+        branch.away = branch.away.set(link, remaining_record)
 
 
-def _declared(record: LinkRecord) -> LinkRecord | None:
-    """The part of ``record`` that reading the texts again cannot rebuild, with its overruled proofs."""
-    overruled = {*record.declined, *(record.native.declined or ())}
-    proofs = tuple(proof for proof in record.proofs if proof.words.text in overruled)
-    kept = replace(record, proofs=proofs, unlabelled=None)
-    return None if kept == LinkRecord() else kept
+def _extract_data_to_retain(record: LinkRecord) -> LinkRecord | None:
+    """Return the part of ``record`` that reading the texts again cannot rebuild, with its overruled proofs.
+
+    The result is None if there is no such part.
+    """
+    overruled_texts = {*record.declined, *(record.native.declined or ())}
+    proofs = tuple(proof for proof in record.proofs if proof.words.text in overruled_texts)
+    retained = replace(record, proofs=proofs, unlabelled=None)
+    return None if retained == LinkRecord() else retained
 
 
-def _now(texts: tuple[TextId, ...], kept: LinkRecord, record: LinkRecord) -> tuple[TextId, ...]:
-    """The texts of ``record`` that now have the origins which ``texts`` had in ``kept``."""
-    places = {proof.origin for proof in kept.proofs if proof.words.text in texts}
-    return tuple(sorted({proof.words.text for proof in record.proofs if proof.origin in places}))
+def _map_to_current_texts(
+    texts: tuple[TextId, ...], retained: LinkRecord, record: LinkRecord
+) -> tuple[TextId, ...]:
+    """Return the texts of ``record`` that are now at the origins at which ``texts`` were in the ``retained`` record."""
+    origins = {proof.origin for proof in retained.proofs if proof.words.text in texts}
+    return tuple(sorted({proof.words.text for proof in record.proofs if proof.origin in origins}))
 
 
-def _borne(branch: State, repo: RepoId) -> set[RepoName]:
-    return {name for name, one in branch.names.items() if one == repo}
+def _find_current_names(branch: State, repo: RepoId) -> set[RepoName]:
+    return {name for name, holder in branch.names.items() if holder == repo}
 
 
-def _unname(branch: State, repo: RepoId) -> None:
-    """Take the name from ``repo``, so that another repository can have it."""
-    for name in _borne(branch, repo):
+def _release_current_name(branch: State, repo: RepoId) -> None:
+    """Remove the current name of ``repo`` from the state, so that another repository can have it."""
+    for name in _find_current_names(branch, repo):
         branch.names = branch.names.delete(name)

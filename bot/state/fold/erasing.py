@@ -1,6 +1,7 @@
-"""Tracks the texts to erase because their place is gone, until an ``Erased`` entry confirms the erasure.
+"""Tracks the texts that must be erased because their place is gone, until an ``Erased`` entry confirms the erasure.
 
-The fold never reads texts. It stores their places, so that the next leader can finish what the last one left undone.
+The fold never reads texts. It stores their places, so that the next leader can finish what the last one left
+undone.
 """
 
 from collections.abc import Iterator
@@ -19,111 +20,133 @@ from bot.record.listed import PageListed
 from bot.record.payload import Erased
 from bot.record.text import CREW, Place
 from bot.state.model import State
-from bot.state.pending import DueErasure, Waiting
+from bot.state.pending import DueErasure, WaitingCause
 from bot.vocabulary import Index, IssueId, Visibility
 
-_REMOVING = frozenset((ItemRemoved, RepositoryRemoved, InstallationRemoved))
-"""The facts that remove texts. ``EvidenceStated`` for a deleted comment does so too."""
+_TEXT_REMOVING_FACTS = frozenset((ItemRemoved, RepositoryRemoved, InstallationRemoved))
+"""The types of fact that remove texts. ``EvidenceStated`` for a deleted comment does so too."""
 
 
-def schedule(branch: State, fact: Fact, cause: str, index: Index) -> None:
-    """Note which texts must be erased because of ``fact``. Call it before the fact is folded.
+def schedule_erasure_for_fact(branch: State, fact: Fact, cause: str, index: Index) -> None:
+    """Record which texts must be erased because of ``fact``. Call it before the fact is folded.
 
     A repository may return, so texts that arrived after the webhook about its removal are kept.
     """
-    deleted = type(fact) is EvidenceStated and fact.at == GONE
-    if not deleted and type(fact) not in _REMOVING:
+    is_deleted_text = type(fact) is EvidenceStated and fact.at == GONE
+    if not is_deleted_text and type(fact) not in _TEXT_REMOVING_FACTS:
         return
-    for place, why in _gone(branch, fact):
+    for place, reason in _find_removed_places(branch, fact):
         waiting = branch.waiting.get(cause)
         upto = index if place.number or waiting is None else waiting.received
-        branch.erasing = branch.erasing.set(place, DueErasure(upto, cause, why))
-        for copy in dependent_places(branch, place):
-            branch.erasing = branch.erasing.set(copy, DueErasure(index, cause, why))
-            branch.briefed = branch.briefed.delete(IssueId(copy.repo, copy.number))
+        branch.erasing = branch.erasing.set(place, DueErasure(upto, cause, reason))
+        for crew_place in list_dependent_crew_places(branch, place):
+            branch.erasing = branch.erasing.set(crew_place, DueErasure(index, cause, reason))
+            branch.briefed = branch.briefed.delete(IssueId(crew_place.repo, crew_place.number))
 
 
-def schedule_ignored(branch: State, waiting: Waiting, cause: str) -> None:
-    """Schedule erasure for a late webhook of a removed repository, unless ecos still follows it as a public one."""
+def schedule_erasure_for_ignored_webhook(branch: State, waiting: WaitingCause, cause: str) -> None:
+    """Schedule the erasure of the texts that a late webhook of a removed repository brought.
+
+    Nothing is erased if ecos still follows the repository as a public one.
+    """
     assert waiting.repo is not None
     place = Place(waiting.repo)
-    known = branch.repositories.get(waiting.repo)
-    if known is None or known.snapshot.visibility is not Visibility.PUBLIC:
-        noted = branch.erasing.get(place)
-        upto = max(waiting.received, noted.upto) if noted else waiting.received
+    repository = branch.repositories.get(waiting.repo)
+    if repository is None or repository.snapshot.visibility is not Visibility.PUBLIC:
+        scheduled = branch.erasing.get(place)
+        upto = max(waiting.received, scheduled.upto) if scheduled else waiting.received
         branch.erasing = branch.erasing.set(
             place, DueErasure(upto, cause, "the repository is gone")
         )
 
 
-def dependent_places(state: State, gone: Place) -> list[Place]:
-    """The places of crews' inputs and outputs that are based on texts at ``gone``. Comments are not tracked."""
+def list_dependent_crew_places(state: State, removed_place: Place) -> list[Place]:
+    """List the places of crews' inputs and outputs that are based on texts at ``removed_place``.
+
+    Single comments are not tracked as sources.
+    """
     return [
         Place(target.repo, target.number, CREW)
-        for target, others in state.briefed.items()
-        if any(gone.holds(Place(one.repo, one.number)) for one in others)
+        for target, source_items in state.briefed.items()
+        if any(removed_place.holds(Place(source.repo, source.number)) for source in source_items)
     ]
 
 
-def schedule_late(branch: State, inbound: Inbound, cause: str, index: Index) -> None:
-    """Schedule erasure for a text that arrives after its place is gone: a webhook for a deleted comment, or a crew's
-    report on items that were removed meanwhile.
+def schedule_erasure_for_late_texts(
+    branch: State, inbound: Inbound, cause: str, index: Index
+) -> None:
+    """Schedule the erasure of the texts in ``inbound`` that arrive after their place is gone.
+
+    Such a text comes with a webhook for a deleted comment, or with a crew's report on items that were removed
+    meanwhile.
     """
     match inbound:
         case CommentWritten():
-            schedule_words(branch, Origin(inbound.item.id, inbound.comment.id), cause, index)
+            schedule_erasure_if_comment_deleted(
+                branch, Origin(inbound.item.id, inbound.comment.id), cause, index
+            )
         case PageListed():
-            for one in inbound.texts:
-                schedule_words(branch, one.origin, cause, index)
+            for text in inbound.texts:
+                schedule_erasure_if_comment_deleted(branch, text.origin, cause, index)
         case CrewInbound():
-            _schedule_report(branch, inbound, cause, index)
+            _track_crew_report_sources(branch, inbound, cause, index)
         case _:
             pass
 
 
-def schedule_words(branch: State, origin: Origin, cause: str, index: Index) -> None:
-    """If a comment was deleted before the webhook with its text arrived, note that the text must be erased."""
-    known = branch.statements.get(origin)
-    if known is not None and known.at == GONE:
+def schedule_erasure_if_comment_deleted(
+    branch: State, origin: Origin, cause: str, index: Index
+) -> None:
+    """Schedule the erasure of the text at ``origin`` if its comment was deleted before the webhook with the
+    text arrived.
+    """
+    statement = branch.statements.get(origin)
+    if statement is not None and statement.at == GONE:
         erasure = DueErasure(index, cause, "the comment was deleted")
-        branch.erasing = branch.erasing.set(place_at(origin), erasure)
+        branch.erasing = branch.erasing.set(convert_origin_to_place(origin), erasure)
 
 
-def _schedule_report(branch: State, inbound: CrewInbound, cause: str, index: Index) -> None:
-    """Store whose texts the crew was given. If one of these items is gone, the crew's texts must be erased at once."""
+def _track_crew_report_sources(
+    branch: State, inbound: CrewInbound, cause: str, index: Index
+) -> None:
+    """Store the items whose texts a crew was given. If one of them is gone, schedule the erasure of the
+    crew's texts.
+    """
     target = inbound.item
-    briefed = branch.briefed.get(inbound.item)
+    source_items = branch.briefed.get(inbound.item)
     if inbound.described_items is not None:
-        briefed = tuple(sorted({*(briefed or ()), *inbound.described_items} - {target}))
-        branch.briefed = branch.briefed.set(target, briefed)
-    if briefed is None or any(one not in branch.items for one in briefed):
+        source_items = tuple(sorted({*(source_items or ()), *inbound.described_items} - {target}))
+        branch.briefed = branch.briefed.set(target, source_items)
+    if source_items is None or any(source not in branch.items for source in source_items):
         place = Place(target.repo, target.number, CREW)
         branch.erasing = branch.erasing.set(
             place, DueErasure(index, cause, "what it tells of is gone")
         )
-        if briefed is not None:
+        if source_items is not None:
             branch.briefed = branch.briefed.delete(target)
 
 
-def settle(branch: State, erased: Erased, key: str) -> None:
-    """Stop tracking the place of ``erased``, unless texts are left there or another cause scheduled it again."""
+def complete_erasure(branch: State, erased: Erased, key: str) -> None:
+    """Stop tracking the place that was ``erased``, unless texts are left there or another cause scheduled it again."""
     place = erased.place
     if place is None or erased.rest:
         return
-    known = branch.erasing.get(place)
-    if known is not None and known.cause == key:
+    scheduled = branch.erasing.get(place)
+    if scheduled is not None and scheduled.cause == key:
         branch.erasing = branch.erasing.delete(place)
 
 
-def place_at(origin: Origin) -> Place:
+def convert_origin_to_place(origin: Origin) -> Place:
+    """Return the place in the side table of the text at ``origin``."""
     return Place(origin.item.repo, origin.item.number, origin.comment)
 
 
-def _gone(state: State, fact: Fact) -> Iterator[tuple[Place, str]]:
+def _find_removed_places(state: State, fact: Fact) -> Iterator[tuple[Place, str]]:
+    """Yield each place that ``fact`` removes, with the reason in words."""
     match fact:
         case EvidenceStated(origin):
             if origin.comment:
-                yield place_at(origin), "the comment was deleted"
+                yield convert_origin_to_place(origin), "the comment was deleted"
         case ItemRemoved(item, None):
             yield Place(item.repo, item.number), "the item was deleted"
         case ItemRemoved(item):
@@ -131,8 +154,8 @@ def _gone(state: State, fact: Fact) -> Iterator[tuple[Place, str]]:
         case RepositoryRemoved(repo):
             yield Place(repo), "the repository is gone"
         case InstallationRemoved(installation):
-            for repo, known in state.repositories.items():
-                if known.installation == installation:
+            for repo, repository in state.repositories.items():
+                if repository.installation == installation:
                     yield Place(repo), "ecos was uninstalled"
         case _:
             pass

@@ -1,8 +1,8 @@
-"""The fold: takes one committed entry and returns the next state. Every replica and every replay uses it.
+"""The fold, which takes one committed log entry and returns the next state. Every replica and every replay uses it.
 
-A decision has no effect if something that it is based on changed meanwhile; it is then made again. A second decision
-for the same cause has no effect either. Only this fold may stop a replica: an entry that it cannot read is a broken
-invariant.
+A decision has no effect if something that it is based on changed meanwhile, and it is then made again. A
+second decision for the same cause has no effect either. Only this fold may stop a replica: an entry that it
+cannot read is a broken invariant.
 """
 
 from collections.abc import Iterable
@@ -50,131 +50,152 @@ from bot.record.payload import (
 from bot.state import deliveries, graph, keys
 from bot.state.fold import away, erasing, facts, outbox
 from bot.state.model import State
-from bot.state.pending import Waiting
+from bot.state.pending import WaitingCause
 from bot.vocabulary import Index, Instant, RepoId
 
 FOLD_VERSION = 9
-"""Raise it when the same log folds to another state than before; snapshots of another version are not used."""
+"""The version of the fold's rules. Snapshots of another version are not used.
 
-_RECEIVED = codec.kind_of(Received)
-_DECIDED = codec.kind_of(Decided)
+Raise it whenever the same log would fold to a different state than before.
+"""
 
-
-def evolve(state: State, committed: Committed) -> State:
-    """The state after ``committed``. Invariant: entries come in index order without gaps."""
-    return fold(state, committed, codec.decode(committed.entry) if committed.first else None)
+_RECEIVED_KIND = codec.kind_of(Received)
+_DECIDED_KIND = codec.kind_of(Decided)
 
 
-def fold(state: State, committed: Committed, payload: Payload | None) -> State:
-    """:func:`evolve` for a payload that is decoded already; ``None`` for a repeated entry, which changes nothing."""
-    branch = state.branch()
+def fold_entry(state: State, committed: Committed) -> State:
+    """Return the state that results from applying the log entry ``committed`` to ``state``.
+
+    Invariant: entries come in index order without gaps.
+    """
+    return fold_decoded_entry(
+        state, committed, codec.decode(committed.entry) if committed.first else None
+    )
+
+
+def fold_decoded_entry(state: State, committed: Committed, payload: Payload | None) -> State:
+    """Return the state after the log entry ``committed``, whose ``payload`` is already decoded.
+
+    ``payload`` is None for a repeated entry, whose contents change nothing.
+    """
+    branch = state.create_branch()
     entry = committed.entry
-    _pass(branch, entry.index, entry.kind, entry.key, entry.recorded_at)
+    _advance_log_position(branch, entry.index, entry.kind, entry.key, entry.recorded_at)
     if payload is not None:
-        apply(branch, payload, entry.key, entry.index)
+        apply_payload(branch, payload, entry.key, entry.index)
     return branch
 
 
-def fold_to(
-    rows: Iterable[EntryRow], upto: Index, start: State | None = None, plain: tuple[str, ...] = ()
+def fold_entries_up_to(
+    rows: Iterable[EntryRow],
+    upto: Index,
+    start: State | None = None,
+    unconverted_tables: tuple[str, ...] = (),
 ) -> State:
-    """The state after entry ``upto``, from ``rows`` that follow ``start`` or begin the log.
+    """Return the state after the log entry ``upto``, by folding ``rows``, which follow ``start`` or begin the log.
 
-    For a sound log, the result is that of :func:`evolve`. Intermediate states are not needed, so one state is changed
-    in place. Of the most frequent entries, only what the fold needs is decoded. ``plain``: the tables that stay
-    dictionaries, which saves time. Such a result is only for reading.
+    For a sound log, the result is the same as with :func:`fold_entry`. Intermediate states are not needed, so
+    one state is changed in place. Of the most frequent entries, only what the fold needs is decoded.
+
+    ``unconverted_tables`` names the tables that stay dictionaries, which saves time. Such a result is only
+    for reading.
     """
-    state = (State() if start is None else start).transient()
-    wanted = islice(rows, max(0, min(upto - state.applied, maxsize)))
-    for index, term, kind, key, payload, at, first in wanted:
-        _pass(state, index, kind, key, at)
-        if not first:
+    state = (State() if start is None else start).to_transient()
+    rows_to_fold = islice(rows, max(0, min(upto - state.applied, maxsize)))
+    for index, term, kind, key, payload, recorded_at, is_first_occurrence in rows_to_fold:
+        _advance_log_position(state, index, kind, key, recorded_at)
+        if not is_first_occurrence:
             continue
-        if kind == _DECIDED and (effect := effect_in(payload)) is not None:
-            _decide(state, effect, index)
-        elif kind == _RECEIVED and (place := place_in(payload)) is not None:
-            erasing.schedule_words(state, place.origin, key, index)
-            _await(state, key, index, place.repo)
+        if kind == _DECIDED_KIND and (effect := effect_in(payload)) is not None:
+            _apply_decision(state, effect, index)
+        elif kind == _RECEIVED_KIND and (place := place_in(payload)) is not None:
+            erasing.schedule_erasure_if_comment_deleted(state, place.origin, key, index)
+            _add_waiting_cause(state, key, index, place.repo)
         else:
             entry = Entry(
-                index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=at
+                index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at
             )
-            apply(state, codec.decode(entry), key, index)
-    return state.persistent(plain)
+            apply_payload(state, codec.decode(entry), key, index)
+    return state.to_persistent(unconverted_tables)
 
 
-def _pass(branch: State, index: Index, kind: str, key: str, recorded_at: Instant) -> None:
-    """Apply the changes that every entry makes, even a duplicate."""
+def _advance_log_position(
+    branch: State, index: Index, kind: str, key: str, recorded_at: Instant
+) -> None:
+    """Apply the changes that every log entry makes, even a duplicate: set the index and time, and note an arrival.
+
+    Raises BrokenInvariant if the entry does not directly follow the last one.
+    """
     if index != branch.applied + 1:
         raise BrokenInvariant(f"entry {index} after {branch.applied}: the log has a gap")
     branch.applied = index
     branch.recorded_at = recorded_at
-    if branch.missed and kind == _RECEIVED:
-        deliveries.come(branch, key)
+    if branch.missed and kind == _RECEIVED_KIND:
+        deliveries.record_delivery_arrival(branch, key)
 
 
-def apply(branch: State, payload: Payload, key: str, index: Index) -> None:
-    """Apply one payload to ``branch``, whose ``recorded_at`` is already that of the entry."""
+def apply_payload(branch: State, payload: Payload, key: str, index: Index) -> None:
+    """Apply the payload of one log entry to ``branch``, whose ``recorded_at`` must already be that of the entry."""
     match payload:
         case Decided():
-            _decide(branch, payload, index)
+            _apply_decision(branch, payload, index)
         case Received(WorkFailed(reason, _, repo)):
-            branch.waiting = branch.waiting.set(key, Waiting(index, reason, 0, repo))
+            branch.waiting = branch.waiting.set(key, WaitingCause(index, reason, 0, repo))
         case Received():
-            erasing.schedule_late(branch, payload.inbound, key, index)
-            _await(branch, key, index, _repo(payload.inbound))
+            erasing.schedule_erasure_for_late_texts(branch, payload.inbound, key, index)
+            _add_waiting_cause(branch, key, index, _get_inbound_repo(payload.inbound))
         case Attempting():
-            outbox.begin(branch, payload, payload.at or branch.recorded_at)
+            outbox.begin_attempt(branch, payload, payload.at or branch.recorded_at)
         case Done():
-            outbox.finish(branch, payload, index, payload.at or branch.recorded_at)
+            outbox.finish_action(branch, payload, index, payload.at or branch.recorded_at)
         case Settled():
-            outbox.settle(branch, payload, index)
+            outbox.settle_action(branch, payload, index)
         case Failed():
-            outbox.fail(branch, payload, index, payload.at or branch.recorded_at)
+            outbox.record_failure(branch, payload, index, payload.at or branch.recorded_at)
         case DeliveryMissed():
-            deliveries.miss(branch, key, payload)
+            deliveries.record_missed_delivery(branch, key, payload)
         case Reconciled():
-            deliveries.reconcile(branch, payload, key, index)
+            deliveries.apply_reconciliation(branch, payload, key, index)
         case Parked(cause, reason):
             if cause in branch.waiting:
                 parked = replace(branch.waiting[cause], parked=reason, superseded=0)
                 branch.waiting = branch.waiting.set(cause, parked)
         case Unparked(cause, verdict):
-            _unpark(branch, cause, verdict)
+            _resolve_parked_cause(branch, cause, verdict)
         case PolicyAdopted(hash_, policy):
-            away.entrust(branch, policy)
+            away.apply_policy(branch, policy)
             branch.policy_hash = hash_
-            graph.bump(branch, keys.POLICY, index)
+            graph.bump_version(branch, keys.POLICY, index)
         case FilesRead(files):
             for place, file in files:
                 if file is not None and place.repo in branch.repositories:
                     branch.files = branch.files.set(place, file)
                 elif place in branch.files:
                     branch.files = branch.files.delete(place)
-            graph.bump(branch, keys.POLICY, index)
+            graph.bump_version(branch, keys.POLICY, index)
         case TermStarted(term):
             branch.term = term
-            deliveries.begin(branch)
+            deliveries.start_tracking_deliveries(branch)
         case MembershipChanged() | GroupChanged() | TokenChanged() | InboxRead():
             pass  # these are not part of the state
         case Erased():
-            erasing.settle(branch, payload, key)
+            erasing.complete_erasure(branch, payload, key)
         case _:
             assert_never(payload)
 
 
-def _await(branch: State, cause: str, index: Index, repo: RepoId | None) -> None:
+def _add_waiting_cause(branch: State, cause: str, index: Index, repo: RepoId | None) -> None:
     """Add ``cause``, which came from ``repo``, to those that wait for a decision."""
-    branch.waiting = branch.waiting.set(cause, Waiting(index, None, 0, repo))
+    branch.waiting = branch.waiting.set(cause, WaitingCause(index, None, 0, repo))
 
 
-def holds(state: State, decided: Decided) -> bool:
-    """Whether nothing that ``decided`` was based on has changed since."""
-    return stand(decided.based_on, state)
+def is_decision_current(state: State, decided: Decided) -> bool:
+    """Return whether nothing that the decision ``decided`` was based on has changed since it was made."""
+    return are_reads_current(decided.based_on, state)
 
 
-def stand(reads: Iterable[Read], state: State) -> bool:
-    """Whether each key still has the version that was read."""
+def are_reads_current(reads: Iterable[Read], state: State) -> bool:
+    """Return whether each key in ``reads`` still has the version that was read."""
     versions = state.versions
     for read in reads:  # noqa: SIM110 twice as fast as all(), and every decision needs it
         if versions.get(read.key, 0) != read.version:
@@ -182,57 +203,72 @@ def stand(reads: Iterable[Read], state: State) -> bool:
     return True
 
 
-def writes(state: State, payload: Decided | Done | Failed | Settled) -> frozenset[str]:
-    """The keys that ``payload`` would change if it were the next entry and took effect. Raises what the fold raises."""
+def predict_written_keys(
+    state: State, payload: Decided | Done | Failed | Settled
+) -> frozenset[str]:
+    """Return the keys that ``payload`` would change if it were the next log entry and took effect.
+
+    It raises whatever the fold would raise.
+    """
     if isinstance(payload, Decided) and not (payload.facts or payload.actions):
         return frozenset()
-    trial = state.branch()
-    trial.versions = Map()  # afterwards it contains only what this entry wrote
+    trial_branch = state.create_branch()
+    trial_branch.versions = Map()  # afterwards it contains only what this entry wrote
     index = Index(state.applied + 1)
     match payload:
         case Decided():
-            _carry_out(trial, payload, index)
+            _apply_facts_and_actions(trial_branch, payload, index)
         case Done():
-            outbox.finish(trial, payload, index, payload.at or trial.recorded_at)
+            outbox.finish_action(
+                trial_branch, payload, index, payload.at or trial_branch.recorded_at
+            )
         case Failed():
-            outbox.fail(trial, payload, index, payload.at or trial.recorded_at)
+            outbox.record_failure(
+                trial_branch, payload, index, payload.at or trial_branch.recorded_at
+            )
         case Settled():
-            outbox.settle(trial, payload, index)
+            outbox.settle_action(trial_branch, payload, index)
         case _:
             assert_never(payload)
-    return frozenset(trial.versions)
+    return frozenset(trial_branch.versions)
 
 
-def _decide(branch: State, decided: Decided | Effect[Any], index: Index) -> None:
+def _apply_decision(branch: State, decided: Decided | Effect[Any], index: Index) -> None:
+    """Apply a decision if its cause is still waiting and all that it read is unchanged.
+
+    If something that it read has changed, the decision is superseded, and its cause goes on waiting.
+    """
     waiting = branch.waiting.get(decided.cause)
     if waiting is None:
         return
-    if not stand(decided.based_on, branch):
-        again = replace(waiting, parked=None, superseded=waiting.superseded + 1)
-        branch.waiting = branch.waiting.set(decided.cause, again)
+    if not are_reads_current(decided.based_on, branch):
+        requeued = replace(waiting, parked=None, superseded=waiting.superseded + 1)
+        branch.waiting = branch.waiting.set(decided.cause, requeued)
         return
     if not decided.facts and waiting.repo in branch.left:
-        erasing.schedule_ignored(branch, waiting, decided.cause)
-    _carry_out(branch, decided, index)
+        erasing.schedule_erasure_for_ignored_webhook(branch, waiting, decided.cause)
+    _apply_facts_and_actions(branch, decided, index)
     branch.waiting = branch.waiting.delete(decided.cause)
 
 
-def _carry_out(branch: State, decided: Decided | Effect[Any], index: Index) -> None:
-    """Apply the facts and the actions of a decision that takes effect. Reads no version.
+def _apply_facts_and_actions(branch: State, decided: Decided | Effect[Any], index: Index) -> None:
+    """Apply the facts of a decision that takes effect, and add its actions to the outbox. It checks no version.
 
-    Uses the time of the decision: the log's time never falls, even after a clock that was ahead is corrected.
+    It uses the time of the decision rather than that of the log, which never goes back, even after a clock
+    that was ahead is corrected.
     """
     now = decided.observed.at
-    folds = facts.folds()
+    fact_folds = facts.get_folds_by_fact_type()
     branch.app = decided.observed.app
     for fact in decided.facts:
-        erasing.schedule(branch, fact, decided.cause, index)
-        folds[type(fact)](branch, fact, index, now)
+        erasing.schedule_erasure_for_fact(branch, fact, decided.cause, index)
+        fact_folds[type(fact)](branch, fact, index, now)
     if decided.actions:
         outbox.enqueue(branch, decided.cause, decided.actions, index, now)
 
 
-def _repo(inbound: Inbound) -> RepoId | None:
+def _get_inbound_repo(inbound: Inbound) -> RepoId | None:
+    """Return the repository that ``inbound`` comes from, or None if it comes from none."""
     match inbound:
         case OperatorSpoke() | SweepDue() | WorkFailed():
             return None
@@ -244,13 +280,14 @@ def _repo(inbound: Inbound) -> RepoId | None:
             return inbound.source.repository.id if inbound.source.repository else None
 
 
-def _unpark(branch: State, cause: str, verdict: ParkedChoice) -> None:
+def _resolve_parked_cause(branch: State, cause: str, verdict: ParkedChoice) -> None:
+    """Apply a person's ``verdict`` on a parked cause: let it be decided again, or drop it."""
     waiting = branch.waiting.get(cause)
     if waiting is None or waiting.parked is None:
         return
     match verdict:
         case ParkedChoice.RETRY:
-            again = replace(waiting, parked=None, superseded=0)
-            branch.waiting = branch.waiting.set(cause, again)
+            requeued = replace(waiting, parked=None, superseded=0)
+            branch.waiting = branch.waiting.set(cause, requeued)
         case ParkedChoice.DROP:
             branch.waiting = branch.waiting.delete(cause)

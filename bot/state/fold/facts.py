@@ -1,4 +1,7 @@
-"""How each fact changes the state: one row for each. Facts of features have theirs in the feature's folder."""
+"""Defines how each type of fact changes the state, with one row of ``FOLDS`` for each.
+
+The facts of a feature have their rows in that feature's folder.
+"""
 
 from collections.abc import Callable
 from typing import Any, Generic, TypeVar
@@ -32,160 +35,184 @@ from bot.record.link import (
 from bot.registry import Registry, derived
 from bot.state import deliveries, graph, imports, keys, reach, tables
 from bot.state.feature_tables import commands_run, last_commands, plans
-from bot.state.feature_tables.approvals import Edit, note_edit
+from bot.state.feature_tables.approvals import DescriptionEdit, record_description_edit
 from bot.state.fold import away, moves
 from bot.state.model import Account, Declaration, Repository, State, Statement, Vouch
-from bot.state.pending import Mistaken
+from bot.state.pending import MistakenCommands
 from bot.vocabulary import Index, Instant, IssueId, ItemState
 
-MISTAKEN = 50
-"""How many comments with mistakes are remembered at one item."""
-FORMER = 8
+MAX_MISTAKEN_COMMENTS = 50
+"""How many comments with mistaken commands are remembered at one item."""
+MAX_FORMER_LOGINS = 8
 """How many former logins of an account are kept."""
 
-Found = TypeVar("Found", bound=Fact)
+FactT = TypeVar("FactT", bound=Fact)
 
 
 @dataclass(frozen=True, slots=True)
-class Fold(Generic[Found]):
-    """``write`` applies a ``fact`` to a branch of the state; index and time are those of its decision."""
+class Fold(Generic[FactT]):
+    """The registration of the function that applies one type of fact to the state."""
 
-    fact: type[Found]
-    write: Callable[[State, Found, Index, Instant], None]
+    fact: type[FactT]
+    write: Callable[[State, FactT, Index, Instant], None]
+    """The function that applies a fact to a branch of the state. It gets the log index and time of the fact's
+    decision.
+    """
 
 
-def fold(branch: State, fact: Fact, index: Index, now: Instant) -> None:
-    """Apply ``fact``, found by the decision at ``index`` that was made at ``now``, to ``branch``."""
-    folds()[type(fact)](branch, fact, index, now)
+def apply_fact(branch: State, fact: Fact, index: Index, now: Instant) -> None:
+    """Apply ``fact`` to ``branch``. ``index`` and ``now`` are the log index and the time of the decision that
+    found it.
+    """
+    get_folds_by_fact_type()[type(fact)](branch, fact, index, now)
 
 
 @derived
-def folds() -> dict[type[Fact], Callable[[State, Any, Index, Instant], None]]:
-    """The function that applies each class of facts."""
+def get_folds_by_fact_type() -> dict[type[Fact], Callable[[State, Any, Index, Instant], None]]:
+    """Return, for each type of fact, the function that applies it to the state."""
     return {row.fact: row.write for row in FOLDS.rows}
 
 
-def _observe_installation(
+def _store_installation(
     branch: State, fact: InstallationObserved, index: Index, now: Instant
 ) -> None:
-    known = branch.installations.get(fact.installation)
-    former: tuple[str, ...] = ()
-    if known is not None:
-        names = dict.fromkeys((*known.former, known.login.casefold()))
-        former = tuple(name for name in names if name != fact.login.casefold())[-FORMER:]
-    observed = Account(fact.account, fact.login, fact.suspended, fact.at, former)
-    branch.installations = branch.installations.set(fact.installation, observed)
-    if not imports.is_made_up(fact.installation):
-        tables.hand_over(branch, imports.token_installation(fact.account), fact.installation, index)
-    if not imports.is_scan(fact.installation):
+    """Store the account of an installation. If its suspension has ended, import what changed during it."""
+    previous = branch.installations.get(fact.installation)
+    former_logins: tuple[str, ...] = ()
+    if previous is not None:
+        logins = dict.fromkeys((*previous.former, previous.login.casefold()))
+        former_logins = tuple(login for login in logins if login != fact.login.casefold())[
+            -MAX_FORMER_LOGINS:
+        ]
+    account = Account(fact.account, fact.login, fact.suspended, fact.at, former_logins)
+    branch.installations = branch.installations.set(fact.installation, account)
+    if not imports.is_synthetic_installation(fact.installation):
+        tables.move_installation_rows(
+            branch, imports.make_token_installation_id(fact.account), fact.installation, index
+        )
+    if not imports.is_scan_installation(fact.installation):
         branch.first_owner = branch.first_owner or fact.login
-    if known is not None and known.suspended and not fact.suspended:
+    if previous is not None and previous.suspended and not fact.suspended:
         # No webhooks came while the installation was suspended.
-        deliveries.read_again(branch, known.at, index, fact.installation)
-    graph.bump(branch, keys.REPOSITORIES, index)
+        deliveries.schedule_reimports(branch, previous.at, index, fact.installation)
+    graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-def _observe_item(branch: State, fact: ItemObserved, index: Index, now: Instant) -> None:
+def _store_item(branch: State, fact: ItemObserved, index: Index, now: Instant) -> None:
+    """Store the newest snapshot of an item, and record when its state, title or body changed."""
     item = fact.item
-    before = branch.items.get(item.id)
+    previous = branch.items.get(item.id)
     if fact.since is not None:
         branch.since = branch.since.set(item.id, fact.since)
         branch.turned = branch.turned.set(item.id, fact.since)
-    elif before is not None and before.state is not item.state:
+    elif previous is not None and previous.state is not item.state:
         branch.since = branch.since.set(item.id, item.updated_at)
-    elif before is None and item.state is ItemState.OPEN:
+    elif previous is None and item.state is ItemState.OPEN:
         branch.since = branch.since.set(item.id, item.created_at)
-    if before is not None and (before.title, before.body) != (item.title, item.body):
-        note_edit(branch, item.id, Edit(item.updated_at), index)
+    if previous is not None and (previous.title, previous.body) != (item.title, item.body):
+        record_description_edit(branch, item.id, DescriptionEdit(item.updated_at), index)
     branch.items = branch.items.set(item.id, item)
     if item.state is not ItemState.OPEN and item.id in branch.heads:
         branch.heads = branch.heads.delete(item.id)
         branch.headed = branch.headed.delete(item.id)
-    graph.touch(branch, item.id, index)
+    graph.bump_item_version(branch, item.id, index)
 
 
-def _observe_head(branch: State, fact: HeadObserved, index: Index, now: Instant) -> None:
+def _store_head_commit(branch: State, fact: HeadObserved, index: Index, now: Instant) -> None:
     branch.heads = branch.heads.set(fact.item, fact.commit)
     branch.headed = branch.headed.set(fact.item, fact.at)
-    graph.touch(branch, fact.item, index)
+    graph.bump_item_version(branch, fact.item, index)
 
 
 def _remove_item(branch: State, fact: ItemRemoved, index: Index, now: Instant) -> None:
+    """Remove a deleted or transferred item. For a transfer, first move its data to the new item, as the fact says."""
     if fact.moved_to is not None and fact.followed:
-        moves.follow(branch, fact.item, fact.moved_to, index)
+        moves.follow_transfer(branch, fact.item, fact.moved_to, index)
     if fact.moved_to is not None and fact.linked:
-        moves.carry(branch, fact.item, fact.moved_to, index)
+        moves.transfer_links(branch, fact.item, fact.moved_to, index)
     if fact.moved_to is not None and fact.carried:
-        tables.carry(branch, fact.item, fact.moved_to, index)
-        moves.carry_replies(branch, fact.item, fact.moved_to, index)
+        tables.carry_rows_after_transfer(branch, fact.item, fact.moved_to, index)
+        moves.transfer_replies(branch, fact.item, fact.moved_to, index)
     graph.remove_item(branch, fact.item, index)
 
 
-def _observe_repository(
+def _store_repository(
     branch: State, observed: RepositoryObserved, index: Index, now: Instant
 ) -> None:
+    """Store the newest snapshot and name of a repository, and start or end its import if its installation changed."""
     repository = observed.repository
     installation = observed.installation
-    away.call(branch, repository, observed.former)
-    known = branch.repositories.get(repository.id)
+    away.assign_repository_name(branch, repository, observed.former)
+    previous = branch.repositories.get(repository.id)
     if installation is None:
-        imports.end(branch, repository.id)
-    elif known is None or known.installation != installation:
-        imports.start(branch, repository.id, index)
+        imports.end_import(branch, repository.id)
+    elif previous is None or previous.installation != installation:
+        imports.start_first_import(branch, repository.id, index)
     if installation is not None and repository.id in branch.left:
         branch.left = branch.left.delete(repository.id)
-    home = Repository(repository, installation)
-    if known is not None and installation is not None:
-        before = known.snapshot
-        if before.owner == repository.owner and before.visibility is repository.visibility:
-            home = replace(home, readers=known.readers)
-    if known is not None and known.installation == installation:
-        home = replace(home, absence=known.absence)
-    branch.repositories = branch.repositories.set(repository.id, home)
-    away.entrust(branch, branch.policy)
-    graph.bump(branch, keys.REPOSITORIES, index)
+    stored = Repository(repository, installation)
+    if previous is not None and installation is not None:
+        old_snapshot = previous.snapshot
+        if (
+            old_snapshot.owner == repository.owner
+            and old_snapshot.visibility is repository.visibility
+        ):
+            stored = replace(stored, readers=previous.readers)
+    if previous is not None and previous.installation == installation:
+        stored = replace(stored, absence=previous.absence)
+    branch.repositories = branch.repositories.set(repository.id, stored)
+    away.apply_policy(branch, branch.policy)
+    graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
 def _remove_repository(
     branch: State, removed: RepositoryRemoved, index: Index, now: Instant
 ) -> None:
+    """Remove a repository and its items. If it may return, retain its names and the effects of commands on
+    its links.
+    """
     repo = removed.repo
     branch.left = branch.left.set(repo, index)
-    imports.end(branch, repo)
+    imports.end_import(branch, repo)
     imports.SCANS.discard(branch, repo)
     if removed.returns:
-        away.keep(branch, repo)
+        away.retain_repository_data(branch, repo)
     else:
-        away.forget(branch, repo)
+        away.discard_repository_data(branch, repo)
     graph.remove_repository(branch, repo, index)
 
 
-def _import(branch: State, fact: Imported, index: Index, now: Instant) -> None:
+def _finish_import(branch: State, fact: Imported, index: Index, now: Instant) -> None:
+    """End the import of a repository, unless another import has begun there since."""
     if branch.imports.get(fact.repo) == fact.since:
-        imports.end(branch, fact.repo)
-        if not imports.is_scan(branch.repositories[fact.repo].installation):
+        imports.end_import(branch, fact.repo)
+        if not imports.is_scan_installation(branch.repositories[fact.repo].installation):
             imports.SCANS.discard(branch, fact.repo)
 
 
 def _remove_installation(
     branch: State, fact: InstallationRemoved, index: Index, now: Instant
 ) -> None:
+    """Remove an installation. Its repositories stay in the state, marked as having left the App."""
     installation = fact.installation
-    if not imports.is_scan(installation):
+    if not imports.is_scan_installation(installation):
         branch.uninstalled = branch.uninstalled.set(installation, index)
     if installation in branch.written:
         branch.written = branch.written.delete(installation)
     if installation in branch.installations:
         branch.installations = branch.installations.delete(installation)
-    for repo, known in list(branch.repositories.items()):
-        if known.installation == installation:
-            imports.end(branch, repo)
+    for repo, repository in list(branch.repositories.items()):
+        if repository.installation == installation:
+            imports.end_import(branch, repo)
             branch.left = branch.left.set(repo, index)
-            branch.repositories = branch.repositories.set(repo, Repository(known.snapshot, None))
-    graph.bump(branch, keys.REPOSITORIES, index)
+            branch.repositories = branch.repositories.set(
+                repo, Repository(repository.snapshot, None)
+            )
+    graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-def _state_evidence(branch: State, fact: EvidenceStated, index: Index, now: Instant) -> None:
+def _store_statement(branch: State, fact: EvidenceStated, index: Index, now: Instant) -> None:
+    """Store what one text says about links, replacing what it said before."""
     statement = Statement(
         text=fact.text,
         provenance=fact.provenance,
@@ -196,77 +223,90 @@ def _state_evidence(branch: State, fact: EvidenceStated, index: Index, now: Inst
         waits=fact.waits,
         blockers=fact.blockers,
     )
-    graph.state_evidence(branch, fact.origin, statement, index)
+    graph.replace_statement(branch, fact.origin, statement, index)
 
 
-def _declare(branch: State, fact: LinkDeclared, index: Index, now: Instant) -> None:
+def _declare_link(branch: State, fact: LinkDeclared, index: Index, now: Instant) -> None:
     declaration = Declaration(fact.provenance, fact.origin, fact.at)
-    graph.declare(branch, fact.link, declaration, index)
+    graph.declare_link(branch, fact.link, declaration, index)
 
 
-def _decline(branch: State, fact: LinkDeclined, index: Index, now: Instant) -> None:
-    """The log says who declined; the state only needs to know that somebody did."""
-    graph.decline(branch, fact.link, index, native_stays=fact.native_stays)
+def _decline_link(branch: State, fact: LinkDeclined, index: Index, now: Instant) -> None:
+    """Record that a command removed a link. The log says who did it, and the state only needs to know that
+    somebody did.
+    """
+    graph.decline_link(branch, fact.link, index, native_stays=fact.native_stays)
 
 
-def _vouch(branch: State, fact: LinkVouched, index: Index, now: Instant) -> None:
-    graph.vouch(branch, fact.link, Vouch(fact.provenance, fact.texts), index)
+def _vouch_for_link(branch: State, fact: LinkVouched, index: Index, now: Instant) -> None:
+    graph.vouch_for_link(branch, fact.link, Vouch(fact.provenance, fact.texts), index)
 
 
-def _handle_commands(branch: State, fact: CommandsHandled, index: Index, now: Instant) -> None:
-    """Store which commands of a comment are mistakes, and bump the item's version, to which later entries refer."""
+def _record_handled_commands(
+    branch: State, fact: CommandsHandled, index: Index, now: Instant
+) -> None:
+    """Store which commands of a comment are mistakes, and bump the item's version, to which later log entries refer."""
     item = fact.origin.item
     comment = fact.origin.comment
-    before = branch.mistaken.get(item, ())
-    after = tuple(one for one in before if one.comment != comment)
+    old_mistakes = branch.mistaken.get(item, ())
+    new_mistakes = tuple(mistakes for mistakes in old_mistakes if mistakes.comment != comment)
     if comment and fact.mistaken:
-        after = (*after, Mistaken(comment, fact.mistaken))
-        forgotten = after[:-MISTAKEN]
-        after = after[-MISTAKEN:]
-        _keep_replies(branch, item, forgotten)
-    if after:
-        branch.mistaken = branch.mistaken.set(item, after)
-    elif before:
+        new_mistakes = (*new_mistakes, MistakenCommands(comment, fact.mistaken))
+        forgotten = new_mistakes[:-MAX_MISTAKEN_COMMENTS]
+        new_mistakes = new_mistakes[-MAX_MISTAKEN_COMMENTS:]
+        _make_replies_permanent(branch, item, forgotten)
+    if new_mistakes:
+        branch.mistaken = branch.mistaken.set(item, new_mistakes)
+    elif old_mistakes:
         branch.mistaken = branch.mistaken.delete(item)
     if fact.first:
-        commands_run.note(branch, fact.origin, index)
-    graph.touch(branch, item, index)
+        commands_run.record_commands_run(branch, fact.origin, index)
+    graph.bump_item_version(branch, item, index)
 
 
-def _keep_replies(branch: State, item: IssueId, forgotten: tuple[Mistaken, ...]) -> None:
-    """Never withdraw the replies to the mistakes in ``forgotten``, which are no longer tracked."""
-    gone = {command for one in forgotten for command in one.commands}
-    if gone:
-        spoken = (
-            replace(one, mistaken=()) if gone.intersection(one.mistaken) else one
-            for one in branch.spoken.get(item, ())
+def _make_replies_permanent(
+    branch: State, item: IssueId, forgotten: tuple[MistakenCommands, ...]
+) -> None:
+    """Make sure that the replies to the ``forgotten`` mistakes, which are no longer tracked, are never withdrawn."""
+    forgotten_commands = {command for mistakes in forgotten for command in mistakes.commands}
+    if forgotten_commands:
+        replies = (
+            replace(reply, mistaken=())
+            if forgotten_commands.intersection(reply.mistaken)
+            else reply
+            for reply in branch.spoken.get(item, ())
         )
-        branch.spoken = branch.spoken.set(item, tuple(spoken))
+        branch.spoken = branch.spoken.set(item, tuple(replies))
 
 
-def _keep_nothing(branch: State, fact: Fact, index: Index, now: Instant) -> None:
-    """Change nothing: the log keeps the fact for ``ecos why`` and the terminal."""
+def _ignore_fact(branch: State, fact: Fact, index: Index, now: Instant) -> None:
+    """Leave the state unchanged. The fact is only kept in the log, for ``ecos why`` and the terminal."""
 
 
 FOLDS = Registry[Fold[Any]](
-    Fold(InstallationObserved, _observe_installation),
+    Fold(InstallationObserved, _store_installation),
     Fold(InstallationRemoved, _remove_installation),
-    Fold(RepositoryObserved, _observe_repository),
+    Fold(RepositoryObserved, _store_repository),
     Fold(RepositoryRemoved, _remove_repository),
-    Fold(ReachChanged, reach.change_reach),
-    Fold(Imported, _import),
-    Fold(ItemObserved, _observe_item),
-    Fold(HeadObserved, _observe_head),
-    Fold(BodySeen, lambda branch, fact, index, now: graph.see_body(branch, fact, index)),
+    Fold(ReachChanged, reach.apply_reach_change),
+    Fold(Imported, _finish_import),
+    Fold(ItemObserved, _store_item),
+    Fold(HeadObserved, _store_head_commit),
+    Fold(BodySeen, lambda branch, fact, index, now: graph.record_body_edit(branch, fact, index)),
     Fold(ItemRemoved, _remove_item),
-    Fold(EvidenceStated, _state_evidence),
-    Fold(EntriesRead, lambda branch, fact, index, now: plans.read(branch, fact, index)),
-    Fold(LinkDeclared, _declare),
-    Fold(LinkDeclined, _decline),
-    Fold(LinkVouched, _vouch),
-    Fold(LinkRestored, lambda branch, fact, index, now: away.restore(branch, fact.link, index)),
-    Fold(CommandsHandled, _handle_commands),
-    Fold(CommandRan, last_commands.note),
-    Fold(OperatorAnswered, _keep_nothing),
-    Fold(ReplyWithheld, _keep_nothing),
+    Fold(EvidenceStated, _store_statement),
+    Fold(
+        EntriesRead, lambda branch, fact, index, now: plans.store_plan_entries(branch, fact, index)
+    ),
+    Fold(LinkDeclared, _declare_link),
+    Fold(LinkDeclined, _decline_link),
+    Fold(LinkVouched, _vouch_for_link),
+    Fold(
+        LinkRestored,
+        lambda branch, fact, index, now: away.restore_retained_link(branch, fact.link, index),
+    ),
+    Fold(CommandsHandled, _record_handled_commands),
+    Fold(CommandRan, last_commands.record_last_command),
+    Fold(OperatorAnswered, _ignore_fact),
+    Fold(ReplyWithheld, _ignore_fact),
 )

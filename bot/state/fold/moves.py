@@ -1,7 +1,7 @@
-"""What a transfer changes: the item's links, the texts that name it, and what ecos wrote about it.
+"""Updates the state when an item is transferred: its links, the texts that name it, and what ecos wrote about it.
 
-Ecos's texts about the item then count as naming its new repository. So they are withdrawn if their readers may not know
-of that repository.
+After a transfer, ecos's texts about the item count as naming its new repository. So they are withdrawn if
+their readers may not know of that repository.
 """
 
 from operator import attrgetter
@@ -10,93 +10,120 @@ from bot.frozen import replace
 from bot.record.link import Link, Origin
 from bot.state import graph, tables
 from bot.state.model import LinkRecord, Proof, State, Statement
-from bot.state.pending import TRANSFERRED, PostedReply
+from bot.state.pending import TRANSFERRED_REPLIES_ID, PostedReply
 from bot.vocabulary import Index, IssueId, RepoId, Visibility
 
-MOST = 5_000
-"""How many transferred items are known by their old numbers."""
+MAX_REMEMBERED_TRANSFERS = 5_000
+"""The maximum number of transferred items that can still be found by their old numbers."""
 
 
-def follow(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
-    """Record, for everything that ecos wrote about ``item``, that the item is now ``to``. This includes roll-ups that
-    name the old repository, since they may show the item.
+def follow_transfer(branch: State, item: IssueId, new_item: IssueId, index: Index) -> None:
+    """Record, in everything that ecos wrote about ``item``, that the item is now ``new_item``.
+
+    This includes roll-ups that name the old repository, since they may show the item.
     """
-    for action, pending in [*branch.outbox.items()]:
+    for action_id, pending in [*branch.outbox.items()]:
         if item in pending.titles:  # its text may be on GitHub already
-            named = replace(
-                pending, names=_and(pending.names, to.repo), titles=(*pending.titles, to)
+            updated_pending = replace(
+                pending,
+                names=_add_repository(pending.names, new_item.repo),
+                titles=(*pending.titles, new_item),
             )
-            branch.outbox = branch.outbox.set(action, named)
-    for place, spoken in [*branch.spoken.items()]:
-        moved = tuple(
-            replace(one, names=_and(one.names, to.repo), titles=(*one.titles, to))
-            if item in one.titles
-            else one
-            for one in spoken
+            branch.outbox = branch.outbox.set(action_id, updated_pending)
+    for place, replies in [*branch.spoken.items()]:
+        updated_replies = tuple(
+            replace(
+                reply,
+                names=_add_repository(reply.names, new_item.repo),
+                titles=(*reply.titles, new_item),
+            )
+            if item in reply.titles
+            else reply
+            for reply in replies
         )
-        if moved != spoken:
-            branch.spoken = branch.spoken.set(place, moved)
-            graph.touch(branch, place, index)
+        if updated_replies != replies:
+            branch.spoken = branch.spoken.set(place, updated_replies)
+            graph.bump_item_version(branch, place, index)
     for (place, aspect), own in [*branch.own.items()]:
         if own.comment is not None and item.repo in (place.repo, *own.names):
-            kept = replace(own, names=_and(own.names, to.repo))
-            branch.own = branch.own.set((place, aspect), kept)
-            graph.touch(branch, place, index)
-    tables.follow(branch, item, to, index)
+            updated_own = replace(own, names=_add_repository(own.names, new_item.repo))
+            branch.own = branch.own.set((place, aspect), updated_own)
+            graph.bump_item_version(branch, place, index)
+    tables.update_references_after_transfer(branch, item, new_item, index)
 
 
-def carry(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
-    """Move the links of ``item`` to ``to``, with their proofs and declarations, and make mentions of ``item`` resolve
-    to ``to``.
+def transfer_links(branch: State, item: IssueId, new_item: IssueId, index: Index) -> None:
+    """Move the links of ``item`` to ``new_item``, with their proofs and declarations, and make mentions of
+    ``item`` resolve to ``new_item``.
 
-    The item's own texts still count only if ecos receives their edits there. Existing data of ``to`` is newer and wins.
+    The item's own texts still count only if ecos receives their edits in the new repository. Existing data of
+    ``new_item`` is newer and wins.
     """
-    home = branch.repositories.get(to.repo)
-    heard = home is not None and home.installation is not None
-    texts = {}
-    if heard:
+    repository = branch.repositories.get(new_item.repo)
+    receives_webhooks = repository is not None and repository.installation is not None
+    new_origins = {}
+    if receives_webhooks:
         for origin in branch.origins_of.get(item, ()):
-            there = replace(origin, item=to)
-            if there not in branch.statements and origin in branch.statements:
-                texts[origin] = there
-    for origin, there in texts.items():
-        graph.place(branch, there, _retold(branch.statements[origin], item, to))
+            new_origin = replace(origin, item=new_item)
+            if new_origin not in branch.statements and origin in branch.statements:
+                new_origins[origin] = new_origin
+    for origin, new_origin in new_origins.items():
+        graph.insert_statement(
+            branch, new_origin, _retarget_statement(branch.statements[origin], item, new_item)
+        )
     for link in branch.links_of.get(item, ()):
-        moved = move_link(link, item, to)
-        if moved.source != moved.target:
-            _join(branch, moved, _carried(branch, link, texts, item, to), index)
-    _lead(branch, item, to, index)
+        moved_link = move_link(link, item, new_item)
+        if moved_link.source != moved_link.target:
+            _merge_link_record(
+                branch,
+                moved_link,
+                _transfer_proofs(branch, link, new_origins, item, new_item),
+                index,
+            )
+    _record_redirect(branch, item, new_item, index)
 
 
-def carry_replies(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
-    """Track the replies of ``item`` at ``to``, as one. Those from a hidden repository are deleted on arrival."""
-    former = branch.repositories.get(item.repo)
-    if former is None or former.snapshot.visibility is not Visibility.PUBLIC:
+def transfer_replies(branch: State, item: IssueId, new_item: IssueId, index: Index) -> None:
+    """Track all of ecos's replies on ``item`` as one combined reply on ``new_item``.
+
+    Only replies from a public repository are tracked, since those from a hidden repository are deleted on
+    arrival.
+    """
+    old_repository = branch.repositories.get(item.repo)
+    if old_repository is None or old_repository.snapshot.visibility is not Visibility.PUBLIC:
         return
     replies = branch.spoken.get(item, ())
-    names = _and(tuple(repo for one in replies for repo in one.names), item.repo)
-    titles = tuple(sorted({title for one in replies for title in one.titles}))
-    brought = PostedReply(TRANSFERRED, names, branch.recorded_at, titles)
-    branch.spoken = branch.spoken.set(to, (brought, *branch.spoken.get(to, ())))
-    graph.touch(branch, to, index)
+    names = _add_repository(tuple(repo for reply in replies for repo in reply.names), item.repo)
+    titles = tuple(sorted({title for reply in replies for title in reply.titles}))
+    combined_reply = PostedReply(TRANSFERRED_REPLIES_ID, names, branch.recorded_at, titles)
+    branch.spoken = branch.spoken.set(new_item, (combined_reply, *branch.spoken.get(new_item, ())))
+    graph.bump_item_version(branch, new_item, index)
 
 
-def move_link(link: Link, item: IssueId, to: IssueId) -> Link:
-    source, target = (to if end == item else end for end in (link.source, link.target))
+def move_link(link: Link, item: IssueId, new_item: IssueId) -> Link:
+    """Return ``link`` with ``new_item`` in place of ``item`` at either end."""
+    source, target = (new_item if end == item else end for end in (link.source, link.target))
     return Link(source, link.relation, target)
 
 
-def _retold(statement: Statement, item: IssueId, to: IssueId) -> Statement:
-    """``statement`` with ``to`` in place of ``item``."""
-    renamed = (replace(one, link=move_link(one.link, item, to)) for one in statement.evidence)
-    evidence = tuple(one for one in renamed if one.link.source != one.link.target)
+def _retarget_statement(statement: Statement, item: IssueId, new_item: IssueId) -> Statement:
+    """Return ``statement`` with ``new_item`` in place of ``item``, without evidence that would link an item
+    to itself.
+    """
+    moved_evidence = (
+        replace(piece, link=move_link(piece.link, item, new_item)) for piece in statement.evidence
+    )
+    evidence = tuple(piece for piece in moved_evidence if piece.link.source != piece.link.target)
     return replace(statement, evidence=evidence)
 
 
-def _carried(
-    branch: State, link: Link, texts: dict[Origin, Origin], item: IssueId, to: IssueId
+def _transfer_proofs(
+    branch: State, link: Link, new_origins: dict[Origin, Origin], item: IssueId, new_item: IssueId
 ) -> LinkRecord:
-    """The record of ``link`` with the proofs of ``item`` moved along or dropped; also updates the other statements."""
+    """Return the record of ``link``, with the proofs in the texts of ``item`` moved to ``new_origins`` or dropped.
+
+    As a side effect, the statements of other items that prove the link are updated to name ``new_item``.
+    """
     record = branch.links[link]
     proofs = list[Proof]()
     for proof in record.proofs:
@@ -104,41 +131,50 @@ def _carried(
             proofs.append(proof)
             statement = branch.statements.get(proof.origin)
             if statement is not None:
-                moved = _retold(statement, item, to)
-                branch.statements = branch.statements.set(proof.origin, moved)
-        elif proof.origin in texts:
-            proofs.append(replace(proof, origin=texts[proof.origin]))
+                moved_statement = _retarget_statement(statement, item, new_item)
+                branch.statements = branch.statements.set(proof.origin, moved_statement)
+        elif proof.origin in new_origins:
+            proofs.append(replace(proof, origin=new_origins[proof.origin]))
     return replace(record, proofs=tuple(proofs))
 
 
-def _join(branch: State, link: Link, carried: LinkRecord, index: Index) -> None:
-    """Merge ``carried`` into what is known of ``link``."""
-    known = branch.links.get(link, graph.NO_RECORD)
+def _merge_link_record(branch: State, link: Link, transferred: LinkRecord, index: Index) -> None:
+    """Merge the ``transferred`` record into the record that the state already has for ``link``."""
+    existing = branch.links.get(link, graph.EMPTY_LINK_RECORD)
     proofs = tuple(
-        sorted({*known.proofs, *carried.proofs}, key=lambda one: (one.origin, one.words))
+        sorted(
+            {*existing.proofs, *transferred.proofs}, key=lambda proof: (proof.origin, proof.words)
+        )
     )
-    vouched = known.vouched or carried.vouched
-    joined = LinkRecord(
+    vouched = existing.vouched or transferred.vouched
+    merged = LinkRecord(
         proofs=proofs,
-        declaration=known.declaration or carried.declaration,
-        declined=graph.proving(tuple(sorted({*known.declined, *carried.declined})), proofs),
-        vouched=vouched and graph.still(vouched, proofs),
-        native=max(carried.native, known.native, key=attrgetter("heard_at")),
-        unlabelled=carried.unlabelled if known is graph.NO_RECORD else known.unlabelled,
+        declaration=existing.declaration or transferred.declaration,
+        declined=graph.filter_proving_texts(
+            tuple(sorted({*existing.declined, *transferred.declined})), proofs
+        ),
+        vouched=vouched and graph.narrow_vouch_to_proofs(vouched, proofs),
+        native=max(transferred.native, existing.native, key=attrgetter("heard_at")),
+        unlabelled=transferred.unlabelled
+        if existing is graph.EMPTY_LINK_RECORD
+        else existing.unlabelled,
     )
-    if joined != known:
-        graph.put(branch, link, known, joined, index)
+    if merged != existing:
+        graph.store_link_record(branch, link, existing, merged, index)
 
 
-def _lead(branch: State, item: IssueId, to: IssueId, index: Index) -> None:
-    """Store where ``item`` is now, since texts still name it by its old number."""
-    for old in [old for old, there in branch.moved.items() if there == item]:
-        branch.moved = branch.moved.set(old, to)
-        graph.touch(branch, old, index)
-    branch.moved = branch.moved.set(item, to)
-    for old in sorted(branch.moved)[:-MOST]:
-        branch.moved = branch.moved.delete(old)
+def _record_redirect(branch: State, item: IssueId, new_item: IssueId, index: Index) -> None:
+    """Record that ``item`` is now ``new_item``, since texts still name it by its old number."""
+    for old_item in [
+        old_item for old_item, current_item in branch.moved.items() if current_item == item
+    ]:
+        branch.moved = branch.moved.set(old_item, new_item)
+        graph.bump_item_version(branch, old_item, index)
+    branch.moved = branch.moved.set(item, new_item)
+    for old_item in sorted(branch.moved)[:-MAX_REMEMBERED_TRANSFERS]:
+        branch.moved = branch.moved.delete(old_item)
 
 
-def _and(names: tuple[RepoId, ...], repo: RepoId) -> tuple[RepoId, ...]:
+def _add_repository(names: tuple[RepoId, ...], repo: RepoId) -> tuple[RepoId, ...]:
+    """Return ``names`` with ``repo`` added, sorted and without duplicates."""
     return tuple(sorted({*names, repo}))

@@ -1,6 +1,7 @@
-"""The actions to do on GitHub, and their progress: added by decisions, removed by receipts.
+"""Maintains the outbox: the actions that are still to be done on GitHub, and their progress.
 
-A newer ``Desired`` action replaces an older one that nobody has begun.
+Decisions add actions, and receipts remove them. A newer ``DesiredAction`` replaces an older one that has not
+been started.
 """
 
 from collections.abc import Iterable
@@ -20,26 +21,26 @@ from bot.record.action import (
 from bot.record.message import LimitReached
 from bot.record.payload import Attempting, Done, Failed, Settled
 from bot.state import graph
-from bot.state.feature_tables.standing_back import keep_answer
+from bot.state.feature_tables.standing_back import keep_undone_answer
 from bot.state.fold import refusals
-from bot.state.fold.receipts import receipts
-from bot.state.kept import kept
+from bot.state.fold.receipts import get_receipt_handlers
+from bot.state.kept import get_maintained_aspects
 from bot.state.model import State
-from bot.state.pending import Own, Pending, PostedReply, is_recent
+from bot.state.pending import PendingAction, PostedReply, WrittenAspect, is_recent
 from bot.vocabulary import DAY, HOUR, Duration, Index, Instant, IssueId
 
-BUDGET_WINDOW = HOUR
+REPLY_BUDGET_WINDOW = HOUR
 """How long a reply counts against its thread's budget."""
 
-SPOKEN_WINDOW = Duration(90 * DAY)
+REPLY_TRACKING_WINDOW = Duration(90 * DAY)
 """How long ecos tracks a reply that it may have to withdraw."""
 
-RESTORES = 8
-"""How many restored edits of an item are remembered, so that their webhooks are not taken for more lost edits."""
+MAX_REMEMBERED_RESTORES = 8
+"""How many restored edits are remembered for each item, so that their webhooks are not mistaken for more lost edits."""
 
 
-WRITTEN = 500
-"""How many writes of content are remembered for each installation: as many as GitHub allows in an hour."""
+MAX_REMEMBERED_CONTENT_WRITES = 500
+"""How many writes that create content are remembered for each installation: as many as GitHub allows in an hour."""
 
 
 def enqueue(
@@ -47,35 +48,43 @@ def enqueue(
 ) -> None:
     """Add the actions of a decision that takes effect to the outbox, in order."""
     for ordinal, action in enumerate(actions):
-        pending = Pending(cause, action, (index, ordinal), as_of=index)
+        pending = PendingAction(cause, action, (index, ordinal), as_of=index)
         if isinstance(action, Desired):
-            pending = _superseding(branch, action, pending)
+            pending = _supersede_waiting_action(branch, action, pending)
         if isinstance(action, Reply):
-            _count(branch, action, now)
-            graph.touch(branch, action.item, index)
+            _count_reply(branch, action, now)
+            graph.bump_item_version(branch, action.item, index)
         if isinstance(action, Restore):
-            before = branch.restores.get(action.item, ())
-            branch.restores = branch.restores.set(action.item, (*before, action)[-RESTORES:])
-            graph.touch(branch, action.item, index)
-        _put(branch, action_id(cause, ordinal), pending)
+            earlier_restores = branch.restores.get(action.item, ())
+            branch.restores = branch.restores.set(
+                action.item, (*earlier_restores, action)[-MAX_REMEMBERED_RESTORES:]
+            )
+            graph.bump_item_version(branch, action.item, index)
+        _store_pending(branch, action_id(cause, ordinal), pending)
 
 
-def recent_replies(state: State, item: IssueId, now: Instant) -> tuple[Instant, ...]:
-    """The times of the replies that count against the budget of the item's thread, oldest first."""
-    every = state.replies.get(item, ())
-    return tuple(at for at in every if is_recent(at, now, BUDGET_WINDOW))
+def list_recent_reply_times(state: State, item: IssueId, now: Instant) -> tuple[Instant, ...]:
+    """Return the times of the replies that count against the budget of the item's thread, oldest first."""
+    reply_times = state.replies.get(item, ())
+    return tuple(
+        replied_at for replied_at in reply_times if is_recent(replied_at, now, REPLY_BUDGET_WINDOW)
+    )
 
 
-def _count(branch: State, reply: Reply, now: Instant) -> None:
-    """Count a reply against the budget. The "limit reached" notice does not count; ``limited`` stores its time."""
+def _count_reply(branch: State, reply: Reply, now: Instant) -> None:
+    """Count a reply against the budget of its thread.
+
+    The "limit reached" notice does not count. Its time is stored in ``State.limited`` instead.
+    """
     if reply.messages == (LimitReached(),):
         branch.limited = branch.limited.set(reply.item, now)
     else:
-        recent = recent_replies(branch, reply.item, now)
+        recent = list_recent_reply_times(branch, reply.item, now)
         branch.replies = branch.replies.set(reply.item, (*recent, now))
 
 
-def begin(branch: State, attempting: Attempting, now: Instant) -> None:
+def begin_attempt(branch: State, attempting: Attempting, now: Instant) -> None:
+    """Mark an action as being attempted, and record the time if the write counts against GitHub's limit on content."""
     pending = branch.outbox.get(attempting.action)
     if pending is not None:
         begun = replace(
@@ -88,27 +97,32 @@ def begin(branch: State, attempting: Attempting, now: Instant) -> None:
             titles=tuple(sorted({*pending.titles, *attempting.titles})),
             retry_at=None,
         )
-        _put(branch, attempting.action, begun)
-    home = branch.repositories.get(pending.action.item.repo) if pending is not None else None
-    if attempting.content and home is not None and home.installation is not None:
-        written = (*branch.written.get(home.installation, ()), now)
-        branch.written = branch.written.set(home.installation, written[-WRITTEN:])
+        _store_pending(branch, attempting.action, begun)
+    repository = branch.repositories.get(pending.action.item.repo) if pending is not None else None
+    if attempting.content and repository is not None and repository.installation is not None:
+        write_times = (*branch.written.get(repository.installation, ()), now)
+        branch.written = branch.written.set(
+            repository.installation, write_times[-MAX_REMEMBERED_CONTENT_WRITES:]
+        )
 
 
-def finish(branch: State, done: Done, index: Index, now: Instant) -> None:
-    """Apply a receipt. A second one for the same action has no effect."""
+def finish_action(branch: State, done: Done, index: Index, now: Instant) -> None:
+    """Apply the receipt of an action, and remove the action from the outbox unless it needs a final check.
+
+    A second receipt for the same action has no effect.
+    """
     pending = branch.outbox.get(done.action)
     if pending is None or pending.settle_at is not None:
         return
-    refusals.keep(branch, pending.action, done.refused)
+    refusals.record_refusal(branch, pending.action, done.refused)
     if isinstance(pending.action, Refresh):
-        _keep_own(branch, pending, done, index, now)
+        _record_refresh_result(branch, pending, done, index, now)
     else:
-        _keep_spoken(branch, pending, done, index)
-    for row in receipts(pending.action):
-        row.done(branch, pending, done, index, now)
+        _track_posted_reply(branch, pending, done, index)
+    for handler in get_receipt_handlers(pending.action):
+        handler.done(branch, pending, done, index, now)
     if done.settle_at is None:
-        _drop(branch, done.action)
+        _remove_pending(branch, done.action)
     else:
         settling = replace(
             pending,
@@ -119,139 +133,174 @@ def finish(branch: State, done: Done, index: Index, now: Instant) -> None:
             postponed=0,
             since=None,
         )
-        _put(branch, done.action, settling)
+        _store_pending(branch, done.action, settling)
 
 
-def settle(branch: State, settled: Settled, index: Index) -> None:
+def settle_action(branch: State, settled: Settled, index: Index) -> None:
+    """Remove an action from the outbox after its final check, and record the text if the check wrote it again."""
     pending = branch.outbox.get(settled.action)
     if pending is None:
         return
     action = pending.action
-    if isinstance(action, Refresh) and settled.rewritten and _place(action) in branch.own:
-        own = branch.own[_place(action)]
-        at = own.at if settled.text == own.text else branch.recorded_at
-        branch.own = branch.own.set(_place(action), replace(own, text=settled.text, at=at))
-        graph.touch(branch, action.item, index)
-    _drop(branch, settled.action)
+    if isinstance(action, Refresh) and settled.rewritten and _get_aspect_key(action) in branch.own:
+        own = branch.own[_get_aspect_key(action)]
+        written_at = own.at if settled.text == own.text else branch.recorded_at
+        branch.own = branch.own.set(
+            _get_aspect_key(action), replace(own, text=settled.text, at=written_at)
+        )
+        graph.bump_item_version(branch, action.item, index)
+    _remove_pending(branch, settled.action)
 
 
-def fail(branch: State, failed: Failed, index: Index, now: Instant) -> None:
-    """Schedule a retry, or give the action up. A refresh that had begun is replaced by a newer one that waits."""
+def record_failure(branch: State, failed: Failed, index: Index, now: Instant) -> None:
+    """Schedule a retry of a failed action, or give the action up.
+
+    If a newer refresh of the same thing is waiting, it replaces the failed one and inherits its progress.
+    """
     pending = branch.outbox.get(failed.action)
     if pending is None:
         return
     if failed.retry_at is None:
         if failed.refused is not None:
-            refusals.keep(branch, pending.action, failed.refused)
-            for row in receipts(pending.action):
-                row.refused(branch, pending.action, failed.reason, index)
-        keep_answer(branch, failed.action, index)
-        _drop(branch, failed.action)
+            refusals.record_refusal(branch, pending.action, failed.refused)
+            for handler in get_receipt_handlers(pending.action):
+                handler.refused(branch, pending.action, failed.reason, index)
+        keep_undone_answer(branch, failed.action, index)
+        _remove_pending(branch, failed.action)
         return
-    since = now if pending.since is None else pending.since
-    again = replace(pending, postponed=pending.postponed + 1, since=since, set_at=now)
+    failing_since = now if pending.since is None else pending.since
+    postponed = replace(pending, postponed=pending.postponed + 1, since=failing_since, set_at=now)
     if pending.settle_at is not None:
-        _put(branch, failed.action, replace(again, settle_at=failed.retry_at))
+        _store_pending(branch, failed.action, replace(postponed, settle_at=failed.retry_at))
         return
-    again = replace(again, attempting=False, uncertain=failed.uncertain, retry_at=failed.retry_at)
-    newer = _waiting(branch, pending.action)
-    if newer is None or newer == failed.action:
-        _put(branch, failed.action, again)
+    postponed = replace(
+        postponed, attempting=False, uncertain=failed.uncertain, retry_at=failed.retry_at
+    )
+    newer_id = _find_waiting_action(branch, pending.action)
+    if newer_id is None or newer_id == failed.action:
+        _store_pending(branch, failed.action, postponed)
     else:
-        _drop(branch, failed.action)
-        _put(branch, newer, _heir(again, branch.outbox[newer]))
+        _remove_pending(branch, failed.action)
+        _store_pending(branch, newer_id, _inherit_progress(postponed, branch.outbox[newer_id]))
 
 
-def _put(branch: State, action: ActionId, pending: Pending) -> None:
-    """Store ``pending``, and list it in ``desired`` while nobody has begun it."""
+def _store_pending(branch: State, action: ActionId, pending: PendingAction) -> None:
+    """Store ``pending`` in the outbox, and list it in ``State.desired`` as long as it has not been started."""
     branch.outbox = branch.outbox.set(action, pending)
     if not pending.attempting and pending.settle_at is None:
-        _await(branch, pending.action, action)
-    elif _waiting(branch, pending.action) == action:
-        _await(branch, pending.action, None)
+        _set_waiting_action(branch, pending.action, action)
+    elif _find_waiting_action(branch, pending.action) == action:
+        _set_waiting_action(branch, pending.action, None)
 
 
-def _drop(branch: State, action: ActionId) -> None:
+def _remove_pending(branch: State, action: ActionId) -> None:
+    """Remove an action from the outbox and from ``State.desired``."""
     pending = branch.outbox[action]
     branch.outbox = branch.outbox.delete(action)
-    if _waiting(branch, pending.action) == action:
-        _await(branch, pending.action, None)
+    if _find_waiting_action(branch, pending.action) == action:
+        _set_waiting_action(branch, pending.action, None)
 
 
-def _await(branch: State, wanted: Action, action: ActionId | None) -> None:
-    """Record ``action`` as the pending action for ``wanted``; ``None`` if there is none."""
-    if isinstance(wanted, Desired):
-        key = (wanted.item, wanted.what)
+def _set_waiting_action(branch: State, desired: Action, waiting_id: ActionId | None) -> None:
+    """Record ``waiting_id`` as the action that waits to reach the same state as ``desired``; ``None`` clears
+    the record.
+    """
+    if isinstance(desired, Desired):
+        key = (desired.item, desired.what)
         table = branch.desired
-        branch.desired = table.delete(key) if action is None else table.set(key, action)
+        branch.desired = table.delete(key) if waiting_id is None else table.set(key, waiting_id)
 
 
-def _superseding(branch: State, wanted: Desired, newer: Pending) -> Pending:
-    """Replace the action that waits for the same desired state, if there is one."""
-    older = _waiting(branch, wanted)
-    if older is None:
+def _supersede_waiting_action(
+    branch: State, desired: Desired, newer: PendingAction
+) -> PendingAction:
+    """Remove the action that waits for the same desired state, if there is one, and return ``newer`` with its
+    progress.
+    """
+    older_id = _find_waiting_action(branch, desired)
+    if older_id is None:
         return newer
-    heir = _heir(branch.outbox[older], newer)
-    _drop(branch, older)
-    branch.saved += isinstance(wanted, Refresh) and kept()[wanted.aspect].comment
-    return heir
+    successor = _inherit_progress(branch.outbox[older_id], newer)
+    _remove_pending(branch, older_id)
+    branch.saved += (
+        isinstance(desired, Refresh) and get_maintained_aspects()[desired.aspect].comment
+    )
+    return successor
 
 
-def _waiting(branch: State, action: Action) -> ActionId | None:
-    """The pending action for the same desired state, if it has not begun."""
+def _find_waiting_action(branch: State, action: Action) -> ActionId | None:
+    """Return the id of the unstarted action in the outbox that has the same desired state as ``action``, if any."""
     if not isinstance(action, Desired):
         return None
     return branch.desired.get((action.item, action.what))
 
 
-def _place(refresh: Refresh) -> tuple[IssueId, Aspect]:
+def _get_aspect_key(refresh: Refresh) -> tuple[IssueId, Aspect]:
+    """Return the key under which ``State.own`` stores what ``refresh`` writes."""
     return refresh.item, refresh.aspect
 
 
-def _heir(older: Pending, newer: Pending) -> Pending:
-    """``newer`` with the progress of ``older``: what may be on GitHub already, and when to retry."""
+def _inherit_progress(older: PendingAction, newer: PendingAction) -> PendingAction:
+    """Return ``newer`` with the progress of ``older``: what may be on GitHub already, and when to retry."""
     return replace(older, cause=newer.cause, place=newer.place, as_of=newer.as_of)
 
 
-def _keep_spoken(branch: State, pending: Pending, done: Done, index: Index) -> None:
-    """Track a reply that may have to be withdrawn, for :data:`SPOKEN_WINDOW`; forget a withdrawn one."""
+def _track_posted_reply(branch: State, pending: PendingAction, done: Done, index: Index) -> None:
+    """Track a posted reply that may have to be withdrawn later, and forget a reply that was withdrawn.
+
+    A reply is tracked for :data:`REPLY_TRACKING_WINDOW`.
+    """
     item = pending.action.item
     now = branch.recorded_at
-    before = branch.spoken.get(item, ())
-    gone = pending.action.comment if isinstance(pending.action, Withdraw) else None
-    kept = tuple(one for one in before if one.comment != gone and one.at > now - SPOKEN_WINDOW)
+    old_replies = branch.spoken.get(item, ())
+    withdrawn_comment = pending.action.comment if isinstance(pending.action, Withdraw) else None
+    replies = tuple(
+        posted
+        for posted in old_replies
+        if posted.comment != withdrawn_comment and posted.at > now - REPLY_TRACKING_WINDOW
+    )
     if isinstance(pending.action, Reply) and done.comment is not None:
         reply = PostedReply(
             done.comment, pending.names, now, pending.titles, pending.action.mistaken
         )
         if reply.names or reply.titles or reply.mistaken:
-            kept = (*kept, reply)
-    if kept != before:
-        branch.spoken = branch.spoken.set(item, kept) if kept else branch.spoken.delete(item)
-        graph.touch(branch, item, index)
+            replies = (*replies, reply)
+    if replies != old_replies:
+        branch.spoken = branch.spoken.set(item, replies) if replies else branch.spoken.delete(item)
+        graph.bump_item_version(branch, item, index)
 
 
-def _keep_own(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _record_refresh_result(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
+    """Update ``State.own``, the record of what ecos keeps up to date on an item, from the receipt of a refresh."""
     refresh = pending.action
     assert isinstance(refresh, Refresh)
-    place = _place(refresh)
-    stands = kept()[refresh.aspect].stands(done)
-    before = branch.own.get(place)
-    details = before.details | done.details if before else done.details
-    if stands is None and done.details:
-        left = before or Own(None, None, Index(0), now)
-        branch.own = branch.own.set(place, replace(left, details=details))
-    elif stands:
+    key = _get_aspect_key(refresh)
+    exists = get_maintained_aspects()[refresh.aspect].stands(done)
+    previous = branch.own.get(key)
+    details = previous.details | done.details if previous else done.details
+    if exists is None and done.details:
+        unchanged = previous or WrittenAspect(None, None, Index(0), now)
+        branch.own = branch.own.set(key, replace(unchanged, details=details))
+    elif exists:
         # If a new text was on GitHub already, an attempt that got no response wrote it, so it counts as written now.
-        at = before.at if before and done.already and done.text == before.text else now
-        edited = before is not None and before.comment == done.comment
-        names = {*pending.names, *(before.names if before and edited else ())}
-        as_of = done.as_of or Index(0)
-        named = tuple(sorted(names))
-        own = Own(
-            comment=done.comment, text=done.text, as_of=as_of, at=at, names=named, details=details
+        written_at = (
+            previous.at if previous and done.already and done.text == previous.text else now
         )
-        branch.own = branch.own.set(place, own)
-    elif stands is False and place in branch.own:
-        branch.own = branch.own.delete(place)
-    graph.touch(branch, refresh.item, index)
+        edited = previous is not None and previous.comment == done.comment
+        names = {*pending.names, *(previous.names if previous and edited else ())}
+        as_of = done.as_of or Index(0)
+        sorted_names = tuple(sorted(names))
+        own = WrittenAspect(
+            comment=done.comment,
+            text=done.text,
+            as_of=as_of,
+            at=written_at,
+            names=sorted_names,
+            details=details,
+        )
+        branch.own = branch.own.set(key, own)
+    elif exists is False and key in branch.own:
+        branch.own = branch.own.delete(key)
+    graph.bump_item_version(branch, refresh.item, index)

@@ -1,4 +1,7 @@
-"""The effects of a finished action on the state, besides the outbox. For refreshes, see ``kept``."""
+"""Registers the effects that a finished action has on the state, apart from those on the outbox.
+
+For the effects of refreshes, see ``bot/state/kept.py``.
+"""
 
 from collections.abc import Callable
 from typing import Any, Generic, TypeVar
@@ -8,34 +11,40 @@ from bot.record.action import Action
 from bot.record.payload import Done
 from bot.registry import Registry, derived
 from bot.state.model import State
-from bot.state.pending import Pending
+from bot.state.pending import PendingAction
 from bot.vocabulary import Index, Instant
 
-Wanted = TypeVar("Wanted", bound=Action)
+ActionT = TypeVar("ActionT", bound=Action)
 
 
-def _nothing(branch: State, *ended: object) -> None:
-    """Change nothing else."""
+def _do_nothing(branch: State, *ignored: object) -> None:
+    """Leave the state unchanged. This is the default for the callbacks of a ``ReceiptHandler``."""
 
 
 @dataclass(frozen=True, slots=True)
-class Receipt(Generic[Wanted]):
-    """The folds for when an ``action`` is ``done``, and for when it is permanently ``refused`` with a reason."""
+class ReceiptHandler(Generic[ActionT]):
+    """The callbacks that update the state when an action of one class ends."""
 
-    action: type[Wanted]
-    done: Callable[[State, Pending, Done, Index, Instant], None] = _nothing
-    refused: Callable[[State, Wanted, str, Index], None] = _nothing
+    action: type[ActionT]
+    """The class of the actions that this handler is for."""
+    done: Callable[[State, PendingAction, Done, Index, Instant], None] = _do_nothing
+    """Called when the action is done."""
+    refused: Callable[[State, ActionT, str, Index], None] = _do_nothing
+    """Called with the reason when GitHub has permanently refused the action."""
 
 
-RECEIPTS = Registry[Receipt[Any]]()
+RECEIPT_HANDLERS = Registry[ReceiptHandler[Any]]()
 
 
 @derived
-def _by_action() -> dict[type[Action], tuple[Receipt[Any], ...]]:
-    rows = RECEIPTS.rows
-    return {one.action: tuple(row for row in rows if row.action is one.action) for one in rows}
+def _group_handlers_by_action() -> dict[type[Action], tuple[ReceiptHandler[Any], ...]]:
+    handlers = RECEIPT_HANDLERS.rows
+    return {
+        handler.action: tuple(other for other in handlers if other.action is handler.action)
+        for handler in handlers
+    }
 
 
-def receipts(action: Action) -> tuple[Receipt[Any], ...]:
-    """The rows for the class of ``action``; most have none."""
-    return _by_action().get(type(action), ())
+def get_receipt_handlers(action: Action) -> tuple[ReceiptHandler[Any], ...]:
+    """Return the receipt handlers for the class of ``action``. Most classes have none."""
+    return _group_handlers_by_action().get(type(action), ())

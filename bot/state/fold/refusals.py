@@ -1,4 +1,7 @@
-"""Writes that GitHub permanently refused. Each is kept with its item until it succeeds, to prevent retries."""
+"""Remembers the writes that GitHub permanently refused, to prevent pointless retries.
+
+Each refusal is stored with its item until the write succeeds.
+"""
 
 from bot.record.action import Action, Desired, Withdraw
 from bot.record.payload import Refused
@@ -6,30 +9,32 @@ from bot.state.model import State
 from bot.state.pending import Refusal
 
 
-def last_refusal(state: State, action: Action) -> Refused | None:
-    """How GitHub refused ``action`` the last time, if it did."""
-    what = _what(action)
-    known = state.refused.get(action.item, ())
-    return next((one.refused for one in known if one.what == what), None)
+def find_last_refusal(state: State, action: Action) -> Refused | None:
+    """Return GitHub's most recent refusal of ``action``, or ``None`` if there is none."""
+    key = _get_refusal_key(action)
+    refusals = state.refused.get(action.item, ())
+    return next((refusal.refused for refusal in refusals if refusal.what == key), None)
 
 
-def keep(branch: State, action: Action, refused: Refused | None) -> None:
+def record_refusal(branch: State, action: Action, refused: Refused | None) -> None:
     """Record GitHub's refusal of ``action``; ``None`` clears it."""
-    before = branch.refused.get(action.item, ())
-    if refused is None and not before:
+    old_refusals = branch.refused.get(action.item, ())
+    if refused is None and not old_refusals:
         return
-    what = _what(action)
-    kept = tuple(one for one in before if one.what != what)
-    if refused is not None and what is not None:
-        kept = (*kept, Refusal(what, refused))
-    if kept:
-        branch.refused = branch.refused.set(action.item, kept)
-    elif before:
+    key = _get_refusal_key(action)
+    refusals = tuple(refusal for refusal in old_refusals if refusal.what != key)
+    if refused is not None and key is not None:
+        refusals = (*refusals, Refusal(key, refused))
+    if refusals:
+        branch.refused = branch.refused.set(action.item, refusals)
+    elif old_refusals:
         branch.refused = branch.refused.delete(action.item)
 
 
-def _what(action: Action) -> str | None:
-    """The key of an action that may recur at one item; ``None`` for an action that happens once per cause."""
+def _get_refusal_key(action: Action) -> str | None:
+    """Return the key that identifies a recurring action within its item; ``None`` for one that happens once
+    per cause.
+    """
     match action:
         case Desired():
             return action.what

@@ -19,7 +19,7 @@ from bot.github.writes.check_run import DEPENDENCIES
 from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
 from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait
-from bot.state.backlog import WaitKind
+from bot.state.backlog import BacklogKind
 from bot.state.model import State
 from bot.vocabulary import DAY, InstallationId, Instant
 from tests.cli.conftest import Ecos
@@ -149,7 +149,7 @@ def test_what_the_bot_has_not_seen_either_does_not_pass(
 
 
 def test_work_that_stays_in_progress_is_a_warning() -> None:
-    wait = Wait(WaitKind.UPDATES, 1, Instant(0), AT_WORK)
+    wait = Wait(BacklogKind.UPDATES, 1, Instant(0), AT_WORK)
 
     assert doctor._wait(wait, doctor.STALLED).verdict == "ok"
     assert doctor._wait(wait, doctor.STALLED + 1).verdict == "warn"

@@ -73,7 +73,7 @@ async def test_circles(tmp_path: Path, capfd: Capture) -> None:
 async def test_holders_and_sessions(
     tmp_path: Path, capfd: Capture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.cli.checkup.design.plans.MOST_LOGGED", 1)
+    monkeypatch.setattr("bot.cli.checkup.design.plans.MAX_LOGGED_NOTES", 1)
     story = STORY.replace("number: 21", "numbers: 21-25")
     async with sandbox(tmp_path, story=story) as life, lived_in(life) as bot:
         ecos = Shell(life.environment, capfd)

@@ -20,8 +20,8 @@ from bot.github.port import Call, GitHub, Outcome
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
 from bot.running import running
-from bot.state.imports import scanned
-from bot.state.views import ref_of
+from bot.state.imports import is_filled_by_scan
+from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.system.private_files import write_private
 from bot.vocabulary import Permission, Visibility
@@ -80,15 +80,15 @@ async def served(life: Life, **variables: str) -> set[str]:
     """Run the App until it has nothing to do. Returns its confirmed links."""
     life = replace(life, environment=life.environment | variables)
     async with lived_in(life, UNPACED) as replica:
-        while scanned(replica.bot.state):
+        while is_filled_by_scan(replica.bot.state):
             await asyncio.sleep(0.01)
             await settled(life, replica)
         await settled(life, replica)
         state = replica.bot.state
     return {
-        f"{short(str(ref_of(state, one.source)))} {one.relation} {short(str(ref_of(state, one.target)))}"
+        f"{short(str(get_issue_ref(state, one.source)))} {one.relation} {short(str(get_issue_ref(state, one.target)))}"
         for one, record in state.links.items()
-        if record.confirmed
+        if record.is_confirmed
     }
 
 
@@ -230,10 +230,13 @@ async def test_a_server_whose_app_is_not_installed_yet_has_nothing_waiting(
 
     async with lived_in(town, UNPACED) as replica:
         for _ in range(6_000):
-            if not (scanned(replica.bot.state) or replica.bot.state.waiting):
+            if not (is_filled_by_scan(replica.bot.state) or replica.bot.state.waiting):
                 break
             await asyncio.sleep(0.01)
-        assert (scanned(replica.bot.state), dict(replica.bot.state.waiting)) == (False, {})
+        assert (is_filled_by_scan(replica.bot.state), dict(replica.bot.state.waiting)) == (
+            False,
+            {},
+        )
 
 
 async def test_with_a_running_bot_a_terminal_gets_all_titles_unless_it_has_a_token(

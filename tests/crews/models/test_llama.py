@@ -19,7 +19,7 @@ from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import OWNER, USER, Lab, run_lab
 from bot.lab.sandbox import acts
 from bot.record.draft import Spent
-from bot.state.feature_tables.spent import spent_today
+from bot.state.feature_tables.spent import get_model_usage_today
 from bot.vocabulary import Instant, RepoName
 from tests.end_to_end.process import ROOT
 
@@ -84,7 +84,7 @@ def computed(settings: dict[str, str]) -> int:
 
 
 def spent(lab: Lab) -> Spent:
-    return spent_today(lab.stage.run.bot.state, lab.stage.clock())
+    return get_model_usage_today(lab.stage.run.bot.state, lab.stage.clock())
 
 
 async def answer(lab: Lab, plan: str, command: str) -> str:

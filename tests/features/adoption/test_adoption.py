@@ -4,7 +4,7 @@ import pytest
 
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
-from bot.state.snapshot import load, save
+from bot.state.snapshot import deserialize_state, serialize_state
 from tests.features.awareness.team import PLAN, Team
 from tests.replica.harness import policy
 
@@ -29,7 +29,7 @@ def test_what_an_adoption_led_to_is_removed_and_comes_back_with_the_next(command
     team.ask("adopt", "WAZAA#31")
     assert kept(team) == ALL
     assert "maintain rights" in team.ask(command, "WAZAA#31", "tom")
-    assert load(save(team.state)).tables == team.state.tables
+    assert deserialize_state(serialize_state(team.state)).tables == team.state.tables
 
     assert "I only answer commands" in team.ask(command, "WAZAA#31")
     team.die()

@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.awareness.ranking import brief, critical_path, signals, signals_of
 from bot.features.awareness.signal import Concern, Signal
-from bot.state.cycles import components
+from bot.state.cycles import find_strongly_connected_components
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
 from bot.work.graph import find_reachable
 from bot.work.status import build_work_for_readers
@@ -163,7 +163,7 @@ def test_components_are_the_items_that_reach_one_another() -> None:
         steps = {one: dice.sample(items, dice.randrange(3)) for one in items}.__getitem__
         reach = {one: {one, *find_reachable(one, steps)} for one in items}
         seen: list[IssueId] = []
-        for group in components(items, steps, {}):
+        for group in find_strongly_connected_components(items, steps, {}):
             seen += group
             assert {*group} == {one for one in reach[group[0]] if group[0] in reach[one]}
             assert reach[group[0]] <= {*seen}

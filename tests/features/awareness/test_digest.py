@@ -11,8 +11,8 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.markup import render
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
-from bot.state.feature_tables.plans import DIGESTS
-from bot.state.snapshot import load, save
+from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
+from bot.state.snapshot import deserialize_state, serialize_state
 from bot.vocabulary import HOUR
 from tests.features.awareness.team import PLAN, Team
 from tests.orchestrator.say.test_texts import HOSTILE
@@ -38,7 +38,7 @@ def test_a_rule_is_silenced_for_a_time_or_for_good_until_it_is_undone() -> None:
     assert team.hears(RULE, 6)
     team.propose(Received(OperatorSpoke("root", ("silence", RULE, PLAN))), "terminal")
     team.flow().die()
-    assert load(save(team.state)).tables == team.state.tables
+    assert deserialize_state(serialize_state(team.state)).tables == team.state.tables
     assert not team.hears(RULE, 999), "a master issue stands for its work"
     assert re.search("`root` for good\n.*`tom` until", team.ask("silenced"))
     team.ask(f"unsilence {RULE} {PLAN}\n/ecos unsilence {RULE} {item}")
@@ -132,6 +132,8 @@ def test_lines_that_were_hidden_before_the_decision_are_dropped(others: int) -> 
     thread, shown, hidden = map(team.id, (THREAD, PLAN, "Vault#7"))
     pairs = [(hidden, shown), (shown, hidden)] + [(shown, thread)] * others
     lines = (Line(Signal(Concern.UNBLOCKED, one, team.now, (on,), (4,))) for one, on in pairs)
-    team.propose(Received(DigestDue(thread, DIGESTS.of(team.state)[thread], (*lines,))), "digest")
+    team.propose(
+        Received(DigestDue(thread, DIGEST_DUE_TIMES.of(team.state)[thread], (*lines,))), "digest"
+    )
     team.flow()
     assert [one.count("has not moved") for one in team.said(THREAD)[1:]] == [1] * others

@@ -31,7 +31,7 @@ def row(count: int, *, closed: bool) -> Audience:
     state, items = State(), [IssueId(WAZAA.id, nth) for nth in range(1, count + 1)]
 
     def tell(fact: Fact) -> None:
-        facts.fold(state, fact, Index(1), Instant(0))
+        facts.apply_fact(state, fact, Index(1), Instant(0))
 
     tell(RepositoryObserved(WAZAA, None))
     for item in items:

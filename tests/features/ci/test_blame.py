@@ -11,8 +11,8 @@ from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.repairs import flaws, repair_of
-from bot.state.feature_tables.runs import is_green
+from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
+from bot.state.feature_tables.runs import has_passed_all_checks
 from bot.vocabulary import HOUR, Language, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import MINUTE
@@ -54,7 +54,7 @@ def end_build(end, number=None, report=acts.EndWorkflow):
 
 
 def list_flaws(shift):
-    return flaws(shift.id(PULL), shift.state)
+    return list_flaw_names(shift.id(PULL), shift.state)
 
 
 def read_brief(shift, language=None):
@@ -86,7 +86,7 @@ def deliver_another(shift, name):
 def test_a_cancelled_job_has_failed_only_if_it_ran_out_of_time(shift, end, reasons):
     shift.do(end_build(end, NUMBER))
     assert shift.repairs() == reasons
-    assert not is_green(shift.id(PULL), shift.state)
+    assert not has_passed_all_checks(shift.id(PULL), shift.state)
 
 
 def test_a_job_that_never_started_is_run_again_with_growing_waits():
@@ -104,9 +104,9 @@ def test_a_job_that_never_started_is_run_again_with_growing_waits():
     first, second, third = (request.at for request in list_reruns(shift))
     assert 4 * MINUTE <= second - first < 9 * MINUTE <= third - second
     shift.settle()
-    assert is_green(shift.id(PULL), shift.state)
+    assert has_passed_all_checks(shift.id(PULL), shift.state)
     assert read_brief(shift) == []
-    assert repair_of(shift.id(PULL), shift.state).attempts == 0
+    assert get_repair_state(shift.id(PULL), shift.state).attempts == 0
 
 
 def test_ci_that_starts_nowhere_is_one_line_that_links_rerun_if_ecos_may_not(shift):

@@ -8,7 +8,11 @@ import pytest
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS
 from bot.lab.sandbox.wire import Request
-from bot.state.feature_tables.runs import failed_runs, failing, home
+from bot.state.feature_tables.runs import (
+    list_failed_head_runs,
+    list_latest_failed_runs,
+    make_repository_item_id,
+)
 from bot.vocabulary import HOUR, RepoName
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness
@@ -23,7 +27,7 @@ def open_pull(harness, body="Part of #29", *, fork=False):
 
 
 def list_failures(harness, number):
-    runs = failed_runs(harness.id(f"WAZAA#{number}"), harness.state)
+    runs = list_failed_head_runs(harness.id(f"WAZAA#{number}"), harness.state)
     return {harness.history.text(run.name) for run in runs}
 
 
@@ -118,9 +122,12 @@ def test_a_run_far_down_the_list_that_was_repeated_in_a_sleep_is_found(plan):
     harness.act(acts.EndWorkflow("anna", WAZAA, "deploy", "failure"))
     harness.sleep(8 * HOUR)
     assert list_failures(harness.catch_up(), number) == {"build"}
-    assert [run.id for run in failing(harness.state, home(harness.id("WAZAA#29").repo))] == [
-        of_default
-    ]
+    assert [
+        run.id
+        for run in list_latest_failed_runs(
+            harness.state, make_repository_item_id(harness.id("WAZAA#29").repo)
+        )
+    ] == [of_default]
 
 
 def test_a_slow_run_of_a_pull_request_in_no_plan_is_found_behind_newer_ones():

@@ -33,7 +33,7 @@ from bot.record.clients import Grant
 from bot.record.inbound import OperatorSpoke
 from bot.record.plain import to_plain
 from bot.record.policy import Agent, Policy
-from bot.state.feature_tables.claims import taken
+from bot.state.feature_tables.claims import find_taken_reason
 from bot.vocabulary import RepoName
 from tests.api.mcp_stage import validator
 from tests.replica.harness import ReplicaHarness, place, policy
@@ -169,7 +169,7 @@ class AgentHarness(ReplicaHarness):
         self.settle()
 
     def status(self, where: str) -> str:
-        known = taken(self.id(where), self.state)
+        known = find_taken_reason(self.id(where), self.state)
         return f"{known.stage} {known.by}".strip() if known else "free"
 
     def assignees(self, where: str) -> list[str]:

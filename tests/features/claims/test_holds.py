@@ -59,7 +59,7 @@ def thread(harness: AgentHarness, item: str = CHORE) -> list[tuple[str, str, str
 
 
 def mirrored(harness: AgentHarness) -> set[tuple[str, str, str]]:
-    links = (link for link, record in harness.state.links.items() if record.native.ours)
+    links = (link for link, record in harness.state.links.items() if record.native.is_made_by_ecos)
     return {
         (harness.written(link.source), link.relation, harness.written(link.target))
         for link in links

@@ -11,7 +11,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.check_records import CheckRun
 from bot.lab.sandbox.model.records import Permissions
 from bot.record.policy import PATHS, FileKind, FilePlace
-from bot.state.repo_settings import level_of
+from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, RepoName
 from tests.replica.harness import ReplicaHarness, seeded_store
 
@@ -26,7 +26,7 @@ def write(harness: ReplicaHarness, repo: str, text: str | None, path: str = OWN)
 
 
 def level(harness: ReplicaHarness) -> CheckLevel:
-    return level_of(harness.state, harness.id("WAZAA#29").repo)
+    return get_check_level(harness.state, harness.id("WAZAA#29").repo)
 
 
 @pytest.fixture
@@ -100,7 +100,7 @@ def test_a_repository_whose_file_cannot_be_read_holds_up_no_other() -> None:
     harness.act(acts.WriteFile("anna", RepoName("gerivdb", "Vault"), OWN, "checks: gate"))
     harness.wait(MINUTE)
 
-    assert level_of(harness.state, harness.id("Vault#7").repo) is CheckLevel.GATE
+    assert get_check_level(harness.state, harness.id("Vault#7").repo) is CheckLevel.GATE
 
 
 def configuration_checks(harness: ReplicaHarness) -> list[CheckRun]:

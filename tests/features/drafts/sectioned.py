@@ -6,7 +6,7 @@ from bot.lab.sandbox import acts
 from bot.record.inbound import SweepDue
 from bot.record.payload import Received
 from bot.record.text import Place, salted
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.text.section import Standing, section_in, without_sections
 from bot.vocabulary import DraftId, RepoId, TextId
 from tests.replica.harness import ReplicaHarness, place
@@ -38,7 +38,9 @@ class Sectioned(ReplicaHarness):
 
     def forget(self) -> None:
         """Nothing of ours is to stand there any more."""
-        THEORIES.drop(self.state, self.id(PLAN), self.state.version(item_key(self.id(PLAN))))
+        THEORIES.drop(
+            self.state, self.id(PLAN), self.state.get_version(make_item_key(self.id(PLAN)))
+        )
         self.sweep()
 
     @property

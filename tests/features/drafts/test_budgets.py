@@ -9,7 +9,7 @@ from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DAY, RUN, UNBOUNDED
 from bot.features.drafts.table import OPEN
 from bot.record.draft import Engine, Spent
-from bot.state.feature_tables.spent import spent_today
+from bot.state.feature_tables.spent import get_model_usage_today
 from tests.features.drafts.test_drafts import DOCS, PLAN, planned, proposals
 from tests.replica.harness import ReplicaHarness
 from tests.replica.virtual import Course, Life
@@ -49,7 +49,7 @@ def test_a_booking_outlives_a_crash_and_a_step_replaces_only_its_own(
 
     async def run(_: Life, job: Job, stepped: Callable[[Step], None]) -> Finished:
         await job.book(MOST)
-        calls.append(spent_today(harness.state, harness.now))
+        calls.append(get_model_usage_today(harness.state, harness.now))
         await asyncio.sleep(60)
         stepped(Step("matching", "{}", REAL))
         return Finished((), Engine.TEMPLATE)
@@ -61,7 +61,7 @@ def test_a_booking_outlives_a_crash_and_a_step_replaces_only_its_own(
     harness.wait(120_000)
 
     assert calls == [MOST, MOST + MOST]
-    assert spent_today(harness.state, harness.now) == MOST + REAL
+    assert get_model_usage_today(harness.state, harness.now) == MOST + REAL
     assert [one.spent for one in OPEN.of(harness.state).values()] == [MOST + REAL]
 
 

@@ -16,8 +16,8 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.record.payload import Received
 from bot.record.session import Erasure, Note, NoteKind, SessionId
 from bot.state import snapshot
-from bot.state.feature_tables.claims import TERMINAL
-from bot.state.feature_tables.sessions import SESSIONS, Contents
+from bot.state.feature_tables.claims import TERMINAL_HOLDER
+from bot.state.feature_tables.sessions import SESSIONS, SessionContents
 from bot.text.section import section_in, without_sections
 from bot.vocabulary import HOUR, CommentId, Duration, Instant, Language
 from tests.features.drafts.test_drafts import (
@@ -84,8 +84,8 @@ def test_findings_wait_for_an_open_draft_and_get_their_own_section() -> None:
     assert "- `@anna`: cold cache" in findings(harness)
     assert "Its section of findings comes from" in harness.said(HERE)[-1]
     assert without_sections(harness.text(HERE)) == PLAN
-    saved = snapshot.save(harness.state)
-    assert snapshot.save(snapshot.load(saved)) == saved
+    saved = snapshot.serialize_state(harness.state)
+    assert snapshot.serialize_state(snapshot.deserialize_state(saved)) == saved
 
     say(harness, "/ecos undo findings")
     assert section(harness)
@@ -151,9 +151,9 @@ def test_a_deleted_note_leaves_draft_thread_and_ledger(
 
 
 def test_a_document_is_read_after_an_outage_and_again_after_an_erasure() -> None:
-    answers = [None, Contents((note("hunter2"),), unheard=1), Contents(unheard=2)]
+    answers = [None, SessionContents((note("hunter2"),), unheard=1), SessionContents(unheard=2)]
 
-    async def read(_: SessionId, until: Instant | None = None) -> Contents:
+    async def read(_: SessionId, until: Instant | None = None) -> SessionContents:
         if (answer := answers.pop(0)) is None:
             raise Outage("the disk is busy")
         return answer
@@ -163,7 +163,7 @@ def test_a_document_is_read_after_an_outage_and_again_after_an_erasure() -> None
     assert "hunter2\n\nNotes may be missing: 1" in proposals(harness)[0]
     (name,) = SESSIONS.of(harness.state)
     call = SessionCalled(
-        harness.id(HERE), SessionVerb.ERASE, name, TERMINAL, erasures=(Erasure(7, 0, 1),)
+        harness.id(HERE), SessionVerb.ERASE, name, TERMINAL_HOLDER, erasures=(Erasure(7, 0, 1),)
     )
     harness.propose(Received(call), "erase")
     harness.flow()
@@ -241,7 +241,7 @@ def test_notes_stay_text_and_too_many_are_counted(language: Language) -> None:
         " abc1234",
     )
     notes = (note(" fixes ".join(active)), *(note(f"{n} " + "word " * 100) for n in range(50)))
-    contents = Contents((*notes, note("the last", NoteKind.DECISION)), unheard=1)
+    contents = SessionContents((*notes, note("the last", NoteKind.DECISION)), unheard=1)
     text, shown = with_part("", SESSION, contents, TEXTS[language])
     assert [one.text for one in shown[:2]] == ["the last", notes[0].text]
     assert [one for one in active if one in text] == []

@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 import pytest
 
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.silence import get_silence_end
 from bot.text.section import with_section
 from tests.features.drafts.test_approved_text import (
     PLAN,
@@ -141,7 +141,7 @@ def test_a_command_or_a_link_in_a_draft_is_words(words: str) -> None:
     harness.rewrite("anna", PLAN, f"More.\n\n{harness.text(PLAN)}")
     harness.flow()
 
-    assert silent_until(harness.id(PLAN), harness.state) == 0
+    assert get_silence_end(harness.id(PLAN), harness.state) == 0
     assert harness.links() == plain.links()
     assert len(harness.said(PLAN)) == said
 
@@ -153,4 +153,4 @@ def test_a_command_in_what_is_left_of_a_section_is_words() -> None:
     harness.flow()
 
     assert section(harness) is None, "by its marks nobody finds it any more"
-    assert silent_until(harness.id(PLAN), harness.state) == 0
+    assert get_silence_end(harness.id(PLAN), harness.state) == 0

@@ -11,9 +11,9 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.action import Reply
 from bot.record.message import StatusShown
-from bot.state.fold.evolve import evolve
+from bot.state.fold.evolve import fold_entry
 from bot.state.model import State
-from bot.state.snapshot import load, save
+from bot.state.snapshot import deserialize_state, serialize_state
 from bot.vocabulary import CommentId, Visibility
 from tests.conftest import LONG
 from tests.github.virtual import NAME, Stage
@@ -61,7 +61,7 @@ def test_a_reply_is_folded_once_all_of_it_was_answered_again(
     assert folded(harness) == wanted
     assert "comment-edited" not in kinds(harness)
     assert not OUTDATED.of(harness.state)
-    assert load(save(harness.state)).tables == harness.state.tables
+    assert deserialize_state(serialize_state(harness.state)).tables == harness.state.tables
 
 
 def test_questions_that_come_before_any_reply_leave_the_last_one_open() -> None:
@@ -116,7 +116,7 @@ def test_the_replies_of_an_older_log_make_none_outdated(older: bool) -> None:
     state, marked = State(), False
     for one in asked("status", "status").history.read():
         payload = one.entry.payload.replace(b',"folds":true', b"") if older else one.entry.payload
-        state = evolve(state, replace(one, entry=replace(one.entry, payload=payload)))
+        state = fold_entry(state, replace(one, entry=replace(one.entry, payload=payload)))
         marked |= bool(OUTDATED.of(state))
 
     assert marked is not older

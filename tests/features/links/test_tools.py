@@ -8,7 +8,7 @@ from bot.errors import UserMistake
 from bot.features.links.operations import Link
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record import link as record
-from bot.state.feature_tables.claims import is_promised
+from bot.state.feature_tables.claims import is_declared_by_done
 from bot.vocabulary import DAY, Relation
 from tests.features.claims.harness import AgentHarness
 
@@ -53,7 +53,7 @@ def test_a_link_that_github_refused_is_not_tried_again(harness: AgentHarness) ->
     for source, target in ((CHORE, OTHER), (OTHER, CHORE)):
         harness.call("ada", Link(source, Relation.PART_OF, target))
         harness.settle()
-    assert any(link.native.unmirrored for link in harness.state.links.values())
+    assert any(link.native.mirror_failure for link in harness.state.links.values())
 
     again = harness.call("ada", Link(OTHER, Relation.PART_OF, CHORE))
 
@@ -97,8 +97,8 @@ def test_closes_does_not_make_ecos_close_the_issue_as_done_does(harness: AgentHa
     harness.call("ada", Link(PULL, Relation.CLOSES, CHORE))
 
     link = record.Link(harness.id(PULL), Relation.CLOSES, harness.id(CHORE))
-    assert harness.state.links[link].confirmed
-    assert not is_promised(link, harness.state)
+    assert harness.state.links[link].is_confirmed
+    assert not is_declared_by_done(link, harness.state)
 
 
 @pytest.mark.parametrize(

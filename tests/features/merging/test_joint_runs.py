@@ -8,7 +8,7 @@ from bot.features.claims.runs.service.merge_hold import WAITS_TO_MERGE
 from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
 from bot.lab.sandbox import acts
 from bot.record.clients import Ending
-from bot.state.feature_tables.repairs import flaws
+from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.ci.test_blame import list_reruns, read_brief
 from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
 from tests.features.claims.runs.joint_crew import API, WEB, JointHarness
@@ -51,13 +51,13 @@ def list_stages(harness):
 
 def test_a_failure_is_the_works_only_after_one_run_on_the_merged_dependency():
     harness, _, second = deliver_two(polls=True)
-    assert flaws(harness.id(second), harness.state) == []
+    assert list_flaw_names(harness.id(second), harness.state) == []
     assert list_reruns(harness) == []
     harness.finish(acts.MergePull, API)
     harness.settle()
-    assert flaws(harness.id(second), harness.state) == []
+    assert list_flaw_names(harness.id(second), harness.state) == []
     end_build(harness, second, "failure")
-    assert flaws(harness.id(second), harness.state) == ["checks-failed"]
+    assert list_flaw_names(harness.id(second), harness.state) == ["checks-failed"]
     assert len(list_reruns(harness)) == 1
 
 
@@ -85,7 +85,7 @@ def test_an_app_without_the_right_links_the_run():
     (line,) = read_brief(harness)
     assert "failed before a dependency was merged" in line
     assert "/actions/runs/" in line
-    assert flaws(harness.id(second), harness.state) == []
+    assert list_flaw_names(harness.id(second), harness.state) == []
 
 
 @pytest.mark.parametrize(("end", "stage"), [("success", "merged"), ("failure", "checks-failed")])

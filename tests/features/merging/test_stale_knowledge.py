@@ -9,7 +9,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
 from bot.state.feature_tables.merges import MERGE_REQUESTS
-from bot.state.feature_tables.standing_back import stands_back
+from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import HOUR, RepoName
 from tests.features.merging.desk import FIRST, MERGING, PULLS, SECOND, Desk
 from tests.features.merging.test_merging import retarget, start_waiting
@@ -121,7 +121,7 @@ def test_a_request_ends_when_its_installation_stands_back():
     first.say("anna", FIRST, "/ecos status")
     run_together(first, second, duration=4 * ROUND)
     stages = {
-        stands_back(each.state): request.pulls[0].stage
+        is_standing_back(each.state): request.pulls[0].stage
         for each in (first, second)
         for request in MERGE_REQUESTS.of(each.state).values()
     }

@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.record.link import MirrorEnd
-from bot.state.places import MOST
+from bot.state.places import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
 from tests.features.native.test_native import (
     CHORE,
@@ -70,7 +70,7 @@ def test_a_roll_up_counts_what_was_not_copied() -> None:
 def test_a_place_that_became_free_while_both_were_closed_is_taken_after_reopening(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setitem(MOST, Relation.PART_OF, 1)
+    monkeypatch.setitem(MAX_RELATIONS_PER_ISSUE, Relation.PART_OF, 1)
     harness = settled()
     for child in (FLUENCE, CHORE):
         says(harness, child, f"Part of {PLAN}")

@@ -13,7 +13,7 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.link import MirrorEnd
-from bot.state.places import MOST
+from bot.state.places import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import HOUR, IssueRef, Relation, RepoName
 from tests.lab.sandbox.client import START
 from tests.replica.harness import ReplicaHarness, place, seeded_store
@@ -75,7 +75,10 @@ def remove(harness: ReplicaHarness, part: IssueRef) -> None:
 
 
 def test_the_limits_are_those_of_the_sandbox() -> None:
-    assert MOST == {Relation.PART_OF: MOST_CHILDREN, Relation.DEPENDS_ON: MOST_PER_RELATION}
+    assert MAX_RELATIONS_PER_ISSUE == {
+        Relation.PART_OF: MOST_CHILDREN,
+        Relation.DEPENDS_ON: MOST_PER_RELATION,
+    }
 
 
 @pytest.mark.long

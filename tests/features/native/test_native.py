@@ -169,7 +169,7 @@ def test_what_is_not_mirrored(where: str, words: str, by: str) -> None:
 def test_without_the_look_at_who_may_know_a_hidden_issue_would_be_named(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(wanted, "may_know", lambda *_: True)
+    monkeypatch.setattr(wanted, "may_readers_know", lambda *_: True)
     harness = settled()
     says(harness, "Vault#7", f"Depends on {FLUENCE}")
 

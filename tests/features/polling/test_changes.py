@@ -9,7 +9,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan
 from bot.orchestrator.runtime.limits import SLOW_POLLING
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.runs import failing
+from bot.state.feature_tables.runs import list_latest_failed_runs
 from bot.vocabulary import DAY, HOUR, CommentId, Duration, Instant, ItemState, RepoName, Visibility
 from tests.features.polling.harness import PollingHarness
 from tests.replica.harness import ReplicaHarness, place
@@ -205,7 +205,7 @@ def test_a_failed_workflow_is_found() -> None:
     harness = PollingHarness()
     harness.say("anna", "WAZAA#30", "Working on it")
     harness.act(acts.EndWorkflow("anna", WAZAA, "CI", "failure", number=30))
-    assert len(failing(harness.catch_up().state, harness.id("WAZAA#30"))) == 1
+    assert len(list_latest_failed_runs(harness.catch_up().state, harness.id("WAZAA#30"))) == 1
 
 
 def test_a_relation_that_no_list_shows_is_found_within_the_hour() -> None:

@@ -13,7 +13,7 @@ from bot.record.action import Reply
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import ParkedChoice, Received, Unparked
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.waivers import WAIVED
+from bot.state.feature_tables.waivers import WAIVERS
 from bot.vocabulary import DAY, FOREVER, HOUR, Language
 from tests.features.polling.harness import ROUND, PollingHarness
 from tests.replica.harness import place, policy
@@ -123,7 +123,7 @@ def test_a_waiver_does_not_cover_a_later_commit(laptop):
     laptop.do(acts.Push, PULL)
     laptop.come_back()
 
-    assert not WAIVED.of(laptop.state)
+    assert not WAIVERS.of(laptop.state)
     assert "has commits that may be newer" in laptop.refusal(PULL)
 
 
@@ -140,7 +140,7 @@ def test_a_waiver_covers_an_earlier_commit(laptop, pushed):
         laptop.write(PULL, "Thanks")
     laptop.come_back()
 
-    assert laptop.id(PULL) in WAIVED.of(laptop.state)
+    assert laptop.id(PULL) in WAIVERS.of(laptop.state)
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ from bot.github.own.seal import sealed
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.running import Running, running
-from bot.state.imports import is_made_up
+from bot.state.imports import is_synthetic_installation
 from bot.system.clock import wall_clock
 from bot.vocabulary import CommentId, Duration, RepoName
 from tests.cli.living import LONG_TIMEOUTS, Life, lived_in, sandbox, settled
@@ -93,7 +93,10 @@ async def test_nobody_takes_it_for_her_words(tmp_path: Path) -> None:
         assert json.loads(checked)["passed"], checked
 
         async with lived_in(life, QUICK) as replica:
-            await until(replica, lambda: not any(map(is_made_up, replica.bot.state.installations)))
+            await until(
+                replica,
+                lambda: not any(map(is_synthetic_installation, replica.bot.state.installations)),
+            )
             say(life, 4, "Part of #1")
             await until(
                 replica, lambda: any("api/issues/4" in one for one in written(life, "ecos:links"))

@@ -18,8 +18,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.policy import Agent
 from bot.state import snapshot
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.reach import KEPT
-from bot.state.views import overview
+from bot.state.reach import UNREACHABLE_RETENTION
+from bot.state.views import build_overview
 from bot.vocabulary import DAY, HOUR, ItemState, RepoName
 from bot.work.reasons import Status
 from bot.work.status import build_work_for_readers
@@ -157,7 +157,7 @@ def test_it_is_hidden_keeps_everything_and_is_read_when_it_returns(monkeypatch):
     assert "Vault" not in str(for_agent)
     kinds = {deed.kind for deed in [*laptop.deeds()][written:]}
     assert not kinds & {"label-removed", "blocker-removed", "sub-issue-removed"}
-    assert snapshot.load(snapshot.save(laptop.state)) == laptop.state
+    assert snapshot.deserialize_state(snapshot.serialize_state(laptop.state)) == laptop.state
     (finding,) = check_reach(laptop.state)
     assert "gerivdb/Vault" in str(finding)
     assert "until 2026-04-01" in str(finding)
@@ -192,7 +192,7 @@ def test_the_operator_is_told_the_cause(monkeypatch):
     home = with_key(laptop).html("/")
     assert "does not reach 1 repository" in home
     assert "Vault" not in home
-    assert (overview(laptop.state).imported, overview(laptop.state).installed) == (2, 2)
+    assert (build_overview(laptop.state).imported, build_overview(laptop.state).installed) == (2, 2)
     assert "no links yet" not in laptop.said(CHORE)[-1]
     assert "token does not reach" in laptop.said(CHORE)[-1]
 
@@ -216,16 +216,16 @@ def test_a_roll_up_keeps_its_history_while_its_readers_may_know_it(monkeypatch, 
     assert "Vault" not in find_roll_up().body
     assert (find_roll_up().id == before.id) is (visibility == "private")
 
-    laptop.start_with(narrow, after=KEPT + DAY).catch_up()
+    laptop.start_with(narrow, after=UNREACHABLE_RETENTION + DAY).catch_up()
     assert not laptop.has_vault()
     assert all(row.id != before.id for row in laptop.own_comments(PLAN))
 
 
 def test_it_is_erased_after_30_days_only_if_github_confirms_it(monkeypatch):
     laptop = Laptop(monkeypatch).start_with(narrow)
-    assert laptop.start_with(wide, after=KEPT + DAY).has_vault()
+    assert laptop.start_with(wide, after=UNREACHABLE_RETENTION + DAY).has_vault()
 
-    laptop.start_with(narrow).start_with(narrow, after=KEPT - HOUR // 6)
+    laptop.start_with(narrow).start_with(narrow, after=UNREACHABLE_RETENTION - HOUR // 6)
     title = laptop.state.items[laptop.id(KEYS)].title
     assert laptop.history.text(title) == "Secret keys"
     laptop.wait(HOUR // 6).flow()
@@ -241,7 +241,7 @@ def test_a_refused_token_changes_nothing(monkeypatch, token):
     laptop = Laptop(monkeypatch).start_with(narrow)
     before = laptop.state
     laptop.token = token
-    laptop.sleep(KEPT + DAY)
+    laptop.sleep(UNREACHABLE_RETENTION + DAY)
     laptop.die()
     laptop.wait(HOUR // 20)
     assert (laptop.state.repositories, laptop.state.links) == (before.repositories, before.links)

@@ -12,15 +12,15 @@ from bot.features.drafts.split import recognition
 from bot.features.drafts.split.origin import read_origin
 from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN
-from bot.features.links.order import OVERRULED
+from bot.features.links.order import OVERRULED_PREDECESSORS
 from bot.features.sessions.yjs.store import Store
 from bot.github.own.seal import sealed
 from bot.github.writes.marker import reply_marker, write_counted
 from bot.lab.sandbox import acts
 from bot.record.inbound import Actor
-from bot.state.feature_tables.approvals import approval_of
-from bot.state.feature_tables.holds import QUESTIONS, open_question
-from bot.state.feature_tables.plans import ENTRIES, SERVED
+from bot.state.feature_tables.approvals import find_current_approval
+from bot.state.feature_tables.holds import QUESTIONS, find_open_question
+from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
 from bot.text.escape import inert, without_escapes
 from bot.vocabulary import DAY, Index, RepoName
 from tests.features.claims.harness import AGENTS, AgentHarness
@@ -79,7 +79,7 @@ class Laptop(PollingHarness, AgentHarness):
         self.catch_up()
 
     def is_on_hold(self, where=CHORE):
-        return open_question(self.id(where), self.state) is not None
+        return find_open_question(self.id(where), self.state) is not None
 
     def count_issues(self):
         return len(self.world.store.issues)
@@ -97,7 +97,7 @@ def test_a_split_is_neither_filed_nor_answered_again(way, loss):
     laptop.lose(loss)
 
     assert (laptop.count_issues(), laptop.links(), laptop.said(PLAN)) == before
-    assert approval_of(laptop.id(GUIDE), laptop.state) is None
+    assert find_current_approval(laptop.id(GUIDE), laptop.state) is None
     laptop.tell("/ecos approve")
     laptop.tell("/ecos split")
     assert "Nothing to propose" in laptop.said(PLAN)[-1]
@@ -120,7 +120,7 @@ def test_a_proposal_in_the_backup_files_nothing_twice_and_approves_nothing(way):
     laptop.tell("/ecos approve")
 
     assert laptop.count_issues() == before[0]
-    assert approval_of(laptop.id(TOUR), laptop.state) is None
+    assert find_current_approval(laptop.id(TOUR), laptop.state) is None
 
 
 def test_issues_that_were_still_to_be_filed_at_the_backup_are_found():
@@ -135,7 +135,7 @@ def test_issues_that_were_still_to_be_filed_at_the_backup_are_found():
     laptop.lose("restore")
 
     assert (laptop.count_issues(), laptop.links()) == before
-    assert approval_of(laptop.id(TOUR), laptop.state) is None
+    assert find_current_approval(laptop.id(TOUR), laptop.state) is None
 
 
 @long
@@ -192,7 +192,7 @@ def test_an_answered_question_holds_nothing(answer, way, loss, language):
     laptop.ask()
     if answer == "on the dashboard":
         item = laptop.id(CHORE)
-        text = open_question(item, laptop.state).text
+        text = find_open_question(item, laptop.state).text
         anna = next(user for user in laptop.world.store.users.values() if user.login == "anna")
         form = AnswerSubmitted(item, Actor(anna.id, "anna"), text, text)
         laptop.run(laptop.log_calls.decide(form))
@@ -287,7 +287,7 @@ def test_an_outsiders_copies_link_approve_and_hold_nothing(way):
 
     assert laptop.count_issues() == before + 1
     assert (laptop.written(laptop.id(copy)), "part-of", PLAN) not in laptop.links()
-    assert approval_of(laptop.id(copy), laptop.state) is None
+    assert find_current_approval(laptop.id(copy), laptop.state) is None
     assert (laptop.is_on_hold(), laptop.is_on_hold("FLUENCE#20")) == (True, False)
 
 
@@ -373,7 +373,7 @@ def test_the_issues_that_another_installation_filed_are_not_proposed_again():
     laptop.tell("/ecos split")
 
     assert "Nothing to propose" in laptop.said(PLAN)[-1]
-    assert approval_of(laptop.id(GUIDE), laptop.state) is None
+    assert find_current_approval(laptop.id(GUIDE), laptop.state) is None
 
 
 @long
@@ -383,7 +383,7 @@ def test_an_issue_that_is_found_before_an_edit_of_its_plan_is_decided_keeps_its_
     laptop.tell("/ecos approve")
     laptop.act(acts.EditIssue("anna", WAZAA, 33, "Film everything"))
     describe, plan = recognition.describe_part, laptop.id(PLAN)
-    earlier_texts = [ENTRIES.of(laptop.state)[plan].text] * 2
+    earlier_texts = [PLAN_ENTRIES.of(laptop.state)[plan].text] * 2
     laptop.rewrite("anna", PLAN, "- [ ] Print posters\n" + LINES)
 
     def describe_before_the_edit(*arguments):
@@ -393,7 +393,7 @@ def test_an_issue_that_is_found_before_an_edit_of_its_plan_is_decided_keeps_its_
     monkeypatch.setattr(recognition, "describe_part", describe_before_the_edit)
     laptop.lose("restore")
 
-    served = SERVED.of(laptop.state)[plan]
+    served = FILED_LINES.of(laptop.state)[plan]
     lines = {line.item: laptop.text(PLAN)[line.start :].split("\n")[0] for line in served.lines}
     assert lines[laptop.id(TOUR)] == "Record a tour"
 
@@ -422,4 +422,4 @@ def test_an_unlink_that_failed_does_not_overrule_a_later_order():
 
     laptop.lose("restore")
 
-    assert not OVERRULED.of(laptop.state)
+    assert not OVERRULED_PREDECESSORS.of(laptop.state)

@@ -9,8 +9,8 @@ from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import SLOW_POLLING, Polling
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.silence import silent_until
-from bot.state.imports import is_made_up
+from bot.state.feature_tables.silence import get_silence_end
+from bot.state.imports import is_synthetic_installation
 from bot.vocabulary import HOUR, Permission
 from tests.features.polling.harness import PollingHarness
 from tests.features.polling.test_own_writes import (
@@ -39,11 +39,11 @@ def test_an_app_keeps_everything_and_the_roll_up(polling: Polling) -> None:
     old, links, written = roll_up(harness), harness.links(), len([*harness.deeds()])
 
     harness.restart(None, polling).catch_up()
-    assert not any(map(is_made_up, harness.state.installations))
+    assert not any(map(is_synthetic_installation, harness.state.installations))
     assert [*harness.deeds()][written:] == []
     assert harness.links(confirmed=False) == links > LINKS
     assert harness.id("DevTools#162") in CLAIMS.of(harness.state)
-    assert silent_until(harness.id("ECOYSTEM#236"), harness.state) > harness.now
+    assert get_silence_end(harness.id("ECOYSTEM#236"), harness.state) > harness.now
     assert harness.call("ada", Context("DevTools#162"))["notes"][0]["text"] == "Half done"
     assert harness.call("ada", Context(CHORE))["decisions"][0]["by"] == "tom"
     assert harness.heard_from("anna") == ["CommentWritten"], "only her `/ecos mute`"
@@ -91,7 +91,7 @@ def test_an_app_that_is_not_installed_yet_waits_and_loses_nothing() -> None:
     harness.restart(None).act(acts.Install("anna", "gerivdb"))
     harness.wait(HOUR).flow()
     assert harness.warnings[-1] == "the survey has succeeded, and polling begins"
-    assert not any(map(is_made_up, harness.state.installations))
+    assert not any(map(is_synthetic_installation, harness.state.installations))
     assert harness.links() == LINKS
 
 

@@ -222,7 +222,7 @@ def test_idle_account_costs_twenty_lists_a_minute(count: int) -> None:
 
 
 def test_collaborator_behind_an_unchanged_full_page_is_found() -> None:
-    home = start_app().state.named(CORE)
+    home = start_app().state.find_repository_by_name(CORE)
     assert home is not None
     page = [{"id": home.snapshot.owner + n, "login": f"user{n}"} for n in range(101)]
 

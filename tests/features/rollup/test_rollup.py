@@ -64,7 +64,7 @@ class Scene:
 
     def tell(self, *found: Fact) -> None:
         for fact in found:
-            facts.fold(self.state, fact, Index(1), Instant(0))
+            facts.apply_fact(self.state, fact, Index(1), Instant(0))
 
     def item(
         self,

@@ -5,7 +5,7 @@ from itertools import permutations
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.record.inbound import RunSnapshot
-from bot.state.feature_tables.runs import RunObserved, home
+from bot.state.feature_tables.runs import RunObserved, make_repository_item_id
 from bot.vocabulary import DAY, Instant, IssueId, Relation, RepoName, TextId
 from tests.features.rollup.test_rollup import PLAN, scene
 from tests.replica.harness import ReplicaHarness, place, policy
@@ -109,7 +109,7 @@ def test_a_workflow_that_others_outlived_no_longer_fails() -> None:
     def end(workflow: int, day: int, *, failed: bool) -> str:
         at = Instant(day * DAY)
         run = RunSnapshot(day, workflow, day, 1, "d" * 40, True, False, failed, at)
-        play.tell(RunObserved(home(PLAN.repo), run))
+        play.tell(RunObserved(make_repository_item_id(PLAN.repo), run))
         return play.shown()
 
     assert "Failing workflows" in end(1, 1, failed=True)

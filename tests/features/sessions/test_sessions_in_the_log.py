@@ -20,12 +20,12 @@ from bot.state.feature_tables import sessions
 from bot.state.feature_tables.claims import Holder
 from bot.state.feature_tables.sessions import (
     SESSIONS,
-    Contents,
-    Logged,
+    LoggedNote,
     Participant,
+    RestoreSource,
     Session,
-    Source,
-    logged_notes,
+    SessionContents,
+    load_logged_notes,
 )
 from bot.vocabulary import DAY, Duration, Instant, Language, TextId, Visibility
 from tests.features.claims.harness import AgentHarness
@@ -54,7 +54,7 @@ class Team(AgentHarness):
         return SESSIONS.of(self.state)[name]
 
     def notes(self, session: Session) -> list[str]:
-        return [one.text for one in logged_notes(session.logged, self.history.text)]
+        return [one.text for one in load_logged_notes(session.logged, self.history.text)]
 
     def asks(self, words: str, where: str = CHORE) -> str:
         self.says("anna", where, f"/ecos session {words}")
@@ -93,7 +93,7 @@ def test_a_copy_has_the_notes_of_its_time_and_all_erasures() -> None:
     team.sends("bob", Verb.NOTE, text="late", editors=(7,))
     team.sends("ada", Verb.CLOSE)
     team.sends("ada", Verb.ERASE, erasures=(erasure,))
-    team.sends("ada", Verb.OPEN, TWO, source=Source(ONE, then))
+    team.sends("ada", Verb.OPEN, TWO, source=RestoreSource(ONE, then))
 
     copy = team.session(TWO)
     assert (team.notes(copy), copy.erasures, copy.strategy) == (
@@ -107,22 +107,22 @@ def test_a_copy_has_the_notes_of_its_time_and_all_erasures() -> None:
 
 
 def test_each_limit_refuses() -> None:
-    team, words = Team(), Span(TextId("a"), 0, sessions.NOTE_SIZE)
+    team, words = Team(), Span(TextId("a"), 0, sessions.MAX_NOTE_CHARACTERS)
     note = SessionCalled(team.id(CHORE), Verb.NOTE, ONE, Holder("bob"), words=words)
     copy = replace(
-        note, verb=Verb.OPEN, session=SessionId("ffffffff"), source=Source(ONE, team.now)
+        note, verb=Verb.OPEN, session=SessionId("ffffffff"), source=RestoreSource(ONE, team.now)
     )
 
     def reason(call: SessionCalled, count: int = 1, **changes: Any) -> Reason | None:
-        state = team.state.branch()
+        state = team.state.create_branch()
         for nth in range(1, count + 1):
             SESSIONS.put(state, SessionId(f"{nth:08}"), replace(team.session(), **changes), None)
         done = act(call, state, team.now)
         return done.reason if isinstance(done, SessionRefused) else None
 
-    logged = (Logged("ada", team.now, NoteKind.NOTE, words),) * sessions.MOST_LOGGED
-    crowd = (Participant("ada", team.now),) * sessions.MOST_PARTICIPANTS
-    editors = tuple(range(sessions.MOST_EDITORS + 1))
+    logged = (LoggedNote("ada", team.now, NoteKind.NOTE, words),) * sessions.MAX_LOGGED_NOTES
+    crowd = (Participant("ada", team.now),) * sessions.MAX_SESSION_PARTICIPANTS
+    editors = tuple(range(sessions.MAX_EDITORS_PER_PARTICIPANT + 1))
     assert (
         reason(replace(note, editors=editors[1:]), logged=logged[1:], participants=crowd[1:])
         is None
@@ -132,9 +132,9 @@ def test_each_limit_refuses() -> None:
     assert reason(replace(note, editors=editors)) is Reason.EDITORS_FULL
     assert reason(replace(note, words=replace(words, end=words.end + 1))) is Reason.TOO_LONG
     assert reason(note, item=team.id("Vault#7")) is Reason.NO_SESSION
-    assert reason(copy, sessions.MOST_SESSIONS - 1) is None
-    assert reason(copy, sessions.MOST_SESSIONS) is Reason.SESSIONS_FULL
-    assert reason(copy, closed=team.now - sessions.KEPT_FOR) is Reason.NO_SESSION
+    assert reason(copy, sessions.MAX_SESSIONS_PER_ISSUE - 1) is None
+    assert reason(copy, sessions.MAX_SESSIONS_PER_ISSUE) is Reason.SESSIONS_FULL
+    assert reason(copy, closed=team.now - sessions.CLOSED_SESSION_RETENTION) is Reason.NO_SESSION
     assert reason(replace(copy, session=ONE)) is Reason.ID_TAKEN
     assert all(refusal(SessionRefused(note.item, one), to) for one in Reason for to in Language)
 
@@ -159,9 +159,9 @@ def test_a_reply_is_bounded_and_says_what_it_lacks() -> None:
         for n in range(50)
         for kind in NoteKind
     )
-    answers = [Contents(notes, "`" * 99_999, filled=0.8, unheard=2)]
+    answers = [SessionContents(notes, "`" * 99_999, filled=0.8, unheard=2)]
 
-    async def read(*_: object) -> Contents:
+    async def read(*_: object) -> SessionContents:
         if not answers:
             raise Outage("the disk failed")
         return answers.pop()
@@ -200,7 +200,7 @@ def test_it_is_announced_closed_and_deleted() -> None:
     team.wait(DAY)
     assert (bool(team.session().closed), team.session().closer) == (True, None)
     team.wait(89 * DAY)
-    team.sends("ada", Verb.OPEN, TWO, source=Source(ONE, then))
+    team.sends("ada", Verb.OPEN, TWO, source=RestoreSource(ONE, then))
     team.wait(DAY)
 
     assert ([*SESSIONS.of(team.state)], team.notes(old)) == ([TWO], ["shared", "commented"])

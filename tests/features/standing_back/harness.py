@@ -8,7 +8,7 @@ from bot.github.own.journal import SCHEMA
 from bot.log.history import Change
 from bot.messaging.database import Database
 from bot.record.payload import Received
-from bot.state.feature_tables.standing_back import find_rival, stands_back
+from bot.state.feature_tables.standing_back import find_rival, is_standing_back
 from bot.vocabulary import Index
 from tests.features.polling.harness import ROUND, PollingHarness
 from tests.replica.virtual import VirtualReplica
@@ -65,4 +65,4 @@ def take_over(installation):
 
 
 def list_writers(*installations):
-    return [each for each in installations if not stands_back(each.state)]
+    return [each for each in installations if not is_standing_back(each.state)]

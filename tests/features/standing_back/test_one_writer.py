@@ -14,7 +14,11 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.clients import Ending
 from bot.record.observed import LATE
 from bot.record.payload import Received
-from bot.state.feature_tables.standing_back import KEPT_ANSWERS, STANDS_BACK, stands_back
+from bot.state.feature_tables.standing_back import (
+    KEPT_ANSWERS,
+    STANDING_BACK_MESSAGE,
+    is_standing_back,
+)
 from bot.vocabulary import DAY, HOUR, RepoName
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
@@ -67,7 +71,7 @@ def forge(harness, text="Hello"):
 def test_one_goes_on_until_the_other_takes_over(user, copied):
     first, second = start_two(user, copied)
     assert list_writers(first, second) == [second]
-    assert STANDS_BACK in first.warnings
+    assert STANDING_BACK_MESSAGE in first.warnings
     audience = Audience(first.state, first.history.text, "")
     assert "`ecos takeover`" in describe(list_needs(audience)[0], audience)
 
@@ -200,7 +204,7 @@ def test_a_change_of_leader_is_no_conflict():
         assert len(group.said(CHORE)) == answers
         group.die()
 
-    assert not stands_back(group.wait(ROUND).flow().state)
+    assert not is_standing_back(group.wait(ROUND).flow().state)
 
 
 @long
@@ -261,7 +265,7 @@ def test_nobody_else_makes_it_stand_back(user):
     harness.edit("tom", harness.say("anna", CHORE, "Edited in the same second"), forged)
     harness.catch_up()
 
-    assert not stands_back(harness.state)
+    assert not is_standing_back(harness.state)
     assert count_answers(harness) == 1
 
 

@@ -15,7 +15,7 @@ from bot.github.writes.marker import marker_of, reply_marker
 from bot.lab.sandbox import acts
 from bot.record.action import action_id
 from bot.record.observed import LATE, OLDEST
-from bot.state.kept import own_comment
+from bot.state.kept import find_maintained_comment
 from bot.vocabulary import FOREVER, IssueRef
 from tests.conftest import LONG
 from tests.features.weeks.laptop import HIDDEN, PLANS
@@ -237,7 +237,7 @@ def remove_leftover_relations(weeks, twin, answers):
         periods = weeks.lost, weeks.copied
         is_unproven = any(period.overlaps(*times) for period in periods for times in made)
         is_advised = (source.title, target.title) in advised and is_relation(store, link)
-        if is_advised or (record.native.theirs and is_unproven):
+        if is_advised or (record.native.is_made_by_others and is_unproven):
             remove = acts.Unblock if link.relation.value == "depends-on" else acts.RemoveSubIssue
             other = IssueRef(name_repository(store, link.target.repo), link.target.number)
             home = name_repository(store, link.source.repo)
@@ -260,14 +260,16 @@ def list_links(bot):
     links = bot.state.links.items()
     store = bot.world.store
     return {
-        describe_link(store, link) for link, record in links if record.stands and record.confirmed
+        describe_link(store, link)
+        for link, record in links
+        if record.is_in_effect and record.is_confirmed
     }
 
 
 def read_roll_up(bot, plan):
     """Read it with titles in place of numbers, since a deleted duplicate has used one up."""
     store = bot.world.store
-    comment = store.comments[own_comment(find_issue(store, plan).at, bot.state)]
+    comment = store.comments[find_maintained_comment(find_issue(store, plan).at, bot.state)]
     titles = {
         (store.repositories[at.repo].name, at.number): issue.title
         for at, issue in store.issues.items()

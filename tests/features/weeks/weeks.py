@@ -7,7 +7,7 @@ from bot.features.claims.tools.arguments import Next
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
 from bot.orchestrator.runtime.limits import Limits, Polling
-from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
+from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant
 from tests.features.standing_back.harness import run_together, take_over
 from tests.features.weeks.laptop import POLICY, Laptop, Line, make_world
@@ -134,7 +134,7 @@ class Weeks:
 
     def _note_start(self, request):
         self._request = None
-        if request.cancelled() or str(request.exception()) == STANDS_BACK:
+        if request.cancelled() or str(request.exception()) == STANDING_BACK_MESSAGE:
             return
         if request.result().get("token"):
             title = self.world.store.issues[self.laptop.id(request.result()["item"])].title
@@ -145,7 +145,7 @@ class Weeks:
         for _ in range(duration // SECOND):
             run_together(*self._list_running(), duration=SECOND)
             self.now = self.laptop.now
-            if self._second and any(stands_back(each.state) for each in self._list_running()):
+            if self._second and any(is_standing_back(each.state) for each in self._list_running()):
                 self._end_unnoticed()
         self._delete_duplicates()
         for start in self.starts[known:]:  # Nora merges the agent's work.
@@ -226,7 +226,7 @@ class Weeks:
         self._second.shut_down()
         self._second, self.copied.end = None, self.now
         self._end_unnoticed()
-        if stands_back(self.laptop.state):
+        if is_standing_back(self.laptop.state):
             self.people.do_something(self.now)
             self._run(15 * SECOND)
             self._note("takeover")

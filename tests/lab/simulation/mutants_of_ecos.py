@@ -28,7 +28,7 @@ from bot.orchestrator.sync.reconcile_worker import ReconcileWorker
 from bot.record.payload import Attempting, Payload
 from bot.state import graph
 from bot.state.fold import evolve
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.text.section import with_section as written
 from bot.vocabulary import DraftId, Index, Instant, Permission, Term
 from tests.lab.simulation.mutants import Patch, Table, planting
@@ -93,11 +93,11 @@ def _(patch: Patch) -> None:
 @mutant("a cause is decided each time somebody decides it", range(1, 41), "P2", "P3")
 def _(patch: Patch) -> None:
     def decide(branch: Any, decided: Any, index: Index) -> None:
-        evolve._carry_out(branch, decided, index)
+        evolve._apply_facts_and_actions(branch, decided, index)
         if decided.cause in branch.waiting:
             branch.waiting = branch.waiting.delete(decided.cause)
 
-    patch.setattr(evolve, "_decide", decide)
+    patch.setattr(evolve, "_apply_decision", decide)
 
 
 @mutant("one replica folds otherwise", range(1, 3), "P5")
@@ -107,9 +107,13 @@ def _(patch: Patch) -> None:
         before(branch, key, Index(index + (len(seen) % 50 == 0)))
 
     seen: list[str] = []
-    before = graph.bump
-    patch.setattr(graph, "bump", bump)
-    patch.setattr(graph, "touch", lambda branch, item, index: bump(branch, item_key(item), index))
+    before = graph.bump_version
+    patch.setattr(graph, "bump_version", bump)
+    patch.setattr(
+        graph,
+        "bump_item_version",
+        lambda branch, item, index: bump(branch, make_item_key(item), index),
+    )
 
 
 @mutant("what did not come is not asked for", range(1, 6), "progress")

@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.state.fold.facts import MISTAKEN
+from bot.state.fold.facts import MAX_MISTAKEN_COMMENTS
 from tests.replica.harness import ReplicaHarness
 
 
@@ -51,12 +51,12 @@ def test_many_mistakes_deleted_at_once_cost_one_call_each(harness: ReplicaHarnes
 def test_a_mistake_that_is_forgotten_keeps_its_answer() -> None:
     harness = ReplicaHarness()
     harness.flow()
-    for nth in range(MISTAKEN + 2):
+    for nth in range(MAX_MISTAKEN_COMMENTS + 2):
         harness.say("tom", "WAZAA#31", f"/ecos stauts {nth}")
         harness.flow()
         harness.wait(4 * 60_000)
 
-    assert len(harness.said("WAZAA#31")) == MISTAKEN + 2
+    assert len(harness.said("WAZAA#31")) == MAX_MISTAKEN_COMMENTS + 2
 
 
 def test_an_edit_that_comes_before_its_comment_leaves_no_old_mistake(

@@ -82,7 +82,7 @@ def test_the_last_choice_of_repositories_counts_in_any_order_of_its_webhooks(
     harness.flow()
     let_come(harness, late)
 
-    assert (harness.state.named(FLUENCE) is not None) is (FLUENCE in last)
+    assert (harness.state.find_repository_by_name(FLUENCE) is not None) is (FLUENCE in last)
 
 
 def test_a_command_in_a_repository_that_returned_may_come_before_the_news_of_that() -> None:

@@ -10,7 +10,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide.decision_worker import FRESH
 from bot.orchestrator.decide.writer_rights import rights_in
 from bot.record.snapshots import Actor, RepositorySnapshot
-from bot.state.imports import scan_installation
+from bot.state.imports import make_scan_installation_id
 from bot.vocabulary import Duration, Permission, RepoId, RepoName, UserId, Visibility
 from tests.replica.harness import ReplicaHarness
 
@@ -79,7 +79,7 @@ def test_an_answer_is_not_believed_for_long() -> None:
 async def test_a_scan_knows_the_right_of_an_owner_whom_the_list_lacks():
     owner = Actor(UserId(7), "marie")
     snapshot = RepositorySnapshot(RepoId(1), RepoName("marie", "api"), owner.id, Visibility.PRIVATE)
-    home = SimpleNamespace(snapshot=snapshot, installation=scan_installation(owner.id))
+    home = SimpleNamespace(snapshot=snapshot, installation=make_scan_installation_id(owner.id))
 
     async def list_nobody(_):
         return Answer(200, body=[])

@@ -83,7 +83,9 @@ def test_every_decision_comes_out_the_same(decider: Decider) -> None:
 
 def digest(decider: Decider, again: list[Replayed]) -> str:
     """All that was decided, replayed and folded, in one line."""
-    spelled = b"".join(one.entry.payload for one in decider.entries) + snapshot.save(decider.state)
+    spelled = b"".join(one.entry.payload for one in decider.entries) + snapshot.serialize_state(
+        decider.state
+    )
     counted = Counter(one.outcome.value for one in again)
     return f"{sha256(spelled).hexdigest()} {sorted(counted.items())}"
 

@@ -14,7 +14,7 @@ from bot.record.clients import Ending
 from bot.record.draft import Purpose
 from bot.record.fact import Fact
 from bot.record.message import Message, MistakeKind
-from bot.state.feature_tables.attempts import Need
+from bot.state.feature_tables.attempts import InterventionReason
 from bot.text.templates import Macros, Markdown, Texts
 from bot.vocabulary import CheckLevel, Language
 from tests.record.nouns import nouns_of
@@ -39,7 +39,7 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "box": ("", "ticked"),
     "attempt.ending": ("", *Ending),
     "result.ending": ("", *Ending),
-    "run.need": ("", *Need),
+    "run.need": ("", *InterventionReason),
     "notes_title.kind": ("finding",),
     "out_of_reach.count": (1, 2),
     "verdict_title.verdict": ("done", "person", "postponed", "question"),

@@ -7,7 +7,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.record import codec
 from bot.record.payload import DeliveryMissed
-from bot.state.feature_tables.waivers import WAIVED
+from bot.state.feature_tables.waivers import WAIVERS
 from bot.vocabulary import Visibility
 from tests.orchestrator.sync.test_missed import HOUR, MINUTE, asked, life, missed, settled
 from tests.orchestrator.sync.test_outages import unheard
@@ -132,7 +132,7 @@ def test_a_command_takes_back_the_button_that_was_pressed_before_it() -> None:
     missing(harness, press, acts.Comment("anna", WAZAA, 30, "/ecos unwaive"))
 
     assert arrivals(harness)[:2] == ["check_run", "issue_comment"]
-    assert not WAIVED.of(harness.state)
+    assert not WAIVERS.of(harness.state)
 
 
 @pytest.mark.parametrize(

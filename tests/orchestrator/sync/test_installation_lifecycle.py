@@ -54,7 +54,7 @@ def test_a_repository_that_is_deleted_takes_its_links_along() -> None:
     harness.flow()
 
     assert harness.links(confirmed=False) == set()
-    assert harness.state.named(RepoName("gerivdb", "FLUENCE")) is None
+    assert harness.state.find_repository_by_name(RepoName("gerivdb", "FLUENCE")) is None
     assert harness.shown("WAZAA#29") == []
 
 

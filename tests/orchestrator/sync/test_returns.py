@@ -97,14 +97,14 @@ def test_what_ecos_made_on_github_is_its_own_after_the_return() -> None:
 def test_what_is_kept_of_the_absent_is_bounded_and_goes_with_a_deleted_repository(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(away, "MOST", 2)
+    monkeypatch.setattr(away, "MAX_RETAINED_ROWS", 2)
     harness = settled()
     for relation in ("uses", "feeds", "integrates"):
         says(harness, f"/ecos link {TARGET} as {relation}")
     choose(harness, WAZAA)
     assert len(harness.state.away) == 2
-    state = harness.state.branch()
-    away.forget(state, harness.id(TARGET).repo)
+    state = harness.state.create_branch()
+    away.discard_repository_data(state, harness.id(TARGET).repo)
     assert not state.away
     assert FLUENCE.folded() not in state.former
 
@@ -130,7 +130,7 @@ def test_a_former_name_that_only_github_knows_is_learnt_from_it() -> None:
     harness.flow()
     choose(harness, WAZAA)
     state = harness.state
-    assert state.meant(FLUENCE) is None
+    assert state.resolve_repository_name(FLUENCE) is None
     choose(harness, WAZAA, RepoName("gerivdb", "STREAM"))
     says(harness, "Uses gerivdb/FLUENCE#20")
 
@@ -151,7 +151,9 @@ def test_links_follow_a_repository_to_another_owner_in_whatever_order_that_is_to
     says(harness, f"Uses gerivdb/{TARGET}", where="WAZAA#30")
 
     there = "FLUENCE#20"
-    assert harness.state.meant(FLUENCE) == harness.state.meant(RepoName("partner", "FLUENCE"))
+    assert harness.state.resolve_repository_name(FLUENCE) == harness.state.resolve_repository_name(
+        RepoName("partner", "FLUENCE")
+    )
     assert harness.links() == {
         (CHORE, "uses", there),
         (CHORE, "feeds", there),
@@ -211,12 +213,12 @@ def test_who_takes_the_login_before_the_renaming_is_heard_of_is_not_either() -> 
 
 def test_who_takes_a_name_gets_into_no_trust_group_by_it() -> None:
     harness = settled(trust=[["gerivdb/FLUENCE", "gerivdb/DevTools"]])
-    state = harness.state.branch()
-    wazaa = state.named(WAZAA)
+    state = harness.state.create_branch()
+    wazaa = state.find_repository_by_name(WAZAA)
     assert wazaa is not None
     taker = replace(wazaa.snapshot, name=FLUENCE)
-    away.call(state, taker, None)
-    away.entrust(state, state.policy)
+    away.assign_repository_name(state, taker, None)
+    away.apply_policy(state, state.policy)
 
     assert state.policy.trust == ((DEVTOOLS,),)
 

@@ -103,7 +103,7 @@ def test_a_repository_that_moved_to_a_page_already_read_is_not_taken_to_be_gone(
     harness.flow()
 
     assert known - set(harness.state.names) == {RepoName("gerivdb", "vault")}
-    assert harness.state.named(pushed) is not None
+    assert harness.state.find_repository_by_name(pushed) is not None
 
 
 def test_one_that_comes_and_one_that_goes_keep_the_count_and_hide_nothing() -> None:
@@ -118,8 +118,8 @@ def test_one_that_comes_and_one_that_goes_keep_the_count_and_hide_nothing() -> N
     harness.world.store = store.with_repository(new)
     harness.flow()
 
-    assert harness.state.named(pushed) is not None
-    assert harness.state.named(RepoName("gerivdb", "late")) is not None
+    assert harness.state.find_repository_by_name(pushed) is not None
+    assert harness.state.find_repository_by_name(RepoName("gerivdb", "late")) is not None
 
 
 def test_one_that_comes_between_two_pages_is_taken_in_once() -> None:
@@ -154,7 +154,7 @@ def _covered(harness: ReplicaHarness) -> tuple[Repository, ...]:
 def test_a_repository_that_went_while_nobody_listened_is_gone(how: str) -> None:
     harness = ReplicaHarness(store=town())
     harness.flow()
-    old = harness.state.named(RepoName("gerivdb", "yard7"))
+    old = harness.state.find_repository_by_name(RepoName("gerivdb", "yard7"))
     assert old is not None
     _take_away(harness, old.snapshot.name, how)
     for hook in harness.world.due_webhooks(harness.now):
@@ -163,7 +163,9 @@ def test_a_repository_that_went_while_nobody_listened_is_gone(how: str) -> None:
     harness.flow()
 
     assert old.snapshot.id not in harness.state.repositories
-    assert (harness.state.named(old.snapshot.name) is None) is (how != "its name is another's")
+    assert (harness.state.find_repository_by_name(old.snapshot.name) is None) is (
+        how != "its name is another's"
+    )
 
 
 def _take_away(harness: ReplicaHarness, name: RepoName, how: str) -> None:
@@ -191,4 +193,4 @@ def test_the_list_alone_would_take_it_to_be_gone(monkeypatch: pytest.MonkeyPatch
     harness.act(acts.DeleteRepository("anna", RepoName("gerivdb", "Vault")))
     harness.flow()
 
-    assert harness.state.named(pushed) is None
+    assert harness.state.find_repository_by_name(pushed) is None

@@ -229,7 +229,7 @@ def test_repositories_that_went_meanwhile_are_found_at_its_end() -> None:
     unsuspend(harness)
     harness.flow()
 
-    assert harness.state.named(_shop()) is None
+    assert harness.state.find_repository_by_name(_shop()) is None
 
 
 def _shop() -> RepoName:
@@ -319,9 +319,9 @@ def test_an_installation_that_gives_no_token_is_as_good_as_suspended(
     monkeypatch.setattr(Port, "_lets_in", lets_others_in)
     harness.flow()
     assert suspended(harness) == {"partner"}
-    assert harness.state.named(_shop()) is None
+    assert harness.state.find_repository_by_name(_shop()) is None
 
     monkeypatch.undo()
     harness.wait(HOUR + 60_000)
     assert suspended(harness) == set()
-    assert harness.state.named(_shop()) is not None
+    assert harness.state.find_repository_by_name(_shop()) is not None

@@ -6,20 +6,27 @@ from functools import cache
 from bot.cli.checkup.design.model import START_THE_BOT, Finding, Level, Setup, unchecked
 from bot.record.session import SessionId, Strategy
 from bot.state.cycles import find_cycles
-from bot.state.feature_tables.sessions import MOST_LOGGED, SESSIONS, WARNING_SHARE, Session
+from bot.state.feature_tables.sessions import (
+    LIMIT_WARNING_FRACTION,
+    MAX_LOGGED_NOTES,
+    SESSIONS,
+    Session,
+)
 from bot.state.model import State
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import IssueId
 from bot.work.status import build_work_for_readers
 
 
 def master_cycles(setup: Setup) -> Iterator[Finding]:
     state = setup.state
-    plans = masters(setup.state)
+    plans = find_master_issues(setup.state)
     if not setup.ledger:
         yield unchecked("circles", "The links between master issues are in the ledger.")
         return
-    unknown = [str(ref) for ref in state.policy.masters if state.meant(ref.repo) is None]
+    unknown = [
+        str(ref) for ref in state.policy.masters if state.resolve_repository_name(ref.repo) is None
+    ]
     unknown += (_name(one, state) for one in sorted(plans) if one not in state.items)
     if unknown or state.imports:
         reason = f"ecos has not read {', '.join(unknown) or 'all issues yet'}."
@@ -63,10 +70,13 @@ def _session(name: SessionId, session: Session, setup: Setup) -> Iterator[Findin
             f"{which} asked for {session.replicas} copies, and has {setup.members}.",
             f"Run {session.replicas} members, or close it and create one without --replicas.",
         )
-    if session.strategy is Strategy.STRONG and len(session.logged) >= WARNING_SHARE * MOST_LOGGED:
+    if (
+        session.strategy is Strategy.STRONG
+        and len(session.logged) >= LIMIT_WARNING_FRACTION * MAX_LOGGED_NOTES
+    ):
         yield Finding(
             f"session-strong:{name}",
-            f"{which} is strong, which suits few notes. It has {len(session.logged):,} of at most {MOST_LOGGED:,}.",
+            f"{which} is strong, which suits few notes. It has {len(session.logged):,} of at most {MAX_LOGGED_NOTES:,}.",
             "Close it, and create one with --sync-strategy eventual-consistency.",
         )
     if len(writers := setup.deciders.get(name, ())) > 1:

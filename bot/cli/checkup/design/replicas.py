@@ -9,7 +9,7 @@ from bot.cli.checkup.design.model import START_THE_BOT, Finding, Group, Level, S
 from bot.consensus.pbft.committee import faulty, quorum
 from bot.orchestrator.inputs import name_lookup
 from bot.state.model import State
-from bot.state.repo_settings import level_of
+from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel
 
 _EXECUTOR = "executor"
@@ -147,7 +147,7 @@ def _down(group: Group, needed: int, mend: str = "Start it, or remove it.") -> I
 
 def _gates(state: State, mend: str = _THREE_MEMBERS) -> Iterator[Finding]:
     checks = state.policy.checks
-    levels: set[CheckLevel | None] = {level_of(state, repo) for repo in state.repositories}
+    levels: set[CheckLevel | None] = {get_check_level(state, repo) for repo in state.repositories}
     if CheckLevel.GATE in (levels or {checks.default, *dict(checks.named).values()}):
         yield Finding(
             "gate-without-spare",

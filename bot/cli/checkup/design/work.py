@@ -7,8 +7,8 @@ from bot.config.crews import BUDGETS
 from bot.config.messaging import CREWS, IMPORTS, QUEUES
 from bot.crews.model_client import PAUSE
 from bot.crews.settings import EXTRACTIVE, CrewSettings
-from bot.state.feature_tables.agents import all_agents
-from bot.state.feature_tables.claims import taken
+from bot.state.feature_tables.agents import list_all_agents
+from bot.state.feature_tables.claims import find_taken_reason
 from bot.vocabulary import DAY, ItemKind, ItemState
 
 APPEND = 4
@@ -59,7 +59,7 @@ def _model_retries(crews: CrewSettings) -> Iterator[Finding]:
 
 def single_points(setup: Setup) -> Iterator[Finding]:
     state = setup.state
-    users = [(one.user or "").casefold() for one in all_agents(state)]
+    users = [(one.user or "").casefold() for one in list_all_agents(state)]
     if len(users) > 1 and len({*users}) == 1 and users[0]:
         yield Finding(
             f"one-person:{users[0]}",
@@ -73,7 +73,7 @@ def single_points(setup: Setup) -> Iterator[Finding]:
         held.by
         for item, known in state.items.items()
         if known.state is ItemState.OPEN and known.kind is ItemKind.ISSUE
-        if (held := taken(item, state)) and held.by
+        if (held := find_taken_reason(item, state)) and held.by
     ]
     if len(holders) >= MANY_ISSUES and len({*holders}) == 1:
         yield Finding(

@@ -18,12 +18,12 @@ from bot.record.payload import Done
 from bot.state import graph
 from bot.state.feature_tables.claims import Holder
 from bot.state.fold.facts import Fold
-from bot.state.fold.receipts import Receipt
+from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import Declaration, State
-from bot.state.pending import Pending
+from bot.state.pending import PendingAction
 from bot.state.tables import FeatureTable
-from bot.state.views import ref_of
-from bot.state.visibility import may_know
+from bot.state.views import get_issue_ref
+from bot.state.visibility import may_readers_know
 from bot.text.escape import fenced
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import DAY, Index, Instant, IssueId, Permission, Relation, RepoId, TextId
@@ -98,7 +98,7 @@ def _count(branch: State, fact: IssueDiscovered, index: Index, now: Instant) -> 
     FILED.put(branch, fact.by.agent, times[-BUDGET:], index)
 
 
-def _link(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _link(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """Record the links of the new issue, since texts by ecos state none."""
     action = pending.action
     filed = done.details.get(IssueFiled)
@@ -115,7 +115,7 @@ def _link(branch: State, pending: Pending, done: Done, index: Index, now: Instan
     elif action.item in branch.items:
         link = Link(new, Relation.RELATES, action.item)
         by = Provenance(action.by.user, action.by.agent, Permission.TRIAGE)
-        graph.declare(branch, link, Declaration(by, None, now), index)
+        graph.declare_link(branch, link, Declaration(by, None, now), index)
 
 
 def list_links(
@@ -137,11 +137,15 @@ def _worded(task: Task, action: FileIssue, audience: Audience) -> Task:
     name = f"#{action.item.number}"
     if action.placement and (repo := action.placement.repo) != item.repo:
         home = state.repositories.get(repo)
-        if home is None or home.installation is None or not may_know(state, item.repo, repo):
+        if (
+            home is None
+            or home.installation is None
+            or not may_readers_know(state, item.repo, repo)
+        ):
             return task
         task = replace(task, repo=home.snapshot.name, installation=home.installation)
         audience = replace(audience, where=home.snapshot)
-        name = str(ref_of(state, item))
+        name = str(get_issue_ref(state, item))
     by = action.by
     body = audience.words(action.body) if action.body else None
     head = TEXTS[audience.language].filed(agent=by.agent, login=by.login, name=Markdown(name))
@@ -176,7 +180,7 @@ def _digest_call(call: WorkCalled | FileIssue, title: str, body: str) -> str:
 
 
 FOLD = Fold(IssueDiscovered, _count)
-RECEIPT = Receipt(FileIssue, _link)
+RECEIPT = ReceiptHandler(FileIssue, _link)
 SENTENCES = (
     LogDescription(IssueDiscovered, lambda fact, log: f"{fact.by} discovered an issue"),
     LogDescription(IssueFiled, lambda ended, log: f"as #{ended.number}"),

@@ -16,7 +16,7 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, Origin
 from bot.record.payload import Received
 from bot.state.fold.facts import Fold
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
@@ -52,7 +52,7 @@ def _other(link: Link, item: IssueId) -> IssueId:
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, PlacingDue) and (unplaced := UNPLACED.of(state).get(inbound.item)):
-        yield from (item_key(_other(link, inbound.item)) for link in unplaced.links)
+        yield from (make_item_key(_other(link, inbound.item)) for link in unplaced.links)
 
 
 class PlacingWatcher(FeatureWorker):

@@ -18,9 +18,9 @@ from bot.record.kind import Fact, kind
 from bot.record.link import LinkDeclared, Origin, Provenance
 from bot.record.payload import Received
 from bot.state.fold.facts import Fold
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, Instant, IssueId, Permission
 
 
@@ -90,7 +90,7 @@ def link_found_discovery(inbound: Inbound, situation: Situation) -> Decision:
         for link in list_links(new, mark.item, mark.kinship, mark.plan)
         if link.source != link.target
         if link.source in state.items and link.target.repo in state.repositories
-        if may_know(state, link.target.repo, link.source.repo)
+        if may_readers_know(state, link.target.repo, link.source.repo)
     )
     discovery = Discovery(mark.call, inbound.marker)
     return Decision((*declared, DiscoveryRecognised(new, discovery)))
@@ -98,7 +98,7 @@ def link_found_discovery(inbound: Inbound, situation: Situation) -> Decision:
 
 def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, DiscoveryFound):
-        yield from map(item_key, filter(None, (inbound.mark.item, inbound.mark.plan)))
+        yield from map(make_item_key, filter(None, (inbound.mark.item, inbound.mark.plan)))
 
 
 def _recognise(branch: State, fact: DiscoveryRecognised, index: Index, now: Instant) -> None:

@@ -24,9 +24,15 @@ from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWrit
 from bot.record.link import Origin
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.snapshots import Actor, CommentSnapshot
-from bot.state.events import state_of
-from bot.state.feature_tables.agents import agent_of_bot
-from bot.state.feature_tables.holds import QUESTIONS, Answer, Question, last_question, open_question
+from bot.state.events import get_item_state
+from bot.state.feature_tables.agents import find_agent_by_bot_login
+from bot.state.feature_tables.holds import (
+    QUESTIONS,
+    Question,
+    QuestionAnswer,
+    find_open_question,
+    find_unsettled_question,
+)
 from bot.state.model import State
 from bot.text.relations import grammar
 from bot.vocabulary import ItemState, Permission
@@ -50,7 +56,7 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
         facts += _deleted(inbound, questions[-1], situation)
     if isinstance(inbound, CommentWritten) and not facts:
         facts += _released_before(inbound, situation)
-    if last_question(item, state) and state_of(state, item) is not ItemState.OPEN:
+    if find_unsettled_question(item, state) and get_item_state(state, item) is not ItemState.OPEN:
         facts.append(QuestionSettled(item))
     return Decision(tuple(facts))
 
@@ -58,14 +64,14 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
 def _submitted(form: AnswerSubmitted, situation: Situation) -> Decision:
     """Ecos quotes the answer on the issue, where the question is."""
     item = form.item
-    question = open_question(form.item, situation.known)
+    question = find_open_question(form.item, situation.known)
     right = submitter(form.by, item.repo, situation).right
     if not (_is_person(form.by, situation.known) and right.covers(Permission.TRIAGE)):
         refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
         return Decision((OperatorAnswered((refused,)),))
     if question is None or question.not_planned or question.text != form.question:
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
-    answered = QuestionAnswered(item, Answer(form.by.login, situation.now, text=form.text))
+    answered = QuestionAnswered(item, QuestionAnswer(form.by.login, situation.now, text=form.text))
     posted = replying(item, AnswerPosted(form.by.login, form.text), situation)
     return Decision((answered, LapsesCleared(item), OperatorAnswered(()))) + posted
 
@@ -89,7 +95,7 @@ def _ended_by_command(question: Question, situation: Situation) -> bool:
 
 
 def _follows_recognised(written: CommentWritten, state: State) -> bool:
-    question = open_question(written.item.id, state)
+    question = find_open_question(written.item.id, state)
     return question is not None and question.recognised and _follows(written.comment, question)
 
 
@@ -101,7 +107,7 @@ def _released_before(written: CommentWritten, situation: Situation) -> Iterator[
         return
     heard = (text for text in situation.heard if text.incoming.origin == Origin(item, comment.id))
     if any(_ends_hold_here(key) for text in heard for key in text.keys):
-        yield QuestionAnswered(item, Answer(comment.author.login, comment.created_at))
+        yield QuestionAnswered(item, QuestionAnswer(comment.author.login, comment.created_at))
 
 
 def _ends_hold_here(command: str) -> bool:
@@ -140,7 +146,7 @@ def _commented(written: CommentWritten, question: Question, situation: Situation
         return
     heard = (text for text in situation.heard if text.incoming.origin == origin)
     commands = sum(max(len(text.reading.placed), len(text.keys)) for text in heard)
-    answer = Answer(comment.author.login, comment.updated_at, comment.id, comment.body)
+    answer = QuestionAnswer(comment.author.login, comment.updated_at, comment.id, comment.body)
     if not (_have_rights(written, situation) and counted and counted.lines > commands):
         yield from _withdrawn(written, question)
     elif question.answer is None:
@@ -151,7 +157,11 @@ def _commented(written: CommentWritten, question: Question, situation: Situation
 
 def _is_person(writer: Actor, state: State) -> bool:
     """With a user's token, too, ecos's own comments arrive as a bot's."""
-    return bool(writer.login) and not writer.bot and agent_of_bot(writer.login, state) is None
+    return (
+        bool(writer.login)
+        and not writer.bot
+        and find_agent_by_bot_login(writer.login, state) is None
+    )
 
 
 def _deleted(deleted: CommentDeleted, question: Question, situation: Situation) -> Iterator[Fact]:
@@ -160,7 +170,7 @@ def _deleted(deleted: CommentDeleted, question: Question, situation: Situation) 
         if question.answer.comment == deleted.comment:
             yield from _withdrawn(deleted, question)
     elif question.comment == deleted.comment and sender.id != situation.me and not question.settled:
-        yield QuestionAnswered(deleted.item.id, Answer(sender.login, situation.now))
+        yield QuestionAnswered(deleted.item.id, QuestionAnswer(sender.login, situation.now))
 
 
 def _withdrawn(inbound: CommentWritten | CommentDeleted, question: Question) -> Iterator[Fact]:

@@ -21,10 +21,10 @@ from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.link import Link, LinkDeclared, Origin
 from bot.record.message import MistakeKind, MistakeNoted
-from bot.state.feature_tables.claims import closers
-from bot.state.keys import item_key
+from bot.state.feature_tables.claims import find_closing_items
+from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.state.visibility import may_link
+from bot.state.visibility import may_link_items
 from bot.vocabulary import Instant, IssueId, Relation
 from bot.work.graph import find_reachable
 from bot.work.grounds import find_status_inputs
@@ -46,7 +46,7 @@ def called(inbound: Inbound, situation: Situation) -> Decision:
         asked = QuestionAsked(item, inbound.by, inbound.text, inbound.not_planned)
         post = QuestionPosted(inbound.by, inbound.text, inbound.notified, inbound.not_planned)
         return Decision((*released, asked, OperatorAnswered(())), (Reply(item, (post,)),))
-    if not may_link(state, item, inbound.blocker):
+    if not may_link_items(state, item, inbound.blocker):
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     if makes_cycle(item, inbound.blocker, _work(inbound, state)):
         return Decision((OperatorAnswered((CycleRefused(item, inbound.blocker),)),))
@@ -81,12 +81,12 @@ def _work(call: BlockCalled, state: State) -> Work:
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, (BlockCalled, AskCalled)):
-        yield from map(item_key, closers(inbound.item, state))
+        yield from map(make_item_key, find_closing_items(inbound.item, state))
     if isinstance(inbound, BlockCalled):
         awaited = find_reachable(inbound.blocker, _work(inbound, state).list_awaited_items)
         items = (inbound.blocker, *islice(awaited, MOST_READ))
         read = dict.fromkeys(ground for item in items for ground in find_status_inputs(item, state))
-        yield from map(item_key, islice(read, MOST_READ))
+        yield from map(make_item_key, islice(read, MOST_READ))
 
 
 NEEDS = Needs(_keys)

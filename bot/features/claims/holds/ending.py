@@ -22,7 +22,7 @@ from bot.record.action import Action
 from bot.record.detail import Details, Ended
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
-from bot.state.feature_tables.holds import QUESTIONS, open_question
+from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from bot.vocabulary import CommentId, IssueId
 
 
@@ -44,14 +44,14 @@ class QuestionEnded(Ended):
 
 def list_ended(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
     """List an edit for each posted question that this decision ends without an answer in words."""
-    for item in sorted(QUESTIONS.changed(changes.before, changes.after)):
-        asked = open_question(item, changes.before)
+    for item in sorted(QUESTIONS.find_changed_keys(changes.before, changes.after)):
+        asked = find_open_question(item, changes.before)
         questions = QUESTIONS.of(changes.after).get(item)
         if asked is None or asked.comment is None or not questions:
             continue
         answer = questions[-1].answer
         has_words = answer is not None and (answer.comment or answer.text)
-        if open_question(item, changes.after) is None and not has_words:
+        if find_open_question(item, changes.after) is None and not has_words:
             yield EndQuestion(item, asked.comment, answer.login if answer else "")
 
 

@@ -19,8 +19,8 @@ from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.inbound import CommentWritten, Inbound
 from bot.record.kind import Fact
 from bot.record.text import Place, salted
-from bot.state.feature_tables.claims import TERMINAL, Holder
-from bot.state.feature_tables.holds import QUESTIONS, Answer, open_question
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
+from bot.state.feature_tables.holds import QUESTIONS, QuestionAnswer, find_open_question
 from bot.state.model import State
 from bot.text.relations import grammar
 from bot.vocabulary import ItemKind, ItemState
@@ -45,10 +45,10 @@ def recognise_question(inbound: Inbound, situation: Situation) -> Decision:
         )
         facts.append(fact)
     if (ended := details.get(EndRead)) is not None:
-        answer = Answer(ended.login, comment.updated_at)
+        answer = QuestionAnswer(ended.login, comment.updated_at)
         facts.append(QuestionAnswered(item, answer) if ended.login else QuestionSettled(item))
     if (answered := details.get(AnswerRead)) is not None:
-        answer = Answer(answered.login, comment.created_at, text=answered.text)
+        answer = QuestionAnswer(answered.login, comment.created_at, text=answered.text)
         facts.append(QuestionAnswered(item, answer))
     return Decision(tuple(facts))
 
@@ -60,7 +60,7 @@ async def _read_own_comment(asked: Asked, asking: Asking) -> Answers:
     item = written.item
     body = written.comment.body
     is_open_issue = (item.kind, item.state) == (ItemKind.ISSUE, ItemState.OPEN)
-    waiting = open_question(item.id, asked.state)
+    waiting = find_open_question(item.id, asked.state)
     is_waiting = waiting is not None and waiting.comment == written.comment.id
     is_news = is_waiting or _follows_known_questions(written, asked.state)
     if body is None or not is_open_issue or not is_news:
@@ -78,7 +78,7 @@ async def _read_own_comment(asked: Asked, asking: Asking) -> Answers:
         if any(_has_same_words(words.get(text), question) for text in unposted):
             return (), ()
         text = salted(question.words, asked.salt(), place)
-        by = Holder(question.agent, question.login) if question.agent else TERMINAL
+        by = Holder(question.agent, question.login) if question.agent else TERMINAL_HOLDER
         return (QuestionRead(by, text.id, question.not_planned), *ended), (text,)
 
     answer = read_answer(words.get(body, ""))

@@ -3,7 +3,7 @@
 from bot.features.claims import hold_facts as facts
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogText
-from bot.state.feature_tables.claims import TERMINAL, Holder
+from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
 from bot.text.escape import inert
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import TextId
@@ -19,7 +19,7 @@ def _quote(text: TextId | None, audience: Audience) -> Markdown:
 
 
 def _who(by: Holder, audience: Audience) -> Markdown:
-    agent = "" if by.has_name_of(TERMINAL) else by.agent
+    agent = "" if by.is_same_agent_or_person(TERMINAL_HOLDER) else by.agent
     return TEXTS[audience.language].who(agent=agent, login=by.login)
 
 

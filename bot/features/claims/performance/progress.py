@@ -8,10 +8,10 @@ from bot.record.entry import Committed
 from bot.record.link import Link
 from bot.record.payload import Payload
 from bot.state import keys
-from bot.state.feature_tables.claims import CLAIMS, Stage, marked, taken
+from bot.state.feature_tables.claims import CLAIMS, ClaimStage, find_taken_reason, get_stored_marks
 from bot.state.fold import evolve
 from bot.state.model import State
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.state.table import Transient
 from bot.vocabulary import IssueId
 from bot.work.changes import WORK_MODEL_TABLES, compute_graph_fingerprint, find_affected_items
@@ -54,7 +54,7 @@ class _Watched(Transient[Any, Any]):
 
 class Progress:
     def __init__(self) -> None:
-        state = State().transient()
+        state = State().to_transient()
         self.state = state
         self.status: dict[IssueId, Status] = {}
         self.link_changes = 0
@@ -73,9 +73,9 @@ class Progress:
         self, committed: Committed, payload: Payload | None
     ) -> Iterator[tuple[IssueId, Status, Status]]:
         """Each item that the entry changed, with its status before and after."""
-        state = evolve.fold(self.state, committed, payload)
+        state = evolve.fold_decoded_entry(self.state, committed, payload)
         self.state = state
-        if state.applied in (state.version(keys.POLICY), state.version(keys.REPOSITORIES)):
+        if state.applied in (state.get_version(keys.POLICY), state.get_version(keys.REPOSITORIES)):
             self._check_setting()
         self.link_changes += len(self._links)
         self._items.update(end for link in self._links for end in (link.source, link.target))
@@ -104,7 +104,7 @@ class Progress:
             (repo, one.installation, one.snapshot.archived, one.snapshot.visibility, one.readers)
             for repo, one in state.repositories.items()
         }
-        if (setting := (state.policy_hash, masters(state), repos)) != self._setting:
+        if (setting := (state.policy_hash, find_master_issues(state), repos)) != self._setting:
             self._setting = setting
             self._items.update(state.items)
 
@@ -113,13 +113,13 @@ def _status(item: IssueId, work: Work) -> Status:
     state = work.state
     if not is_in_backlog(item, work):
         return FINISHED if is_done(item, state) else NO_WORK
-    known = taken(item, state)
+    known = find_taken_reason(item, state)
     blocked = bool(work.find_reasons_against_closing(item))
     if known is None:
         return Status(ready=not work.explain_status(item).reasons, blocked=blocked)
-    if known.stage is Stage.MERGED:
+    if known.stage is ClaimStage.MERGED:
         return FINISHED
     claim = CLAIMS.of(state).get(item)
-    assigned = marked(item, state).theirs
+    assigned = get_stored_marks(item, state).manual_assignees
     holders = (str(claim.holder),) if claim else tuple(f"@{one}" for one in assigned)
-    return Status(False, holders, known.stage in (Stage.CLAIMED, Stage.ASSIGNED), blocked)
+    return Status(False, holders, known.stage in (ClaimStage.CLAIMED, ClaimStage.ASSIGNED), blocked)

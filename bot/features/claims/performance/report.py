@@ -9,8 +9,8 @@ from bot.errors import UserMistake
 from bot.features.claims.performance.samples import Sample, Samples
 from bot.features.claims.performance.slots import plan_work
 from bot.frozen import dataclass
-from bot.state.feature_tables.attempts import DOLLAR
-from bot.state.repo_settings import masters
+from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
+from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import HOUR, IssueId
 
 AIM = 0.8
@@ -57,7 +57,7 @@ def _ratio(part: float, whole: float) -> float | None:
 
 
 def _dollars(found: Measured, among: int = 1) -> float | None:
-    return _ratio(sum(found["cost"]) / DOLLAR, among) if found["cost"] else None
+    return _ratio(sum(found["cost"]) / MICROS_PER_DOLLAR, among) if found["cost"] else None
 
 
 WORK = (
@@ -168,7 +168,7 @@ def report(samples: Samples, figures: Sequence[Figure], issue: IssueId | None = 
         found[state.moved.get(item, item)] += some
     teams = {
         plan: [one for item in plan_work(plan, state) for one in found[item]]
-        for plan in ([issue] if issue else sorted(masters(state)))
+        for plan in ([issue] if issue else sorted(find_master_issues(state)))
     }
     every = teams[issue] if issue else [one for some in found.values() for one in some]
     workers = defaultdict[str, list[Sample]](list)

@@ -20,9 +20,9 @@ from bot.record.entry import Committed
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, OperatorSpoke
 from bot.record.payload import Decided, Received
-from bot.state.feature_tables.agents import agent_of_bot
-from bot.state.feature_tables.claims import TERMINAL
-from bot.state.fold.evolve import holds
+from bot.state.feature_tables.agents import find_agent_by_bot_login
+from bot.state.feature_tables.claims import TERMINAL_HOLDER
+from bot.state.fold.evolve import is_decision_current
 from bot.state.model import State
 from bot.vocabulary import DraftId, Instant, IssueId
 from bot.work.changes import find_touched_items
@@ -79,7 +79,7 @@ class Samples:
                 self._inbounds[entry.key] = inbound
                 if isinstance(inbound, ClaimRefused):
                     self._refusal(inbound.item, str(inbound.by))
-            case Decided(cause) if cause in state.waiting and holds(state, payload):
+            case Decided(cause) if cause in state.waiting and is_decision_current(state, payload):
                 self._decided(payload, self._inbounds.pop(cause))
             case _:
                 pass
@@ -140,7 +140,7 @@ class Samples:
             case AttemptBegun(item, plan=plan, skills=skills):
                 self._slots.aim(item, (plan, skills))
             case drafts.DraftAsked(name, item, _, by):
-                asker = str(TERMINAL) if by.by == OPERATOR else self._named(by.login)
+                asker = str(TERMINAL_HOLDER) if by.by == OPERATOR else self._named(by.login)
                 self._drafts[name] = item, UNASKED if fact.unasked else asker
                 self._of_draft(name, "drafts")
                 if fact.anew:
@@ -173,8 +173,8 @@ class Samples:
             case CommentWritten(source) | ItemWritten(source):
                 return self._named(source.sender.login)
             case _:
-                return str(TERMINAL) if isinstance(inbound, OperatorSpoke) else None
+                return str(TERMINAL_HOLDER) if isinstance(inbound, OperatorSpoke) else None
 
     def _named(self, login: str) -> str:
-        agent = agent_of_bot(login, self.state)
+        agent = find_agent_by_bot_login(login, self.state)
         return agent.name if agent else f"@{login}"

@@ -9,16 +9,16 @@ from dataclasses import dataclass, field, replace
 from bot.features.claims.barriers import policy_barrier, required_skills, skill_names
 from bot.features.claims.performance.progress import NO_WORK, Progress
 from bot.record.clients import NOT_STARTED, Ending
-from bot.state.feature_tables.agents import agent_named, repositories_of
-from bot.state.feature_tables.approvals import approval_of
+from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
+from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.attempts import (
-    ACCOUNTS,
     AGENT_RUNS,
-    Account,
-    Attempt,
+    PROFILE_ACCOUNTS,
+    AgentAttempt,
     Booking,
-    attempt_in,
-    need_of,
+    ProfileAccount,
+    find_attempt,
+    find_intervention_reason,
 )
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, ItemState, RepoId, UserId
@@ -67,10 +67,10 @@ class Slots:
         self._since = since
         self._now = since
         self._found: list[Measured] = []
-        self._ended: list[tuple[IssueId, Attempt]] = []
+        self._ended: list[tuple[IssueId, AgentAttempt]] = []
         self._runners: dict[tuple[str, str], _Runner] = {}
-        self._accounts: dict[str, Account] = {}
-        self._running: dict[Index, tuple[Booking, Attempt]] = {}
+        self._accounts: dict[str, ProfileAccount] = {}
+        self._running: dict[Index, tuple[Booking, AgentAttempt]] = {}
         self._aims: dict[IssueId, Aim] = {}
         self._trusted: set[tuple[RepoId, UserId]] = set()
 
@@ -90,7 +90,7 @@ class Slots:
             at, setting = runner.scanned or (0, None)
             if now - at > RESCAN and setting != self._setting(runner):
                 self._scan(runner)
-            account = self._accounts.get(runner.profile, Account())
+            account = self._accounts.get(runner.profile, ProfileAccount())
             paused = account.pause and now <= (account.pause.until or now)
             slots = 0 if paused else dict(account.chosen).get("slots", runner.slots)
             free = range(slots - runner.busy if spent > 0 else 0)
@@ -102,8 +102,8 @@ class Slots:
 
     def folded(self, items: Iterable[IssueId]) -> None:
         """After an entry that may have changed ``items``."""
-        for profile, account in ACCOUNTS.of(self._progress.state).items():
-            before = self._accounts.get(profile, Account())
+        for profile, account in PROFILE_ACCOUNTS.of(self._progress.state).items():
+            before = self._accounts.get(profile, ProfileAccount())
             if account is not before:
                 self._accounts[profile] = account
                 self._follow(profile, before.running, account.running)
@@ -145,7 +145,7 @@ class Slots:
             elif attempt := _attempt(booking.item, profile, booking.token, self._progress.state):
                 self._begin(booking, attempt)
 
-    def _begin(self, booking: Booking, attempt: Attempt) -> None:
+    def _begin(self, booking: Booking, attempt: AgentAttempt) -> None:
         state = self._progress.state
         item = booking.item
         self._running[booking.token] = booking, attempt
@@ -157,7 +157,7 @@ class Slots:
         self._found += runner.unsure
         runner.unsure.clear()
         author = item.repo, state.items[item].author.id
-        new = author not in self._trusted and not approval_of(item, state)
+        new = author not in self._trusted and not find_current_approval(item, state)
         if new:
             self._trusted.add(author)
         aim = self._aims.pop(item)
@@ -169,7 +169,7 @@ class Slots:
         """If this changes, any issue may have become one for ``runner``."""
         state = self._progress.state
         plan = runner.aim[0] and self._progress.link_changes
-        return plan, state.policy_hash, agent_named(runner.profile, state)
+        return plan, state.policy_hash, find_agent_by_name(runner.profile, state)
 
     def _scan(self, runner: _Runner) -> None:
         plan = runner.aim[0]
@@ -190,7 +190,7 @@ class Slots:
         if self._now >= self._since:
             self._ended.append((booking.item, attempt))
 
-    def _time(self, item: IssueId, attempt: Attempt, until: Instant, live: int) -> None:
+    def _time(self, item: IssueId, attempt: AgentAttempt, until: Instant, live: int) -> None:
         held = until - attempt.began
         counted = until - max(attempt.began, self._since)
         if counted > 0:
@@ -205,19 +205,21 @@ class Slots:
         if runner.planned is not None and item not in runner.planned:
             return False
         vouched = (item.repo, state.items[item].author.id) in self._trusted
-        if not (vouched or approval_of(item, state)):
+        if not (vouched or find_current_approval(item, state)):
             return False
-        if policy_barrier(item, state) or need_of(item, state):
+        if policy_barrier(item, state) or find_intervention_reason(item, state):
             return False
-        agent = agent_named(runner.profile, state)
-        if agent is None or (agent.repositories and item.repo not in repositories_of(agent, state)):
+        agent = find_agent_by_name(runner.profile, state)
+        if agent is None or (
+            agent.repositories and item.repo not in find_agent_repositories(agent, state)
+        ):
             return False
         required = skills and required_skills(item, {*skill_names(state), *skills}, state)
         return not required or not {*required}.isdisjoint(skills)
 
 
-def _attempt(item: IssueId, profile: str, token: Index, state: State) -> Attempt | None:
-    return attempt_in(AGENT_RUNS.of(state).get(item), profile, token)
+def _attempt(item: IssueId, profile: str, token: Index, state: State) -> AgentAttempt | None:
+    return find_attempt(AGENT_RUNS.of(state).get(item), profile, token)
 
 
 def _is_merged(item: IssueId, state: State) -> bool:

@@ -33,10 +33,17 @@ from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import Hindrance
 from bot.record.text import Place, Span, salted
-from bot.state.feature_tables.agents import agent_of_bot
-from bot.state.feature_tables.attempts import need_of
-from bot.state.feature_tables.claims import Holder, closers
-from bot.state.feature_tables.repairs import Flaw, Request, Wish, is_agents, issue_of, repair_of
+from bot.state.feature_tables.agents import find_agent_by_bot_login
+from bot.state.feature_tables.attempts import find_intervention_reason
+from bot.state.feature_tables.claims import Holder, find_closing_items
+from bot.state.feature_tables.repairs import (
+    Flaw,
+    RepairInstruction,
+    Request,
+    find_issue_for_repair,
+    get_repair_state,
+    is_agent_pull,
+)
 from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.text.templates import Texts
@@ -98,7 +105,10 @@ ROW = CommandSpec(
 
 def _pulls(item: IssueId, state: State) -> list[IssueId]:
     """The speaker's rights are known only for the repository of ``item``."""
-    return [item, *sorted(pull for pull in closers(item, state) if pull.repo == item.repo)]
+    return [
+        item,
+        *sorted(pull for pull in find_closing_items(item, state) if pull.repo == item.repo),
+    ]
 
 
 def _ask(command: Repair, speaker: Speaker, situation: Situation) -> Answer:
@@ -108,23 +118,23 @@ def _ask(command: Repair, speaker: Speaker, situation: Situation) -> Answer:
         return Answer(item)
     if not right_in(item.repo, speaker, situation).covers(Permission.TRIAGE):
         return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage"))
-    pulls = (pull for pull in _pulls(item, state) if is_agents(pull, state))
-    if (pull := next((pull for pull in pulls if issue_of(pull, state)), None)) is None:
+    pulls = (pull for pull in _pulls(item, state) if is_agent_pull(pull, state))
+    if (pull := next((pull for pull in pulls if find_issue_for_repair(pull, state)), None)) is None:
         return Answer(RepairRefused(item))
-    by_agent = agent_of_bot(speaker.provenance.login, state) is not None
+    by_agent = find_agent_by_bot_login(speaker.provenance.login, state) is not None
     wish = _find_wish(command, pull, speaker, situation)
     request = Request(f"asked:{situation.cause}", situation.now, wish=wish, by_agent=by_agent)
-    repair = repair_of(pull, state)
+    repair = get_repair_state(pull, state)
     others = [earlier for earlier in repair.requests if earlier.flaw is not Flaw.ASKED]
     with_wishes = [earlier for earlier in repair.requests if earlier.wish][-KEPT_WISHES:]
     repair = replace(repair, requests=(*others, *with_wishes, request))
     if by_agent:
         return Answer(None, (RepairNoted(pull, repair),))
     counted = store_count(count_from_request(repair), pull, state)
-    issue = issue_of(pull, state)
+    issue = find_issue_for_repair(pull, state)
     if issue is None or issue.repo != item.repo:  # The speaker's rights there are not known.
         return Answer(None, counted)
-    if need_of(issue, state) in SPENT:
+    if find_intervention_reason(issue, state) in SPENT:
         return Answer(RepairWaits(issue), counted)
     lifted = lift_for_request(issue, speaker.provenance.login, state, situation.now)
     return Answer(None, (*counted, *lifted))
@@ -132,14 +142,14 @@ def _ask(command: Repair, speaker: Speaker, situation: Situation) -> Answer:
 
 def _find_wish(
     command: Repair, pull: IssueId, speaker: Speaker, situation: Situation
-) -> Wish | None:
+) -> RepairInstruction | None:
     """Return the command's words, unless they are on the pull request, where the agent reads them anyway."""
     if typed := situation.observed.details.get(WishTyped):
-        return Wish(Holder(login=speaker.provenance.login), typed.words)
+        return RepairInstruction(Holder(login=speaker.provenance.login), typed.words)
     if command.wish is None or speaker.origin is None or speaker.origin.item == pull:
         return None
     words = Span(speaker.text, command.wish.start, command.wish.end)
-    return Wish(holder_of(speaker, situation.known), words)
+    return RepairInstruction(holder_of(speaker, situation.known), words)
 
 
 async def _store_typed_wish(asked: Asked, asking: Asking) -> Answers:

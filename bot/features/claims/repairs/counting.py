@@ -14,14 +14,18 @@ from bot.record.kind import Fact
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.repairs import (
     Flaw,
-    Repair,
-    causes,
-    is_unrepaired,
-    issue_of,
-    open_requests,
-    repair_of,
+    RepairState,
+    find_issue_for_repair,
+    get_repair_state,
+    has_unrepaired_cause,
+    list_open_repair_requests,
+    list_repair_causes,
 )
-from bot.state.feature_tables.runs import failed_runs, head_runs, is_green
+from bot.state.feature_tables.runs import (
+    has_passed_all_checks,
+    list_failed_head_runs,
+    list_head_runs,
+)
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
@@ -33,16 +37,16 @@ MOST_RESETS = 10
 class Count:
     """How many repairs count: in ``repair`` for all agents, and in ``turns`` for the lower limit of runners."""
 
-    repair: Repair
+    repair: RepairState
     turns: int
 
 
-def count_new_repair(repair: Repair, pull: IssueId, state: State) -> Repair:
+def count_new_repair(repair: RepairState, pull: IssueId, state: State) -> RepairState:
     """Count a repair that begins, and note what would prove its success."""
-    has_failed_checks = any(cause.flaw is Flaw.FAILED for cause in causes(pull, state))
-    is_agents_request = any(request.by_agent for request in open_requests(pull, state))
+    has_failed_checks = any(cause.flaw is Flaw.FAILED for cause in list_repair_causes(pull, state))
+    is_agents_request = any(request.by_agent for request in list_open_repair_requests(pull, state))
     is_excusable = not (has_failed_checks or is_agents_request)
-    failed_checks = {run.workflow for run in failed_runs(pull, state)}
+    failed_checks = {run.workflow for run in list_failed_head_runs(pull, state)}
     return replace(
         repair,
         attempts=repair.attempts + 1,
@@ -53,8 +57,8 @@ def count_new_repair(repair: Repair, pull: IssueId, state: State) -> Repair:
 
 def count_failures(pull: IssueId, state: State) -> Count:
     """Return the count without the repairs that have succeeded since it was stored."""
-    repair = repair_of(pull, state)
-    item = issue_of(pull, state)
+    repair = get_repair_state(pull, state)
+    item = find_issue_for_repair(pull, state)
     run = AGENT_RUNS.of(state).get(item) if item else None
     turns = run.used.turns if run else 0
     if run and run.is_running:  # A turn is counted at its end.
@@ -64,43 +68,44 @@ def count_failures(pull: IssueId, state: State) -> Count:
     if may_reset and (went_green or _is_base_newly_fixed(pull, state)):
         return _reset(repair, resets=repair.resets + 1)
     has_new_commit = repair.excusable_after not in (None, state.heads.get(pull))
-    if has_new_commit and not is_unrepaired(pull, state):
+    if has_new_commit and not has_unrepaired_cause(pull, state):
         excused = replace(repair, attempts=max(0, repair.attempts - 1), excusable_after=None)
         return Count(excused, max(0, turns - 1))
     return Count(repair, turns)
 
 
-def count_from_request(repair: Repair) -> Count:
+def count_from_request(repair: RepairState) -> Count:
     """Return the count after a person has asked for a repair."""
     return _reset(repair, resets=0)
 
 
-def _reset(repair: Repair, resets: int) -> Count:
+def _reset(repair: RepairState, resets: int) -> Count:
     fresh = replace(repair, attempts=0, excusable_after=None, failed_checks=(), resets=resets)
     return Count(fresh, turns=0)
 
 
 def have_checks_recovered(pull: IssueId, state: State) -> bool:
     """Whether all checks that repairs began with pass. A quick check that passes says nothing of a slow one."""
-    awaited = set(repair_of(pull, state).failed_checks)
-    reported = {run.workflow for run in head_runs(pull, state)}
-    return not awaited or (is_green(pull, state) and awaited <= reported)
+    awaited = set(get_repair_state(pull, state).failed_checks)
+    reported = {run.workflow for run in list_head_runs(pull, state)}
+    return not awaited or (has_passed_all_checks(pull, state) and awaited <= reported)
 
 
 def _is_base_newly_fixed(pull: IssueId, state: State) -> bool:
     """Whether a failure has turned out to be the base's, so that earlier repairs could not succeed."""
-    handed = repair_of(pull, state).handed
+    handed = get_repair_state(pull, state).handed
     return any(
-        cause.flaw is Flaw.BASE_FIXED and cause.key not in handed for cause in causes(pull, state)
+        cause.flaw is Flaw.BASE_FIXED and cause.key not in handed
+        for cause in list_repair_causes(pull, state)
     )
 
 
 def store_count(count: Count, pull: IssueId, state: State) -> tuple[Fact, ...]:
     """Return the facts that store ``count``, as far as it is new."""
     facts: list[Fact] = []
-    if count.repair != repair_of(pull, state):
+    if count.repair != get_repair_state(pull, state):
         facts.append(RepairNoted(pull, count.repair))
-    item = issue_of(pull, state)
+    item = find_issue_for_repair(pull, state)
     if item and (run := AGENT_RUNS.of(state).get(item)) and run.used.turns != count.turns:
         facts.append(TurnsRecounted(item, count.turns))
     return tuple(facts)

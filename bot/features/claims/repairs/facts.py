@@ -6,7 +6,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
-from bot.state.feature_tables.repairs import REPAIRS, Repair
+from bot.state.feature_tables.repairs import REPAIRS, RepairState
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
@@ -40,7 +40,7 @@ class RepairNoted(Fact):
     """``repair`` is ``None`` once the pull request ``item`` is closed."""
 
     item: IssueId
-    repair: Repair | None
+    repair: RepairState | None
 
 
 @kind("repair-begun")

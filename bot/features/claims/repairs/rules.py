@@ -11,17 +11,23 @@ from bot.features.claims.repairs.counting import count_failures, count_new_repai
 from bot.features.claims.repairs.facts import RepairBegun, RepairNoted
 from bot.frozen import replace
 from bot.record.kind import Fact
-from bot.state.feature_tables.agents import agent_of_bot
-from bot.state.feature_tables.attempts import is_runners_claim
-from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Holder, Stage, marked
+from bot.state.feature_tables.agents import find_agent_by_bot_login
+from bot.state.feature_tables.attempts import is_claimed_by_runner
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    TERMINAL_HOLDER,
+    ClaimStage,
+    Holder,
+    get_stored_marks,
+)
 from bot.state.feature_tables.repairs import (
     Flaw,
     Request,
-    causes,
-    failures,
-    is_own_branch,
-    pull_to_repair,
-    repair_of,
+    find_pull_to_repair,
+    get_repair_state,
+    is_open_same_repo_pull,
+    list_repair_causes,
+    list_repairable_failures,
 )
 from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Instant, IssueId
@@ -30,9 +36,13 @@ from bot.vocabulary import HOUR, Duration, Instant, IssueId
 def is_first(holder: Holder, item: IssueId, pull: IssueId, state: State) -> bool:
     """Whether the repair goes to ``holder`` before others. The slots of runners are interchangeable."""
     claim = CLAIMS.of(state).get(item)
-    if claim and is_runners_claim(item, state):
-        return claim.holder.has_name_of(holder)
-    return claim.holder.is_same(holder) if claim else repair_of(pull, state).maker == holder.agent
+    if claim and is_claimed_by_runner(item, state):
+        return claim.holder.is_same_agent_or_person(holder)
+    return (
+        claim.holder.is_same(holder)
+        if claim
+        else get_repair_state(pull, state).maker == holder.agent
+    )
 
 
 def may_take(holder: Holder, item: IssueId, pull: IssueId, state: State, now: Instant) -> bool:
@@ -41,20 +51,22 @@ def may_take(holder: Holder, item: IssueId, pull: IssueId, state: State, now: In
     An agent whose bot account opened ``pull`` without a claim has an hour. The terminal's work may be a person's.
     """
     claim = CLAIMS.of(state).get(item)
-    repair = repair_of(pull, state)
-    if marked(item, state).theirs or (
-        claim and (claim.stage is not Stage.IN_REVIEW or not claim.holder.agent)
+    repair = get_repair_state(pull, state)
+    if get_stored_marks(item, state).manual_assignees or (
+        claim and (claim.stage is not ClaimStage.IN_REVIEW or not claim.holder.agent)
     ):
         return False
-    if repair.maker == TERMINAL.agent and holder != TERMINAL:
+    if repair.maker == TERMINAL_HOLDER.agent and holder != TERMINAL_HOLDER:
         return False
     if is_first(holder, item, pull, state):
         return True
-    since = min(cause.at for cause in causes(pull, state))
+    since = min(cause.at for cause in list_repair_causes(pull, state))
     if claim:
         paused = Barriers(claim.holder, state).capacity == 0
         return paused or now >= max(since, claim.seen) + claim.lasting
-    unclaimed = not repair.attempts and agent_of_bot(state.items[pull].author.login, state)
+    unclaimed = not repair.attempts and find_agent_by_bot_login(
+        state.items[pull].author.login, state
+    )
     return not unclaimed or now >= since + HOUR
 
 
@@ -63,7 +75,7 @@ def begun(
 ) -> tuple[Fact, ...] | Reason:
     """The facts of a claim for the repair of the call's pull request."""
     item = call.item
-    pull = pull_to_repair(call.item, state)
+    pull = find_pull_to_repair(call.item, state)
     if pull is None or pull != call.pull:
         return Reason.NOT_READY
     if not may_take(call.by, item, pull, state, now):
@@ -71,10 +83,10 @@ def begun(
     count = count_failures(pull, state)
     claim = CLAIMS.of(state).get(item)
     repair = count_new_repair(count.repair, pull, state)
-    handed = tuple(cause.key for cause in causes(pull, state))
+    handed = tuple(cause.key for cause in list_repair_causes(pull, state))
     repair = replace(
         repair,
-        maker=repair.maker if call.by == TERMINAL else call.by.agent,
+        maker=repair.maker if call.by == TERMINAL_HOLDER else call.by.agent,
         requests=tuple(_bound(r, pull, state, now) for r in repair.requests if r.key in handed),
         handed=handed,
     )
@@ -94,9 +106,9 @@ def _bound(request: Request, pull: IssueId, state: State, now: Instant) -> Reque
 def postponed(item: IssueId, state: State) -> tuple[Fact, ...]:
     """A repair that ends with a question or a blocker does not count as an attempt."""
     claim = CLAIMS.of(state).get(item)
-    if not (claim and claim.repairs and claim.pull):
+    if not (claim and claim.is_repairing and claim.pull):
         return ()
-    repair = repair_of(claim.pull, state)
+    repair = get_repair_state(claim.pull, state)
     fewer = replace(repair, attempts=repair.attempts - 1, excusable_after=None)
     return (RepairNoted(claim.pull, fewer),) if repair.attempts else ()
 
@@ -106,7 +118,7 @@ def keep_requests_open(pull: IssueId, state: State) -> tuple[Fact, ...]:
 
     Checks and conflicts need no such care: GitHub judges them again for the new commit.
     """
-    repair = repair_of(pull, state)
+    repair = get_repair_state(pull, state)
     asked = {request.key for request in repair.requests if request.flaw is not Flaw.CONFLICTS}
     unanswered = asked.intersection(repair.handed)
     if not unanswered:
@@ -124,19 +136,21 @@ def finished(call: WorkCalled, state: State) -> tuple[Fact, ...]:
     """What the holder's ``done`` adds. It answers only the causes that the repair began with."""
     claim = CLAIMS.of(state).get(call.item)
     facts = list[Fact]()
-    if claim and claim.repairs and claim.pull:
-        repair = repair_of(claim.pull, state)
+    if claim and claim.is_repairing and claim.pull:
+        repair = get_repair_state(claim.pull, state)
         answered = (*repair.answered, *repair.handed)
         repair = replace(
             repair,
             requests=tuple(r for r in repair.requests if r.key not in repair.handed),
             handed=(),
-            answered=tuple(c.key for c in failures(claim.pull, state) if c.key in answered),
+            answered=tuple(
+                c.key for c in list_repairable_failures(claim.pull, state) if c.key in answered
+            ),
         )
-        reviewed = ClaimStaged(call.item, Stage.IN_REVIEW, claim.pull)
+        reviewed = ClaimStaged(call.item, ClaimStage.IN_REVIEW, claim.pull)
         facts += RepairNoted(claim.pull, repair), ClaimRenewed(call.item), reviewed
-    if call.pull and call.own_pull and is_own_branch(call.pull, state):
-        repair = repair_of(call.pull, state)
+    if call.pull and call.own_pull and is_open_same_repo_pull(call.pull, state):
+        repair = get_repair_state(call.pull, state)
         if not repair.maker:
             facts.append(RepairNoted(call.pull, replace(repair, maker=call.by.agent)))
     return tuple(facts)

@@ -13,21 +13,21 @@ from bot.record.comment import comment_of
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, LookDue, ReviewDismissed
 from bot.record.snapshots import Actor, ItemSnapshot, Verdict
-from bot.state.feature_tables.agents import agent_of_bot, bot_works_in
+from bot.state.feature_tables.agents import find_agent_by_bot_login, is_registered_bot
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
-from bot.state.feature_tables.claims import CLAIMS, closed_by, closers
-from bot.state.feature_tables.joint_runs import list_members
+from bot.state.feature_tables.claims import CLAIMS, find_closing_items, list_issues_closed_by
+from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.feature_tables.repairs import (
     REPAIRS,
     Flaw,
-    Repair,
+    RepairState,
     Request,
-    is_own_branch,
-    issue_of,
-    repair_of,
+    find_issue_for_repair,
+    get_repair_state,
+    is_open_same_repo_pull,
 )
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import CommentId, Instant, IssueId, ItemKind, Permission
 
@@ -39,12 +39,12 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
     state = situation.known
     facts = list[Fact]()
     for pull in _pulls(inbound, state):
-        before = repair_of(pull, state)
+        before = get_repair_state(pull, state)
         if not _may_be_own(state.items[pull], state):
             if pull in REPAIRS.of(state) and not state.items[pull].is_open_pull:
                 facts.append(RepairNoted(pull, None))
             continue
-        unnamed = not before.maker and is_own_branch(pull, state)
+        unnamed = not before.maker and is_open_same_repo_pull(pull, state)
         after = replace(before, maker=maker_of(pull, state)) if unnamed else before
         after = _reviewed(after, inbound, situation)
         if _has_new_request_of_person(before, after):
@@ -56,7 +56,7 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(tuple(facts)) if facts else NOTHING
 
 
-def _has_new_request_of_person(before: Repair, after: Repair) -> bool:
+def _has_new_request_of_person(before: RepairState, after: RepairState) -> bool:
     known = {request.key for request in before.requests}
     reviews = (request for request in after.requests if request.flaw is Flaw.CHANGES)
     return any(request.key not in known and not request.by_agent for request in reviews)
@@ -76,7 +76,7 @@ def _pulls(inbound: Inbound, state: State) -> list[IssueId]:
         case ReviewDismissed() | LookDue() | ConflictSeen() | RecountDue():
             pulls = [inbound.item]
         case ClaimDue() | WorkCalled():
-            pulls = [*closers(inbound.item, state)]
+            pulls = [*find_closing_items(inbound.item, state)]
         case _:
             return []
     return [pull for pull in pulls if pull in state.items]
@@ -89,20 +89,24 @@ def maker_of(pull: IssueId, state: State) -> str:
     """
     author = state.items[pull].author
     created = state.items[pull].created_at
-    if bot_works_in(author, pull.repo, state) and (agent := agent_of_bot(author.login, state)):
+    if is_registered_bot(author, pull.repo, state) and (
+        agent := find_agent_by_bot_login(author.login, state)
+    ):
         return agent.name
-    for item in sorted(closed_by(pull, state)):
+    for item in sorted(list_issues_closed_by(pull, state)):
         run = AGENT_RUNS.of(state).get(item)
         if run and run.pull == pull and run.began - CLOCK_SKEW <= created:
             return run.attempts[-1].profile
-    claims = (CLAIMS.of(state).get(item) for item in sorted(closed_by(pull, state)))
+    claims = (CLAIMS.of(state).get(item) for item in sorted(list_issues_closed_by(pull, state)))
     holders = (
-        claim.holder for claim in claims if claim and claim.holder.agent and claim.precedes(created)
+        claim.holder
+        for claim in claims
+        if claim and claim.holder.agent and claim.was_made_by_time(created)
     )
-    return next((holder.agent for holder in holders if holder.has_account(author.login)), "")
+    return next((holder.agent for holder in holders if holder.has_login(author.login)), "")
 
 
-def _reviewed(repair: Repair, inbound: Inbound, situation: Situation) -> Repair:
+def _reviewed(repair: RepairState, inbound: Inbound, situation: Situation) -> RepairState:
     match inbound:
         case ConflictSeen(pull_id, commit) if commit == situation.known.heads.get(pull_id):
             conflict = Request(f"{Flaw.CONFLICTS}:{commit}", situation.now, (commit,))
@@ -115,7 +119,7 @@ def _reviewed(repair: Repair, inbound: Inbound, situation: Situation) -> Repair:
             reviewer = review.author
             repo = pull.id.repo
             has_rights = situation.right(reviewer.id, repo).covers(Permission.TRIAGE)
-            if not (has_rights or bot_works_in(reviewer, repo, state)):
+            if not (has_rights or is_registered_bot(reviewer, repo, state)):
                 return repair
             judged = _judged(repair, reviewer, review.id, verdict)
             if judged is repair or verdict is not Verdict.CHANGES_REQUESTED:
@@ -152,7 +156,9 @@ def _rank(review: CommentId, verdict: Verdict) -> int:
     return 2 * comment_of(review)[1] + (verdict is Verdict.DISMISSED)
 
 
-def _judged(repair: Repair, reviewer: Actor, review: CommentId, verdict: Verdict) -> Repair:
+def _judged(
+    repair: RepairState, reviewer: Actor, review: CommentId, verdict: Verdict
+) -> RepairState:
     """Without the reviewer's earlier request; ``repair`` itself if a newer verdict is known."""
     ranks = dict(repair.verdicts)
     rank = _rank(review, verdict)
@@ -171,8 +177,8 @@ def _judged(repair: Repair, reviewer: Actor, review: CommentId, verdict: Verdict
 
 def _heads(pull: IssueId, reviewed: str | None, at: Instant, state: State) -> tuple[str, ...]:
     """The push of a repair that began before the review does not answer it. Any other push after ``at`` does."""
-    item = issue_of(pull, state)
-    if item and (claim := CLAIMS.of(state).get(item)) and claim.repairs:
+    item = find_issue_for_repair(pull, state)
+    if item and (claim := CLAIMS.of(state).get(item)) and claim.is_repairing:
         return ()
     if reviewed and state.headed.get(pull, 0) > at:
         return (reviewed,)
@@ -181,7 +187,9 @@ def _heads(pull: IssueId, reviewed: str | None, at: Instant, state: State) -> tu
 
 def around(pull: IssueId, state: State) -> Iterator[str]:
     """The keys that a decision about the repair of ``pull`` reads."""
-    return map(item_key, (pull, *closed_by(pull, state), *list_members(pull, state)))
+    return map(
+        make_item_key, (pull, *list_issues_closed_by(pull, state), *list_pull_members(pull, state))
+    )
 
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:

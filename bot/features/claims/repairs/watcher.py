@@ -10,7 +10,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact
 from bot.record.payload import Received
-from bot.state.feature_tables.repairs import REPAIRS, is_agents
+from bot.state.feature_tables.repairs import REPAIRS, is_agent_pull
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
 
@@ -23,7 +23,7 @@ def decide_recount(inbound: Inbound, situation: Situation) -> Decision:
 
 def _find_changes(pull: IssueId, state: State) -> tuple[Fact, ...]:
     """A lower count may end a hold, which the next look finds."""
-    if not is_agents(pull, state):
+    if not is_agent_pull(pull, state):
         return ()
     return store_count(count_failures(pull, state), pull, state) or lift_needless_hold(pull, state)
 

@@ -4,7 +4,7 @@ import re
 from hashlib import sha256
 
 from bot.github.feedback import FeedbackReader, MergeablePull, Send
-from bot.state.feature_tables.joint_runs import MEMBERS
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef
 
@@ -32,6 +32,6 @@ def name_joint_branch(plan: IssueId) -> str:
 
 def is_runners(branch: str, item: IssueId, state: State) -> bool:
     """Whether a runner would push the work of ``item`` to ``branch``."""
-    if member := MEMBERS.of(state).get(item):
+    if member := JOINT_RUN_MEMBERS.of(state).get(item):
         return re.fullmatch(rf"{name_joint_branch(member.plan)}(-\d+)?", branch) is not None
     return re.fullmatch(rf"ecos/{item.number}(-.*)?", branch) is not None

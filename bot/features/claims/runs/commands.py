@@ -23,10 +23,10 @@ from bot.orchestrator.inputs.command_answer import (
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.state.feature_tables.attempts import AGENT_RUNS, Need, is_runners_claim
-from bot.state.feature_tables.claims import closed_by
+from bot.state.feature_tables.attempts import AGENT_RUNS, InterventionReason, is_claimed_by_runner
+from bot.state.feature_tables.claims import list_issues_closed_by
 from bot.state.feature_tables.joint_runs import find_first_member
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, Permission
@@ -61,7 +61,7 @@ def _issue(item: IssueId, state: State) -> IssueId:
     if first := find_first_member(item, state):
         return first
     runs = AGENT_RUNS.of(state)
-    issues = (issue for issue in closed_by(item, state) if issue.repo == item.repo)
+    issues = (issue for issue in list_issues_closed_by(item, state) if issue.repo == item.repo)
     return next((issue for issue in issues if issue in runs and runs[issue].pull == item), item)
 
 
@@ -75,14 +75,14 @@ def _stop(command: Stop, speaker: Speaker, situation: Situation) -> Answer:
     item = _issue(item, state)
     if not is_workable(item, state):
         return Answer(WorkRefused(item, Reason.NO_WORK))
-    ended = (ClaimEnded(item, End.REMOVED),) if is_runners_claim(item, state) else ()
-    return Answer(RunStopped(item), (*ended, RunHeld(item, Need.STOPPED)))
+    ended = (ClaimEnded(item, End.REMOVED),) if is_claimed_by_runner(item, state) else ()
+    return Answer(RunStopped(item), (*ended, RunHeld(item, InterventionReason.STOPPED)))
 
 
 def _reads(command: Stop, here: IssueId | None, state: State) -> Iterator[str]:
     home = state.repositories.get(here.repo) if here else None
     item = item_named(command.target, here, home.snapshot, state) if here and home else None
-    return map(item_key, (item, _issue(item, state)) if item else ())
+    return map(make_item_key, (item, _issue(item, state)) if item else ())
 
 
 MEANING = CommandHandler(

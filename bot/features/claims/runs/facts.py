@@ -6,25 +6,25 @@ from bot.record.clients import INTERRUPTIONS, NOT_STARTED, Ending
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import (
-    ACCOUNTS,
     AGENT_RUNS,
-    ALL_PROFILES,
-    KEPT_ATTEMPTS,
-    Attempt,
+    MAX_ATTEMPTS_KEPT,
+    PROFILE_ACCOUNTS,
+    PROFILES_PLACEHOLDER_ITEM,
+    AgentAttempt,
     Booking,
-    Need,
-    Pause,
+    InterventionReason,
+    LimitSettings,
+    ProfilePause,
     Run,
-    Settings,
-    Use,
-    account_of,
-    attempt_in,
-    booking_of,
-    used_today,
+    Usage,
+    find_attempt,
+    find_booking,
+    get_profile_account,
+    get_usage_today,
 )
 from bot.state.feature_tables.claims import Holder
 from bot.state.feature_tables.deliveries import Delivery
-from bot.state.feature_tables.joint_runs import list_members
+from bot.state.feature_tables.joint_runs import list_pull_members
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextId
@@ -42,14 +42,14 @@ class StartCalled(FeatureInbound):
     item: IssueId
     by: Holder
     runner: str
-    declared: Settings
+    declared: LimitSettings
     lasting: Duration
     digest: str
     pull: IssueId | None = None
     closed: int = 0
     plan: IssueId | None = None
     skills: tuple[str, ...] = ()
-    need: Need | None = None
+    need: InterventionReason | None = None
     question: TextId | None = None
     joint: IssueId | None = None
     """The plan in whose joint run the issue begins."""
@@ -80,7 +80,7 @@ class EndCalled(FeatureInbound):
     time: int = 0
     cost: int | None = None
     pull: IssueId | None = None
-    need: Need | None = None
+    need: InterventionReason | None = None
     question: TextId | None = None
     broke_off: bool = False
     """The agent did not finish the work that was pushed."""
@@ -99,7 +99,7 @@ class BaseCalled(FeatureInbound):
     runner: str
     repo: RepoId
     failure: Ending | None
-    item: IssueId = ALL_PROFILES
+    item: IssueId = PROFILES_PLACEHOLDER_ITEM
 
 
 @kind("limits-called")
@@ -107,11 +107,11 @@ class LimitsCalled(FeatureInbound):
     """``by_agent``: it may only tighten."""
 
     profile: str
-    limits: Settings
+    limits: LimitSettings
     unset: tuple[str, ...]
     paused: bool | None
     by_agent: bool
-    item: IssueId = ALL_PROFILES
+    item: IssueId = PROFILES_PLACEHOLDER_ITEM
 
 
 @kind("attempt-begun")
@@ -119,7 +119,7 @@ class AttemptBegun(Fact):
     """The token of ``attempt`` and ``booking`` is the index of this fact. ``plan``, ``skills``: the runner's."""
 
     item: IssueId
-    attempt: Attempt
+    attempt: AgentAttempt
     booking: Booking
     plan: IssueId | None = None
     skills: tuple[str, ...] = ()
@@ -134,7 +134,7 @@ class AttemptReported(Fact):
 
 @kind("attempt-ended")
 class AttemptEnded(Fact):
-    """``time``, ``cost``, ``estimated`` and ``broke_off``: as in ``Attempt``."""
+    """``time``, ``cost``, ``estimated`` and ``broke_off``: as in ``AgentAttempt``."""
 
     item: IssueId
     profile: str
@@ -181,7 +181,7 @@ class BaseTried(Fact):
 @kind("run-held")
 class RunHeld(Fact):
     item: IssueId
-    need: Need
+    need: InterventionReason
 
 
 @kind("limits-chosen")
@@ -189,7 +189,7 @@ class LimitsChosen(Fact):
     """``paused``: ``False`` also ends the back-offs, and ``None`` changes nothing."""
 
     profile: str
-    chosen: Settings
+    chosen: LimitSettings
     paused: bool | None
 
 
@@ -200,54 +200,59 @@ def continued(item: IssueId, state: State, now: Instant) -> Run:
         return Run(now)
     if run.need is None:
         return run
-    return replace(run, used=Use(), need=None, pull=None if run.need is Need.REJECTED else run.pull)
+    return replace(
+        run,
+        used=Usage(),
+        need=None,
+        pull=None if run.need is InterventionReason.REJECTED else run.pull,
+    )
 
 
 def _begin(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:
     run = continued(fact.item, branch, now)
     attempt = replace(fact.attempt, token=index)
-    attempts = (*run.attempts, attempt)[-KEPT_ATTEMPTS:]
+    attempts = (*run.attempts, attempt)[-MAX_ATTEMPTS_KEPT:]
     AGENT_RUNS.put(branch, fact.item, replace(run, attempts=attempts), index)
-    account = account_of(attempt.profile, branch)
+    account = get_profile_account(attempt.profile, branch)
     running = (*account.running, replace(fact.booking, token=index))
     account = replace(account, declared=fact.booking.declared, running=running)
-    ACCOUNTS.put(branch, attempt.profile, account, index)
+    PROFILE_ACCOUNTS.put(branch, attempt.profile, account, index)
 
 
 def _report(branch: State, fact: AttemptReported, index: Index, now: Instant) -> None:
-    account = account_of(fact.profile, branch)
+    account = get_profile_account(fact.profile, branch)
     new = fact.booking
     running = tuple(new if old.token == new.token else old for old in account.running)
-    ACCOUNTS.put(branch, fact.profile, replace(account, running=running), index)
+    PROFILE_ACCOUNTS.put(branch, fact.profile, replace(account, running=running), index)
 
 
 def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
-    if (booking := booking_of(fact.profile, fact.token, branch)) is None:
+    if (booking := find_booking(fact.profile, fact.token, branch)) is None:
         return
-    account = account_of(fact.profile, branch)
+    account = get_profile_account(fact.profile, branch)
     run = AGENT_RUNS.of(branch).get(fact.item)
     # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
     counts_today = fact.ending not in NOT_STARTED or fact.ending is Ending.AGENT_FAILED
-    use = Use(int(counts_today), 0, fact.time, fact.cost or 0)
+    use = Usage(int(counts_today), 0, fact.time, fact.cost or 0)
     is_new_pull = fact.pull and run and run.pull != fact.pull
-    is_opened = is_new_pull and fact.pull and not list_members(fact.pull, branch)
+    is_opened = is_new_pull and fact.pull and not list_pull_members(fact.pull, branch)
     account = replace(
         account,
         pause=update_pause(account.pause, fact.item, fact.ending, now),
         day=max(account.day, now // DAY),
-        today=used_today(account, now) + use,
+        today=get_usage_today(account, now) + use,
         running=tuple(other for other in account.running if other != booking),
         backoffs=update_backoffs(account, booking, fact.ending, now),
         opened=account.opened + bool(is_opened),
     )
-    ACCOUNTS.put(branch, fact.profile, account, index)
+    PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
     if run is not None:
         AGENT_RUNS.put(branch, fact.item, after(run, fact, booking.turn, now), index)
 
 
 def after(run: Run, fact: AttemptEnded, turn: bool, now: Instant) -> Run:
     counts = fact.ending not in NOT_STARTED | INTERRUPTIONS and not fact.only_tested
-    use = Use(int(counts and not turn), int(counts and turn), fact.time, fact.cost or 0)
+    use = Usage(int(counts and not turn), int(counts and turn), fact.time, fact.cost or 0)
     attempts = tuple(
         replace(
             attempt,
@@ -269,9 +274,9 @@ def after(run: Run, fact: AttemptEnded, turn: bool, now: Instant) -> Run:
 def _charge(branch: State, fact: AttemptCharged, index: Index, now: Instant) -> None:
     """More counts now. Less is given back only where the estimate is sure to count still."""
     run = AGENT_RUNS.of(branch).get(fact.item)
-    if run is None or (old := attempt_in(run, fact.profile, fact.token)) is None:
+    if run is None or (old := find_attempt(run, fact.profile, fact.token)) is None:
         return
-    change = Use(cost=fact.cost - (old.cost or 0))
+    change = Usage(cost=fact.cost - (old.cost or 0))
     new = replace(old, cost=fact.cost, estimated=False)
     counts = change.cost > 0 or old is run.attempts[-1] or run.used == run.total
     run = replace(
@@ -281,16 +286,16 @@ def _charge(branch: State, fact: AttemptCharged, index: Index, now: Instant) -> 
         used=run.used + change if counts else run.used,
     )
     AGENT_RUNS.put(branch, fact.item, run, index)
-    account = account_of(fact.profile, branch)
+    account = get_profile_account(fact.profile, branch)
     day = max(account.day, now // DAY)
     if change.cost > 0 or (old.ended or 0) // DAY == day:
-        account = replace(account, day=day, today=used_today(account, now) + change)
-        ACCOUNTS.put(branch, fact.profile, account, index)
+        account = replace(account, day=day, today=get_usage_today(account, now) + change)
+        PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
 
 
 def _give_back(branch: State, fact: AttemptGivenBack, index: Index, now: Instant) -> None:
     run = AGENT_RUNS.of(branch).get(fact.item)
-    if run is None or (old := attempt_in(run, fact.profile, fact.token)) is None:
+    if run is None or (old := find_attempt(run, fact.profile, fact.token)) is None:
         return
     new = replace(old, ending=Ending.AGENT_FAILED, broke_off=False)
     run = replace(
@@ -302,16 +307,16 @@ def _give_back(branch: State, fact: AttemptGivenBack, index: Index, now: Instant
     AGENT_RUNS.put(branch, fact.item, run, index)
 
 
-def _subtract_attempt(use: Use, attempt: Attempt) -> Use:
+def _subtract_attempt(use: Usage, attempt: AgentAttempt) -> Usage:
     if attempt.repairs:
         return replace(use, turns=max(0, use.turns - 1))
     return replace(use, attempts=max(0, use.attempts - 1))
 
 
 def _note_base(branch: State, fact: BaseTried, index: Index, now: Instant) -> None:
-    account = account_of(fact.profile, branch)
+    account = get_profile_account(fact.profile, branch)
     backoffs = apply_base_result(account, fact.runner, fact.repo, fact.failure, now)
-    ACCOUNTS.put(branch, fact.profile, replace(account, backoffs=backoffs), index)
+    PROFILE_ACCOUNTS.put(branch, fact.profile, replace(account, backoffs=backoffs), index)
 
 
 def _hold(branch: State, fact: RunHeld, index: Index, now: Instant) -> None:
@@ -320,10 +325,10 @@ def _hold(branch: State, fact: RunHeld, index: Index, now: Instant) -> None:
 
 
 def _choose(branch: State, fact: LimitsChosen, index: Index, now: Instant) -> None:
-    account = replace(account_of(fact.profile, branch), chosen=fact.chosen)
+    account = replace(get_profile_account(fact.profile, branch), chosen=fact.chosen)
     if fact.paused is not None:
-        account = replace(account, pause=Pause() if fact.paused else None, backoffs=())
-    ACCOUNTS.put(branch, fact.profile, account, index)
+        account = replace(account, pause=ProfilePause() if fact.paused else None, backoffs=())
+    PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
 
 
 FOLDS = (

@@ -22,16 +22,16 @@ from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact
 from bot.state.feature_tables.joint_runs import (
-    MEMBERS,
-    Member,
+    JOINT_RUN_MEMBERS,
+    JointRunMember,
     find_first_member,
     find_joined_pull,
+    has_active_joint_run,
     has_state,
-    list_members,
+    list_pull_members,
     list_run_members,
-    runs_together,
 )
-from bot.state.feature_tables.repairs import Flaw, Request, repair_of
+from bot.state.feature_tables.repairs import Flaw, Request, get_repair_state
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 from bot.work.graph import find_reachable
@@ -115,7 +115,7 @@ def opens_pull(issue: IssueId, plan: IssueId | None, state: State) -> bool:
     )
 
 
-def _is_under_way(member: Member, state: State) -> bool:
+def _is_under_way(member: JointRunMember, state: State) -> bool:
     """Whether it runs, or its pull request is open. That may be too new to be known."""
     known = state.items.get(member.pull) if member.pull else None
     return known is None or known.is_open_pull
@@ -131,7 +131,7 @@ def is_start_allowed(
     issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
 ) -> bool:
     """Check again, with the log's state, what the service saw when it chose ``issue``."""
-    if not runs_together(plan, state):
+    if not has_active_joint_run(plan, state):
         return False
     members = list_run_members(plan, state)
     if not all(blocker in members and find_joined_pull(blocker, state) for blocker in basis):
@@ -143,10 +143,10 @@ def begin_member(
     issue: IssueId, plan: IssueId | None, basis: Collection[IssueId], state: State
 ) -> Iterator[Fact]:
     """Yield the facts of a new start of ``issue``: in the run of ``plan``, or else alone."""
-    earlier = MEMBERS.of(state).get(issue)
+    earlier = JOINT_RUN_MEMBERS.of(state).get(issue)
     if earlier and earlier.pull and has_state(earlier.pull, ItemState.CLOSED, state):
         # A person has answered the question about the closed pull request, and that holds for all of its issues.
-        yield from map(MemberLeft, list_members(earlier.pull, state))
+        yield from map(MemberLeft, list_pull_members(earlier.pull, state))
     elif earlier:
         yield MemberLeft(issue)
     if plan:
@@ -157,7 +157,7 @@ def end_member(
     call: EndCalled, issue: IssueId, pull: IssueId | None, state: State, now: Instant
 ) -> Iterator[Fact]:
     """Yield the facts of the end of an attempt at ``issue``, whose work is in ``pull`` if it succeeded."""
-    member = MEMBERS.of(state).get(issue)
+    member = JOINT_RUN_MEMBERS.of(state).get(issue)
     is_joining = member is not None and member.pull is None
     if pull is None:
         if is_joining:
@@ -195,7 +195,7 @@ def _update_dependents(
         yield _request_tests(pull, call, state, now)
 
 
-def _replace_closed_needs(member: Member, pull: IssueId, state: State) -> Member:
+def _replace_closed_needs(member: JointRunMember, pull: IssueId, state: State) -> JointRunMember:
     """What was built on a closed pull request now needs ``pull``, in which that work is done again."""
     own = (need for need in member.needs if need.repo == pull.repo and need != pull)
     closed = {need for need in own if has_state(need, ItemState.CLOSED, state)}
@@ -206,7 +206,7 @@ def _replace_closed_needs(member: Member, pull: IssueId, state: State) -> Member
 
 def _request_tests(pull: IssueId, call: EndCalled, state: State, now: Instant) -> Fact:
     request = Request(f"{Flaw.DEPENDENCY_CHANGED}:{call.token}", now)
-    repair = repair_of(pull, state)
+    repair = get_repair_state(pull, state)
     others = (other for other in repair.requests if other.flaw is not request.flaw)
     return RepairNoted(pull, replace(repair, requests=(*others, request)))
 

@@ -5,9 +5,14 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.attempts import AGENT_RUNS, KEPT_ATTEMPTS
-from bot.state.feature_tables.deliveries import DELIVERIES, Delivery
-from bot.state.feature_tables.joint_runs import JOINT_RUNS, MEMBERS, JointRun, Member
+from bot.state.feature_tables.attempts import AGENT_RUNS, MAX_ATTEMPTS_KEPT
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES, Delivery
+from bot.state.feature_tables.joint_runs import (
+    JOINT_RUN_MEMBERS,
+    JOINT_RUNS,
+    JointRun,
+    JointRunMember,
+)
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId
@@ -41,7 +46,7 @@ class MemberBegun(Fact):
 @kind("member-changed")
 class MemberChanged(Fact):
     item: IssueId
-    member: Member
+    member: JointRunMember
 
 
 @kind("member-left")
@@ -66,26 +71,26 @@ def _choose(branch: State, fact: TogetherChosen, index: Index, now: Instant) -> 
 
 
 def _begin(branch: State, fact: MemberBegun, index: Index, now: Instant) -> None:
-    MEMBERS.put(branch, fact.item, Member(fact.plan, index, fact.needs), index)
+    JOINT_RUN_MEMBERS.put(branch, fact.item, JointRunMember(fact.plan, index, fact.needs), index)
     run = JOINT_RUNS.of(branch).get(fact.plan)
     if run and fact.item not in run.members:
         JOINT_RUNS.put(branch, fact.plan, replace(run, members=(*run.members, fact.item)), index)
 
 
 def _change(branch: State, fact: MemberChanged, index: Index, now: Instant) -> None:
-    MEMBERS.put(branch, fact.item, fact.member, index)
+    JOINT_RUN_MEMBERS.put(branch, fact.item, fact.member, index)
 
 
 def _leave(branch: State, fact: MemberLeft, index: Index, now: Instant) -> None:
-    MEMBERS.drop(branch, fact.item, index)
+    JOINT_RUN_MEMBERS.drop(branch, fact.item, index)
     run = AGENT_RUNS.of(branch).get(fact.item)
     if run and run.pull:  # Otherwise it would get a question of its own about that pull request.
         AGENT_RUNS.put(branch, fact.item, replace(run, pull=None), index)
 
 
 def _deliver(branch: State, fact: WorkDelivered, index: Index, now: Instant) -> None:
-    deliveries = (*DELIVERIES.of(branch).get(fact.item, ()), fact.delivery)
-    DELIVERIES.put(branch, fact.item, deliveries[-KEPT_ATTEMPTS:], index)
+    deliveries = (*RUNNER_DELIVERIES.of(branch).get(fact.item, ()), fact.delivery)
+    RUNNER_DELIVERIES.put(branch, fact.item, deliveries[-MAX_ATTEMPTS_KEPT:], index)
 
 
 FOLDS = (

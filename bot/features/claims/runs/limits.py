@@ -7,22 +7,22 @@ from enum import StrEnum
 
 from bot.frozen import dataclass
 from bot.record.clients import BASE_FAULTS
-from bot.state.feature_tables.agents import profiles
+from bot.state.feature_tables.agents import build_roster
 from bot.state.feature_tables.attempts import (
-    ACCOUNTS,
     AGENT_RUNS,
-    MOST_TURNS,
-    Account,
-    Backoff,
+    MAX_REPAIR_TURNS,
+    PROFILE_ACCOUNTS,
     Booking,
-    Need,
-    Pause,
+    InterventionReason,
+    LimitSettings,
+    ProfileAccount,
+    ProfilePause,
     Run,
-    Settings,
-    account_of,
-    used_today,
+    RunnerBackoff,
+    get_profile_account,
+    get_usage_today,
 )
-from bot.state.feature_tables.repairs import Flaw, causes, pull_to_repair
+from bot.state.feature_tables.repairs import Flaw, find_pull_to_repair, list_repair_causes
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
@@ -49,18 +49,18 @@ class Budget:
     """The limits in force for ``profile``, and what is used of them ``now``."""
 
     profile: str
-    account: Account
+    account: ProfileAccount
     limits: dict[str, int]
     state: State
     now: Instant
 
     @property
-    def pause(self) -> Pause | None:
+    def pause(self) -> ProfilePause | None:
         """A capacity of 0 in the roster is a person's pause, too."""
-        listed = profiles(self.state).get(self.profile)
+        listed = build_roster(self.state).get(self.profile)
         pause = self.account.pause
         if listed is not None and listed.capacity == 0:
-            return Pause()
+            return ProfilePause()
         return pause if pause and pause.is_in_force(self.now) else None
 
     def obstacle(self, runner: str) -> Obstacle | None:
@@ -78,7 +78,7 @@ class Budget:
 
     @property
     def has_attempts_today(self) -> bool:
-        attempts = used_today(self.account, self.now).attempts + len(self.account.running)
+        attempts = get_usage_today(self.account, self.now).attempts + len(self.account.running)
         return not self._reached("daily_attempts", attempts)
 
     def _find_daily_limit(self) -> Obstacle | None:
@@ -105,13 +105,14 @@ class Budget:
 
     def _has_untried_request(self, item: IssueId) -> bool:
         """Whether a person asked for a repair, and no attempt has failed on the base since."""
-        pull = pull_to_repair(item, self.state)
+        pull = find_pull_to_repair(item, self.state)
         if pull is None:
             return False
         attempts = AGENT_RUNS.of(self.state).get(item, Run(self.now)).attempts
         tried = max((past.began for past in attempts if past.ending in BASE_FAULTS), default=0)
         return any(
-            cause.flaw is Flaw.ASKED and cause.at > tried for cause in causes(pull, self.state)
+            cause.flaw is Flaw.ASKED and cause.at > tried
+            for cause in list_repair_causes(pull, self.state)
         )
 
     def obstacle_at(self, repo: RepoId, closed: int | None) -> Obstacle | None:
@@ -126,18 +127,18 @@ class Budget:
             return Obstacle.OPEN_PULL_REQUESTS
         return None
 
-    def need(self, run: Run, *, turn: bool) -> Need | None:
+    def need(self, run: Run, *, turn: bool) -> InterventionReason | None:
         """Why a person must allow the next attempt of ``run``."""
         pull = self.state.items.get(run.pull) if run.pull else None
         if not turn and pull is not None and pull.state is ItemState.CLOSED:
-            return Need.REJECTED
-        if turn and run.used.turns >= MOST_TURNS:
-            return Need.TURNS
+            return InterventionReason.REJECTED
+        if turn and run.used.turns >= MAX_REPAIR_TURNS:
+            return InterventionReason.TURNS
         if not turn and self._reached("attempts", run.used.attempts):
-            return Need.ATTEMPTS
+            return InterventionReason.ATTEMPTS
         if self._is_spent("minutes", run.used.time):
-            return Need.MINUTES
-        return Need.DOLLARS if self._is_spent("dollars", run.used.cost) else None
+            return InterventionReason.MINUTES
+        return InterventionReason.DOLLARS if self._is_spent("dollars", run.used.cost) else None
 
     def allowance(self, run: Run, own: Booking | None = None) -> tuple[int | None, int | None]:
         """The most time and cost of a new attempt of ``run``, or of the running one ``own``."""
@@ -162,7 +163,7 @@ class Budget:
     def _left_today(self, name: str, own: Booking | None) -> int | None:
         if (daily := self.limits.get(f"daily_{name}")) is None:
             return None
-        today = used_today(self.account, self.now)
+        today = get_usage_today(self.account, self.now)
         others = [booking for booking in self.account.running if booking != own]
         if name == "minutes":
             return daily - today.time - sum(max(b.most_time or 0, b.time) for b in others)
@@ -174,7 +175,7 @@ class Budget:
     def _is_spent(self, name: str, used: int) -> bool:
         return self._reached(name, used + self.limits.get(name, 0) // SMALLEST_PART)
 
-    def find_backoff(self, runner: str, repo: RepoId | None) -> Backoff | None:
+    def find_backoff(self, runner: str, repo: RepoId | None) -> RunnerBackoff | None:
         for backoff in self.account.backoffs:
             if (backoff.runner, backoff.repo) == (runner, repo) and backoff.is_in_force(self.now):
                 return backoff
@@ -187,9 +188,11 @@ def _reserved_cost(booking: Booking) -> int:
     return max(booking.most_cost or 0, booking.cost)
 
 
-def budget_of(profile: str, state: State, now: Instant, declared: Settings | None = None) -> Budget:
+def budget_of(
+    profile: str, state: State, now: Instant, declared: LimitSettings | None = None
+) -> Budget:
     """``declared``: what the profile's file says on one machine. The default is that of the last start."""
-    account = account_of(profile, state)
+    account = get_profile_account(profile, state)
     declared = account.declared if declared is None else declared
     return Budget(profile, account, DEFAULTS | dict(declared) | dict(account.chosen), state, now)
 
@@ -207,15 +210,19 @@ def is_base_failing(repo: RepoId, state: State) -> bool:
     return bool(_list_base_failures(repo, state))
 
 
-def _list_base_failures(repo: RepoId, state: State) -> list[Backoff]:
-    backoffs = (backoff for account in ACCOUNTS.of(state).values() for backoff in account.backoffs)
+def _list_base_failures(repo: RepoId, state: State) -> list[RunnerBackoff]:
+    backoffs = (
+        backoff for account in PROFILE_ACCOUNTS.of(state).values() for backoff in account.backoffs
+    )
     return [
         backoff for backoff in backoffs if backoff.repo == repo and backoff.cause in BASE_FAULTS
     ]
 
 
 def bookings(state: State) -> list[Booking]:
-    return [booking for account in ACCOUNTS.of(state).values() for booking in account.running]
+    return [
+        booking for account in PROFILE_ACCOUNTS.of(state).values() for booking in account.running
+    ]
 
 
 def is_running(item: IssueId, state: State) -> bool:

@@ -14,7 +14,7 @@ from bot.record.kind import Fact, kind
 from bot.state.feature_tables.approvals import Approval, TextApproved
 from bot.state.feature_tables.run_requests import RUN_REQUESTS, RunRequest
 from bot.state.fold.facts import Fold
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, TextId
 from bot.work.status import is_workable
@@ -64,7 +64,7 @@ def decide_request(inbound: Inbound, situation: Situation) -> Decision:
 
 def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, RunCalled):
-        yield item_key(inbound.item)
+        yield make_item_key(inbound.item)
 
 
 def _store_request(branch: State, fact: RunRequested, index: Index, now: Instant) -> None:

@@ -41,29 +41,35 @@ from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
-    ALL_PROFILES,
-    Attempt,
+    PROFILES_PLACEHOLDER_ITEM,
+    AgentAttempt,
     Booking,
-    Need,
-    Pause,
+    InterventionReason,
+    ProfilePause,
     Run,
-    attempt_in,
-    booking_of,
-    larger,
-    need_of,
+    find_attempt,
+    find_booking,
+    find_intervention_reason,
+    pick_larger_cost,
 )
-from bot.state.feature_tables.claims import CLAIMS, Claim, Holder, closers
-from bot.state.feature_tables.joint_runs import MEMBERS
-from bot.state.feature_tables.repairs import Flaw, flaws, is_own_branch, open_requests, repair_of
-from bot.state.keys import item_key
+from bot.state.feature_tables.claims import CLAIMS, Claim, Holder, find_closing_items
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.repairs import (
+    Flaw,
+    get_repair_state,
+    is_open_same_repo_pull,
+    list_flaw_names,
+    list_open_repair_requests,
+)
+from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Index, Instant, IssueId
 
 LONGEST_GAP = Duration(60_000)
 """Between two beats in the log."""
 _FOR_PEOPLE = {
-    Ending.WORKFLOW_FILES: Need.WORKFLOW_FILES,
-    Ending.FOREIGN_COMMITS: Need.FOREIGN_COMMITS,
+    Ending.WORKFLOW_FILES: InterventionReason.WORKFLOW_FILES,
+    Ending.FOREIGN_COMMITS: InterventionReason.FOREIGN_COMMITS,
 }
 _MAY_BE_OUTAGES = (Ending.NO_CHANGE, Ending.CRASHED, Ending.SILENT, Ending.TESTS_FAILED)
 """How the attempt of an agent that could not work ends. The tests fail on the work of an earlier one."""
@@ -105,7 +111,7 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
     budget = budget_of(profile, state, now, call.declared)
     turn = call.pull is not None
     busy = is_running(item, state) or any(b.slot == slot for b in budget.account.running)
-    if busy or need_of(item, state) or budget.obstacle(call.runner):
+    if busy or find_intervention_reason(item, state) or budget.obstacle(call.runner):
         return NOTHING
     if budget.find_wait(call.runner, item, is_named=call.plan == item):
         return NOTHING
@@ -121,8 +127,8 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
     if need := budget.need(run, turn=turn):
         return _asked(call, need, call.by, item)
     number = run.attempts[-1].number + 1 if run.attempts else 1
-    why = tuple(flaws(call.pull, state)) if call.pull else ()
-    attempt = Attempt(
+    why = tuple(list_flaw_names(call.pull, state)) if call.pull else ()
+    attempt = AgentAttempt(
         number=number,
         profile=profile,
         slot=slot,
@@ -164,12 +170,14 @@ def _as_turn(fact: Fact, run: Run, state: State) -> Fact:
         return fact
     # A request that outlasted the last repair stays unbound to a commit: ecos may yet learn of that repair's
     # push. The runner itself reports when it has answered.
-    requests = tuple(open_requests(fact.item, state))
+    requests = tuple(list_open_repair_requests(fact.item, state))
     repair = replace(fact.repair, attempts=run.used.turns + 1, requests=requests)
     return replace(fact, repair=repair)
 
 
-def _asked(call: StartCalled | EndCalled, need: Need, by: Holder, item: IssueId) -> Decision:
+def _asked(
+    call: StartCalled | EndCalled, need: InterventionReason, by: Holder, item: IssueId
+) -> Decision:
     """Nothing if the call has no text for ``need``. Then the next start asks."""
     if call.question is None or call.need is not need or call.item != item:
         return NOTHING
@@ -187,7 +195,7 @@ def reported(call: BeatCalled, booking: Booking, state: State, now: Instant) -> 
         digest=call.digest or booking.digest,
         seen=now,
         time=max(call.time, booking.time),
-        cost=larger(call.cost, booking.cost),
+        cost=pick_larger_cost(call.cost, booking.cost),
         most_time=most_time,
         most_cost=most_cost,
         earlier_cost=booking.largest_allowance,
@@ -195,7 +203,7 @@ def reported(call: BeatCalled, booking: Booking, state: State, now: Instant) -> 
 
 
 def _reported(call: BeatCalled, state: State, now: Instant) -> tuple[Fact, ...]:
-    booking = booking_of(call.profile, call.token, state)
+    booking = find_booking(call.profile, call.token, state)
     if booking is None or claim_of(booking, state) is None:
         return ()
     new = reported(call, booking, state, now)
@@ -212,7 +220,7 @@ def time_until_lost(booking: Booking, now: Instant) -> int:
 
 def charged(call: EndCalled, booking: Booking) -> AttemptEnded:
     time = max(call.time, booking.time)
-    cost = larger(call.cost, booking.cost)
+    cost = pick_larger_cost(call.cost, booking.cost)
     refused = call.ending in (Ending.SIGN_IN, Ending.QUOTA)
     estimated = cost is None and time > 0 and not refused and booking.largest_allowance is not None
     cost = booking.largest_allowance if estimated else cost
@@ -233,15 +241,17 @@ def charged(call: EndCalled, booking: Booking) -> AttemptEnded:
 
 def charged_late(call: EndCalled, state: State) -> tuple[Fact, ...]:
     """The cost of an attempt that has ended. It replaces an estimate, or a smaller report."""
-    attempt = attempt_in(AGENT_RUNS.of(state).get(call.item), call.profile, call.token)
+    attempt = find_attempt(AGENT_RUNS.of(state).get(call.item), call.profile, call.token)
     if attempt is None or attempt.ending is None or call.cost is None:
         return ()
-    if not attempt.estimated and larger(call.cost, attempt.cost) == attempt.cost:
+    if not attempt.estimated and pick_larger_cost(call.cost, attempt.cost) == attempt.cost:
         return ()
     return (AttemptCharged(call.item, call.profile, call.token, call.cost),)
 
 
-def need_after(ended: AttemptEnded, booking: Booking, state: State, now: Instant) -> Need | None:
+def need_after(
+    ended: AttemptEnded, booking: Booking, state: State, now: Instant
+) -> InterventionReason | None:
     run = AGENT_RUNS.of(state).get(ended.item)
     if run is None or claim_of(booking, state) is None:
         return None
@@ -254,7 +264,7 @@ def need_after(ended: AttemptEnded, booking: Booking, state: State, now: Instant
 
 def _ended(call: EndCalled, situation: Situation) -> Decision:
     state = situation.known
-    if (booking := booking_of(call.profile, call.token, state)) is None:
+    if (booking := find_booking(call.profile, call.token, state)) is None:
         return Decision(charged_late(call, state))
     item = booking.item
     ended = charged(call, booking)
@@ -262,7 +272,7 @@ def _ended(call: EndCalled, situation: Situation) -> Decision:
         ended = replace(ended, only_tested=True)
     settled = _settle_claim(call, ended, booking, situation)
     # Settling the claim and updating the joint run may both write the repair record of the pull request.
-    if item in MEMBERS.of(state):
+    if item in JOINT_RUN_MEMBERS.of(state):
         state = situation.after(settled.facts).known
     membership = tuple(joining.end_member(call, item, ended.pull, state, situation.now))
     return settled + Decision(membership)
@@ -270,7 +280,7 @@ def _ended(call: EndCalled, situation: Situation) -> Decision:
 
 def _is_for_tests(booking: Booking, profile: str, state: State) -> bool:
     """Whether the attempt began only because a dependency had changed."""
-    attempt = attempt_in(AGENT_RUNS.of(state).get(booking.item), profile, booking.token)
+    attempt = find_attempt(AGENT_RUNS.of(state).get(booking.item), profile, booking.token)
     return attempt is not None and attempt.repairs == (Flaw.DEPENDENCY_CHANGED,)
 
 
@@ -300,12 +310,12 @@ def _settle_claim(
 
 def _give_back(call: EndCalled, state: State) -> Iterator[Fact]:
     for item, token in dict.fromkeys(call.given_back):
-        attempt = attempt_in(AGENT_RUNS.of(state).get(item), call.profile, token)
+        attempt = find_attempt(AGENT_RUNS.of(state).get(item), call.profile, token)
         if attempt is not None and _may_be_outage(attempt):
             yield AttemptGivenBack(item, call.profile, token)
 
 
-def _may_be_outage(attempt: Attempt) -> bool:
+def _may_be_outage(attempt: AgentAttempt) -> bool:
     """Whether an outage can have ended ``attempt``. A repair may still have published a merge of its base."""
     is_unfinished_repair = bool(attempt.repairs) and attempt.broke_off
     return attempt.ending in _MAY_BE_OUTAGES or is_unfinished_repair
@@ -316,8 +326,12 @@ def _delivered(pull: IssueId, item: IssueId, claim: Claim | None, state: State) 
     if claim is not None:
         yield from repairs.finished(WorkCalled(item, Verb.DONE, claim.holder), state)
         yield ClaimRenewed(item, HOUR)
-    repair = repair_of(pull, state)
-    if is_own_branch(pull, state) and not repair.maker and (maker := maker_of(pull, state)):
+    repair = get_repair_state(pull, state)
+    if (
+        is_open_same_repo_pull(pull, state)
+        and not repair.maker
+        and (maker := maker_of(pull, state))
+    ):
         yield RepairNoted(pull, replace(repair, maker=maker))
 
 
@@ -325,7 +339,7 @@ def chosen(call: LimitsCalled, state: State, now: Instant) -> tuple[Fact, ...]:
     """Nothing if an agent would lift a limit or a person's pause."""
     budget = budget_of(call.profile, state, now)
     raises = any(value > budget.limits.get(name, value) for name, value in call.limits)
-    resumes = call.paused is False and budget.pause == Pause()
+    resumes = call.paused is False and budget.pause == ProfilePause()
     if call.by_agent and (raises or resumes or call.unset):
         return ()
     kept = {name: value for name, value in budget.account.chosen if name not in call.unset}
@@ -336,23 +350,26 @@ def chosen(call: LimitsCalled, state: State, now: Instant) -> tuple[Fact, ...]:
 
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, TogetherCalled):
-        yield item_key(inbound.item)
+        yield make_item_key(inbound.item)
     if not isinstance(inbound, (StartCalled, BeatCalled, EndCalled)):
         return
     item = inbound.item
     if not isinstance(inbound, StartCalled):
-        booking = booking_of(inbound.profile, inbound.token, state)
+        booking = find_booking(inbound.profile, inbound.token, state)
         item = booking.item if booking else item  # it may have been transferred
     run = AGENT_RUNS.of(state).get(item)
     pulls = (run and run.pull, None if isinstance(inbound, BeatCalled) else inbound.pull)
-    yield from map(item_key, (ALL_PROFILES, item, *closers(item, state), *filter(None, pulls)))
+    yield from map(
+        make_item_key,
+        (PROFILES_PLACEHOLDER_ITEM, item, *find_closing_items(item, state), *filter(None, pulls)),
+    )
     if isinstance(inbound, EndCalled):
-        yield from (item_key(earlier) for earlier, _ in inbound.given_back)
+        yield from (make_item_key(earlier) for earlier, _ in inbound.given_back)
     if not isinstance(inbound, BeatCalled):
-        member = MEMBERS.of(state).get(item)
+        member = JOINT_RUN_MEMBERS.of(state).get(item)
         joint = inbound.joint if isinstance(inbound, StartCalled) else None
         for plan in filter(None, (joint, member and member.plan)):
-            yield from map(item_key, joining.list_run_items(plan, state))
+            yield from map(make_item_key, joining.list_run_items(plan, state))
 
 
 NEEDS = Needs(_keys)

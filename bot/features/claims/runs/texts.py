@@ -4,14 +4,14 @@ from bot.features.claims.runs import facts
 from bot.features.claims.runs.commands import RunStopped
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription
-from bot.state.feature_tables.attempts import Need
+from bot.state.feature_tables.attempts import InterventionReason
 from bot.text.templates import Texts
 from bot.vocabulary import Language
 
 TEXTS = Texts(__file__)
 
 
-def question(need: Need, language: Language) -> str:
+def question(need: InterventionReason, language: Language) -> str:
     return str(TEXTS[language].question(need=need.value)).strip()
 
 

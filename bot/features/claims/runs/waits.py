@@ -2,7 +2,7 @@
 
 from bot.frozen import replace
 from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, Ending
-from bot.state.feature_tables.attempts import Account, Backoff, Booking, Pause
+from bot.state.feature_tables.attempts import Booking, ProfileAccount, ProfilePause, RunnerBackoff
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
 FIRST_WAIT = Duration(60_000)
@@ -22,9 +22,11 @@ def compute_next_try(earlier_faults: int, now: Instant) -> Instant:
     return Instant(now + min(FIRST_WAIT << min(earlier_faults, 10), LONGEST_WAIT))
 
 
-def update_pause(pause: Pause | None, item: IssueId, ending: Ending, now: Instant) -> Pause | None:
+def update_pause(
+    pause: ProfilePause | None, item: IssueId, ending: Ending, now: Instant
+) -> ProfilePause | None:
     """Return the profile's pause after an attempt at ``item`` has ended."""
-    if pause == Pause():  # Only a person can change a pause that a person has set.
+    if pause == ProfilePause():  # Only a person can change a pause that a person has set.
         return pause
     is_in_force = pause is not None and pause.is_in_force(now)
     if pause is not None and is_in_force and pause.only is None:
@@ -36,12 +38,12 @@ def update_pause(pause: Pause | None, item: IssueId, ending: Ending, now: Instan
         faults -= 1  # A second issue only confirms the fault.
     until = Instant(now + LONGEST_WAIT) if ending is Ending.QUOTA else compute_next_try(faults, now)
     is_alone = ending is Ending.AGENT_FAILED and (pause is None or pause.only == item)
-    return Pause(ending, until, faults + 1, only=item if is_alone else None)
+    return ProfilePause(ending, until, faults + 1, only=item if is_alone else None)
 
 
 def update_backoffs(
-    account: Account, booking: Booking, ending: Ending, now: Instant
-) -> tuple[Backoff, ...]:
+    account: ProfileAccount, booking: Booking, ending: Ending, now: Instant
+) -> tuple[RunnerBackoff, ...]:
     """Return the profile's back-offs after the attempt of ``booking`` has ended."""
     own = [
         backoff
@@ -57,7 +59,7 @@ def update_backoffs(
     faults = max((backoff.faults for backoff in own), default=0)
     repo = None if ending is Ending.NO_PROGRAM else booking.item.repo
     since = min((backoff.since for backoff in own if backoff.cause in BASE_FAULTS), default=now)
-    new = Backoff(
+    new = RunnerBackoff(
         runner=booking.runner,
         repo=repo,
         cause=ending,
@@ -69,8 +71,8 @@ def update_backoffs(
 
 
 def apply_base_result(
-    account: Account, runner: str, repo: RepoId, failure: Ending | None, now: Instant
-) -> tuple[Backoff, ...]:
+    account: ProfileAccount, runner: str, repo: RepoId, failure: Ending | None, now: Instant
+) -> tuple[RunnerBackoff, ...]:
     """Return the profile's back-offs after ``runner`` has tried the base of ``repo`` again."""
     backoffs = []
     for backoff in account.backoffs:

@@ -8,8 +8,8 @@ from bot.frozen import replace
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.clients import Ending
 from bot.record.payload import Received
-from bot.state.feature_tables.attempts import ACCOUNTS, Booking
-from bot.state.feature_tables.claims import deciding_pull
+from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS, Booking
+from bot.state.feature_tables.claims import find_closing_pull
 from bot.state.model import State
 from bot.vocabulary import Instant
 
@@ -20,7 +20,9 @@ def vanished(profile: str, booking: Booking, now: Instant) -> EndCalled:
 
 
 def _while_running(state: State) -> State | None:
-    return state if any(account.running for account in ACCOUNTS.of(state).values()) else None
+    return (
+        state if any(account.running for account in PROFILE_ACCOUNTS.of(state).values()) else None
+    )
 
 
 class RunWatcher(FeatureWorker):
@@ -45,7 +47,7 @@ class RunWatcher(FeatureWorker):
         context = self._context
         item = booking.item
         call = vanished(profile, booking, context.now)
-        pull = deciding_pull(item, context.state)
+        pull = find_closing_pull(item, context.state)
         if booking.turn or pull is None or pull.id.repo != item.repo:
             return call
         branch = branch_in(await shown(context.send, pull.id, context.state), pull.id)
@@ -59,8 +61,8 @@ class RunWatcher(FeatureWorker):
         ending = {call.token for call in context.inbounds.values() if isinstance(call, EndCalled)}
         return [
             (Instant(max(booking.seen + booking.lasting, context.since + GRACE)), profile, booking)
-            for profile, account in sorted(ACCOUNTS.of(state).items())
+            for profile, account in sorted(PROFILE_ACCOUNTS.of(state).items())
             for booking in account.running
             if booking.token not in ending
-            if (claim := claim_of(booking, state)) is None or claim.until is None
+            if (claim := claim_of(booking, state)) is None or claim.expires_at is None
         ]

@@ -16,7 +16,7 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.policy import Profile
 from bot.state.feature_tables.agents import PROFILES
-from bot.state.feature_tables.claims import taken
+from bot.state.feature_tables.claims import find_taken_reason
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.table import Key, Value
@@ -122,7 +122,8 @@ def changed(inbound: Inbound, situation: Situation) -> Decision:
     offers = (
         one
         for one in inbound.offers
-        if not one.offer or (is_workable(one.item, state) and not taken(one.item, state))
+        if not one.offer
+        or (is_workable(one.item, state) and not find_taken_reason(one.item, state))
     )
     return Decision((*offers, *inbound.rounds, *inbound.profiles, OperatorAnswered(())))
 

@@ -20,7 +20,7 @@ from bot.messaging.jsonrpc import Nothing
 from bot.record.clients import Grant
 from bot.record.policy import LOGIN, Profile
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.agents import PROFILES, profiles
+from bot.state.feature_tables.agents import PROFILES, build_roster
 from bot.vocabulary import IssueId, Permission
 
 
@@ -33,7 +33,9 @@ class Roster:
 
     async def candidates(self) -> list[Candidate]:
         """Raises Outage."""
-        return await asyncio.gather(*map(self._candidate, profiles(self.access.state()).values()))
+        return await asyncio.gather(
+            *map(self._candidate, build_roster(self.access.state()).values())
+        )
 
     async def _candidate(self, profile: Profile) -> Candidate:
         name = profile.name
@@ -46,7 +48,7 @@ class Roster:
         except UserMistake as mistake:
             return Candidate(profile, trouble=str(mistake))
         homes = state.repositories.items()
-        repos = [repo for repo, one in homes if not state.is_cut_off(one)]
+        repos = [repo for repo, one in homes if not state.is_inaccessible(one)]
         roles = await asyncio.gather(*(self.access.role(user, repo) for repo in repos))
         sees, works = (
             frozenset(repo for repo, role in zip(repos, roles, strict=True) if role.covers(needed))
@@ -64,7 +66,7 @@ class Roster:
 
     def _name(self, words: str) -> str:
         name = words.strip().lower()
-        if not name.startswith("@") and name not in profiles(self.access.state()):
+        if not name.startswith("@") and name not in build_roster(self.access.state()):
             raise UserMistake(
                 f"there is no agent {quoted(name)}: `ecos agent add` adds one; for a person, write @LOGIN"
             )
@@ -74,7 +76,7 @@ class Roster:
         name = self._name(change.name)
         if name.startswith("@"):
             await self._user(name[1:])
-        known = profiles(self.access.state()).get(name)
+        known = build_roster(self.access.state()).get(name)
         profile = known or Profile(name)
         if change.skills is not None:
             profile = replace(profile, skills=skills_of(map(with_level, change.skills)))
@@ -91,7 +93,7 @@ class Roster:
                 f"nothing was set on the terminal for {quoted(self._name(name))}: see `ecos team list`"
             )
         await self.calls.decide(StaffingChanged(profiles=(ProfileSet(name, None),)))
-        stays = name in profiles(self.access.state())
+        stays = name in build_roster(self.access.state())
         return f"{name} is reset." if stays else f"{name} is removed. Their claims stay."
 
     async def rows(self, _: Caller, __: Nothing) -> list[RosterRow]:

@@ -30,7 +30,7 @@ from bot.features.claims.teams.team_input import TeamInput, overbooked
 from bot.github import reader
 from bot.messaging.events.formats import timestamp
 from bot.record import codec
-from bot.state.feature_tables.agents import all_agents, profiles, user_of
+from bot.state.feature_tables.agents import build_roster, find_consenting_user, list_all_agents
 from bot.state.model import State
 from bot.text.skills import digest, skill_in
 from bot.vocabulary import DAY, Instant, IssueId, IssueRef
@@ -229,5 +229,5 @@ def _changes(
 
 
 def _roster_digest(state: State) -> str:
-    agents = [(one, user_of(one, state)) for one in all_agents(state)]
-    return sha256(codec.dump((profiles(state), agents, overbooked(state)))).hexdigest()[:16]
+    agents = [(one, find_consenting_user(one, state)) for one in list_all_agents(state)]
+    return sha256(codec.dump((build_roster(state), agents, overbooked(state)))).hexdigest()[:16]

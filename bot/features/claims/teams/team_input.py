@@ -12,11 +12,11 @@ from bot.features.claims.teams.fit import MOST_TASKS
 from bot.features.claims.teams.model import Distances, Task, Worker
 from bot.features.claims.teams.offers import ALL_WORK, OFFERS, offered_to
 from bot.record.policy import TOP_LEVEL, Profile
-from bot.state.feature_tables.agents import profiles
-from bot.state.feature_tables.claims import CLAIMS, MARKS, deciding_pull
+from bot.state.feature_tables.agents import build_roster
+from bot.state.feature_tables.claims import CLAIMS, MARKS, find_closing_pull
 from bot.state.model import State
-from bot.state.views import ref_of
-from bot.state.visibility import may_know
+from bot.state.views import get_issue_ref
+from bot.state.visibility import may_readers_know
 from bot.text.skills import digest
 from bot.vocabulary import IssueId, RepoId
 from bot.work.order import RankedItem, find_open_items, group_by_status
@@ -57,7 +57,7 @@ class TeamInput:
         within = set[IssueId]().union(*self.scopes.values())
         ready = [one for one in _ready(state) if one.item in within and not is_stale(one.item)]
         self.left_out = len(ready[MOST_TASKS:])
-        self.items = {str(ref_of(state, one.item)): one.item for one in ready[:MOST_TASKS]}
+        self.items = {str(get_issue_ref(state, one.item)): one.item for one in ready[:MOST_TASKS]}
         equals = groupby(ready[:MOST_TASKS], RankedItem.get_urgency_key)
         ranks = (rank for rank, (_, group) in enumerate(equals) for _ in group)
         self.tasks = [*map(self._task, self.items, ranks)]
@@ -92,7 +92,7 @@ class TeamInput:
 
     def distances(self) -> Distances:
         """Repositories with a confirmed link between their items are neighbours."""
-        links = (link for link, record in self._state.links.items() if record.confirmed)
+        links = (link for link, record in self._state.links.items() if record.is_confirmed)
         pairs = {(link.source.repo, link.target.repo) for link in links}
         return {(str(one), str(other)): 1 for one, other in pairs if one != other}
 
@@ -109,20 +109,26 @@ def overbooked(state: State) -> list[tuple[str, IssueId]]:
     """The work and offers of those who have offers beyond their capacity. Rights are not checked."""
     held = _held(state, OFFERS.of(state))
     busy = Counter(name for name, _ in held)
-    capacity = {one.name.lower(): one.capacity for one in profiles(state).values()}
+    capacity = {one.name.lower(): one.capacity for one in build_roster(state).values()}
     offered = {one.worker for one in OFFERS.of(state).values()}
     full = {name for name in offered if busy[name] > capacity.get(name.lower(), 0)}
     return sorted((name, item) for name, item in held if name in full)
 
 
 def _held(state: State, offered: Collection[IssueId]) -> list[tuple[str, IssueId]]:
-    held = {(str(claim.holder), item) for item, claim in CLAIMS.of(state).items() if claim.until}
-    held |= {(f"@{login}", item) for item, one in MARKS.of(state).items() for login in one.theirs}
+    held = {
+        (str(claim.holder), item) for item, claim in CLAIMS.of(state).items() if claim.expires_at
+    }
+    held |= {
+        (f"@{login}", item)
+        for item, one in MARKS.of(state).items()
+        for login in one.manual_assignees
+    }
     held |= {(OFFERS.of(state)[item].worker, item) for item in offered}
     return [
         (name, item)
         for name, item in held
-        if is_workable(item, state) and deciding_pull(item, state) is None
+        if is_workable(item, state) and find_closing_pull(item, state) is None
     ]
 
 
@@ -143,7 +149,9 @@ def _ready(state: State) -> list[RankedItem]:
     """The best first. Each is ranked as its readers see it, since they see its offer."""
     views = defaultdict[frozenset[RepoId], set[RepoId]](set)
     for repo in state.repositories:
-        views[frozenset(one for one in state.repositories if may_know(state, one, repo))].add(repo)
+        views[
+            frozenset(one for one in state.repositories if may_readers_know(state, one, repo))
+        ].add(repo)
     found = list[RankedItem]()
     for seen, repos in views.items():
         work = Work(state, seen.__contains__)

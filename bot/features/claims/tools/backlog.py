@@ -24,9 +24,9 @@ from bot.messaging.events.formats import timestamp
 from bot.orchestrator.runtime.freshness import Freshness
 from bot.record.payload import Decided, Payload
 from bot.record.policy import AgentRules
-from bot.state.feature_tables.claims import CLAIMS, TERMINAL, closed_by
-from bot.state.feature_tables.holds import answered_for
-from bot.state.feature_tables.repairs import repair_of
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, list_issues_closed_by
+from bot.state.feature_tables.holds import find_newly_answered_issues
+from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.model import State
 from bot.text.skills import label_digest
 from bot.vocabulary import IssueId, RepoId
@@ -105,7 +105,7 @@ class Backlog:
         barrier = self.screening.known(caller, of_runner)
         items = board.get_items_by_status(plan)
         repairs = self.repairs(caller, plan, wanted)
-        answered, others = answered_for(caller.holder, state, caller.ports.now())
+        answered, others = find_newly_answered_issues(caller.holder, state, caller.ports.now())
         ranker = Ranker(board.work)
         ready = items.ready
         if wanted.unblocked:
@@ -160,13 +160,13 @@ class Backlog:
             if isinstance(fact, ClaimEnded) and fact.given_back:
                 claim = CLAIMS.of(before).get(fact.item)
                 ended = fact.item not in CLAIMS.of(after)
-                if claim and ended and claim.holder.agent and claim.holder != TERMINAL:
+                if claim and ended and claim.holder.agent and claim.holder != TERMINAL_HOLDER:
                     items = self._released.setdefault(claim.holder.agent, deque(maxlen=RELEASED))
                     items.append(fact.item)
             elif isinstance(fact, LapsesCleared):
                 self._forget(fact.item, *self._released)
             elif isinstance(fact, RepairNoted) and _has_new_request(fact, before):
-                for item in closed_by(fact.item, after):
+                for item in list_issues_closed_by(fact.item, after):
                     self._forget(item, *self._released)
             elif isinstance(fact, ItemClaimed):
                 self._forget(fact.item, fact.holder.agent)
@@ -190,7 +190,7 @@ class Backlog:
 
 
 def _has_new_request(noted: RepairNoted, before: State) -> bool:
-    earlier = {request.key for request in repair_of(noted.item, before).requests}
+    earlier = {request.key for request in get_repair_state(noted.item, before).requests}
     return bool(noted.repair and {request.key for request in noted.repair.requests} - earlier)
 
 

@@ -19,7 +19,7 @@ from bot.record.action import action_id
 from bot.record.fact import OperatorAnswered
 from bot.record.payload import Decided
 from bot.record.text import Text
-from bot.state.feature_tables.claims import CLAIMS, TERMINAL, Holder
+from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Holder
 from bot.system.tasks import wait_for
 from bot.vocabulary import Index, IssueId
 
@@ -128,7 +128,7 @@ def _place(call: WorkCalled) -> object:
 
 def token_of(caller: Caller, item: IssueId, token: int | None) -> Index | None:
     """The person at the terminal need not type the token, nor does an agent that a runner started."""
-    implied = caller.grant.only or (token is None and caller.holder == TERMINAL)
+    implied = caller.grant.only or (token is None and caller.holder == TERMINAL_HOLDER)
     own = caller.claims().get(item) if implied else None
     if caller.grant.only and own is None:
         raise UserMistake(CLAIM_OVER)

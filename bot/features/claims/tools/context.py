@@ -17,7 +17,7 @@ from bot.features.claims.tools.holds import questions
 from bot.features.claims.tools.pull_report import add_to_context
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.say.audience import other_end
-from bot.state.feature_tables.joint_runs import find_joined_pull, list_members
+from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import find_reachable
 
@@ -132,8 +132,8 @@ async def context(
     collect = _Collector(caller, untrusted)
     ends = (
         (link, other_end(link, item))
-        for link in state.links_at(item)
-        if state.links[link].confirmed
+        for link in state.list_links_in_effect(item)
+        if state.links[link].is_confirmed
     )
     near = [(link, end) for link, end in ends if end.repo in caller.sees and end in state.items]
     work = caller.work()
@@ -153,7 +153,7 @@ async def context(
     nearest_plans = [*dict.fromkeys(parents + plans)][:PLANS]
     result: JsonObject = {"ok": True, **await collect.item(item, text=True), **caller.status(item)}
     if joined := find_joined_pull(item, state):
-        others = [issue for issue in list_members(joined, state) if issue != item]
+        others = [issue for issue in list_pull_members(joined, state) if issue != item]
         result["joined_issues"] = [await collect.item(issue, text=True) for issue in others]
     result |= {
         "questions": await questions(caller, item),

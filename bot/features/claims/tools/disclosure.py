@@ -4,7 +4,7 @@ import re
 
 from bot.api.caller import Caller
 from bot.errors import UserMistake
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import RepoId, RepoName, Visibility
 
 
@@ -12,7 +12,7 @@ def hidden_name(caller: Caller, words: str, where: RepoId) -> RepoName | None:
     """A repository of the caller's that ``words`` name, as ``owner/name`` or ``name#12``, and ``where`` may not."""
     state = caller.state
     for repo in sorted(caller.sees):
-        if repo in state.repositories and not may_know(state, repo, where):
+        if repo in state.repositories and not may_readers_know(state, repo, where):
             name = state.repositories[repo].snapshot.name
             full = re.escape(str(name))
             short = re.escape(name.name)

@@ -5,7 +5,7 @@ from bot.errors import UserMistake
 from bot.features.claims.inbounds import Kinship, Placement
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.disclosure import check_names
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.endings import get_end_reason
 
@@ -20,7 +20,7 @@ def found_at(caller: Caller, asked: tools.Discovered) -> IssueId:
     if caller.grant.only:
         return caller.grant.only
     claims = claims_of(caller.holder.agent, caller.state).items()
-    held = {item: claim for item, claim in claims if claim.until and item.repo in caller.works}
+    held = {item: claim for item, claim in claims if claim.expires_at and item.repo in caller.works}
     items = (
         [item for item, claim in held.items() if claim.token == asked.token]
         or [item for item, claim in held.items() if claim.holder.is_same(caller.holder)]
@@ -65,12 +65,12 @@ def _check_repository(caller: Caller, item: IssueId, repo: RepoId, kinship: Kins
         raise UserMistake(
             f"{there} is archived, or ecos does not serve it: name another repository"
         )
-    if not may_know(state, item.repo, repo):
+    if not may_readers_know(state, item.repo, repo):
         raise UserMistake(
             f"readers of {there} may not see {name}, so nothing from there is filed in it: "
             "leave out the repository"
         )
-    if kinship is Kinship.BLOCKER and not may_know(state, repo, item.repo):
+    if kinship is Kinship.BLOCKER and not may_readers_know(state, repo, item.repo):
         raise UserMistake(
             f"readers of {name} may not see {there}, so an issue there cannot block them: "
             "leave out the repository, or file it as related"
@@ -85,7 +85,7 @@ def _plan(caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship) -> Issu
     plans = (
         plan
         for plan in work.list_open_containing_items(item)
-        if may_know(caller.state, plan.repo, repo)
+        if may_readers_know(caller.state, plan.repo, repo)
     )
     return min(plans, key=lambda plan: plan not in work.find_parents(item), default=None)
 

@@ -4,7 +4,7 @@ from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.features.claims.facts import NOTES
 from bot.messaging.events.formats import timestamp
-from bot.state.feature_tables.claims import deciding_pull
+from bot.state.feature_tables.claims import find_closing_pull
 from bot.vocabulary import IssueId
 from bot.work.endings import get_end_reason
 
@@ -18,7 +18,7 @@ async def how_finished(caller: Caller, item: IssueId) -> JsonObject:
     told = JsonObject()
     if get_end_reason(item, state) is None:
         return told
-    pull = deciding_pull(item, state)
+    pull = find_closing_pull(item, state)
     if pull is not None and not pull.is_open_pull and pull.id.repo in caller.sees:
         told["pull_request"] = str(caller.name(pull.id))
     for note in reversed(NOTES.of(state).get(item, ())):

@@ -22,10 +22,10 @@ from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.text import Text
 from bot.state.feature_tables.claims import Holder
-from bot.state.feature_tables.holds import QUESTIONS, open_question
-from bot.state.feature_tables.silence import silent_until
-from bot.state.feature_tables.standing_back import require_writer
-from bot.state.visibility import may_know
+from bot.state.feature_tables.holds import QUESTIONS, find_open_question
+from bot.state.feature_tables.silence import get_silence_end
+from bot.state.feature_tables.standing_back import require_not_standing_back
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, Language, Permission, Relation
 from bot.work.endings import get_end_reason
 
@@ -75,7 +75,7 @@ class HoldTools:
         self, caller: Caller, item: IssueId, token: int | None, words: str, *, not_planned: bool
     ) -> Outcome:
         """Post a question, or the proposal to drop ``item``."""
-        require_writer(caller.state)
+        require_not_standing_back(caller.state)
         _check_question(caller, item, words)
         named = {login.casefold(): login for login in _MENTION.findall(words)}
         notified = await _with_rights(caller, [*named.values()][:MOST_NOTIFIED], item)
@@ -139,7 +139,7 @@ def _check_blocker(caller: Caller, item: IssueId, blocker: IssueId) -> None:
     other = caller.name(blocker)
     if blocker == item:
         raise UserMistake(f"{name} cannot wait for itself: name the issue that must come first")
-    if not may_know(caller.state, blocker.repo, item.repo):
+    if not may_readers_know(caller.state, blocker.repo, item.repo):
         raise UserMistake(
             f"readers of {name} may not see {other}, so it cannot block them: "
             "`ask` a person instead, without naming it"
@@ -157,11 +157,11 @@ def _check_question(caller: Caller, item: IssueId, words: str) -> None:
     """Raises UserMistake."""
     state = caller.state
     check_names(caller, words, item.repo)
-    if silent_until(item, state) > caller.ports.now():
+    if get_silence_end(item, state) > caller.ports.now():
         raise UserMistake(
             f"a person muted ecos in {caller.name(item)}, so it posts nothing there: `release` it with a note"
         )
-    asked = (open_question(at, state) for at in QUESTIONS.of(state) if at.repo in caller.sees)
+    asked = (find_open_question(at, state) for at in QUESTIONS.of(state) if at.repo in caller.sees)
     own = [question for question in asked if question and question.by.agent == caller.holder.agent]
     if len(own) >= MOST_OPEN:
         raise UserMistake(

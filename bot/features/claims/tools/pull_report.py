@@ -17,9 +17,9 @@ from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
 from bot.github.objects import GHOST, Comment, actor, instant
 from bot.messaging.events.formats import timestamp
 from bot.record.snapshots import RunKind
-from bot.state.feature_tables.claims import closers
-from bot.state.feature_tables.repairs import flaws, repair_of
-from bot.state.feature_tables.runs import RUNS, failing
+from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
+from bot.state.feature_tables.runs import CI_RUNS, list_latest_failed_runs
 from bot.text.hidden import without_invisible
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState
 
@@ -77,7 +77,7 @@ class RecentFeedback:
         now = caller.ports.now()
         version = (
             *(state.items[pull].updated_at, state.heads.get(pull)),
-            *(RUNS.of(state).get(pull), repair_of(pull, state).verdicts),
+            *(CI_RUNS.of(state).get(pull), get_repair_state(pull, state).verdicts),
         )
         match self._answers.get(pull):
             case (at, known, feedback) if known == version and 0 <= now - at < FRESH:
@@ -99,7 +99,7 @@ async def report(
         for item in dict.fromkeys(items)
         if item.repo in caller.sees and item in state.items and state.items[item].is_open_pull
     ]
-    pulls.sort(key=lambda pull: not flaws(pull, state))
+    pulls.sort(key=lambda pull: not list_flaw_names(pull, state))
     if pulls[MOST_PULLS:]:
         result.left_out["pull_request_details"] = len(pulls[MOST_PULLS:])
     read = recent.of if recent else _read
@@ -124,7 +124,7 @@ async def _read(caller: Caller, pull: IssueId) -> _Feedback:
     head = shown.head.sha if shown and shown.head else state.heads.get(pull)
     if not head or not state.items[pull].is_open_pull:
         return feedback
-    logged = [run for run in failing(state, pull) if run.commit == head]
+    logged = [run for run in list_latest_failed_runs(state, pull) if run.commit == head]
     workflow_runs = {run.id for run in logged if run.kind is RunKind.WORKFLOW}
     failures = await fetch_failures(github, head, workflow_runs)
     # The log has the names of the failed checks that GitHub does not list for ecos.
@@ -150,7 +150,7 @@ async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedbac
             "commit": commit,
             "conflicts": None if mergeable is None else not mergeable,
             "verdicts": {row["by"]: row["verdict"] for row in reviews if "verdict" in row},
-            "needs_repair": flaws(pull, caller.state),
+            "needs_repair": list_flaw_names(pull, caller.state),
         }
     )
     result.reviews += await list_wishes(caller, pull)
@@ -254,7 +254,7 @@ async def add_to_context(
     result: JsonObject, caller: Caller, item: IssueId, size: int
 ) -> dict[str, int | str]:
     """Adds what there is to say of ``item``, or of the pull requests that close it. Returns what is left out."""
-    items = [item, *sorted(closers(item, caller.state))]
+    items = [item, *sorted(find_closing_items(item, caller.state))]
     found = await report(caller, items)
     result["rejections"] = await _list_rejections(found, caller, items)
     shorten_hunks(result["rejections"], size)

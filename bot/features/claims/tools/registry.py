@@ -13,7 +13,12 @@ from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant
 from bot.record.policy import AGENT_NAME, LOGIN, Agent
-from bot.state.feature_tables.agents import agent_named, agent_of_bot, all_agents, user_of
+from bot.state.feature_tables.agents import (
+    find_agent_by_bot_login,
+    find_agent_by_name,
+    find_consenting_user,
+    list_all_agents,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,7 +30,7 @@ class AgentRegistry:
     async def add(self, _: Caller, row: AgentRow) -> Added:
         """An agent that exists without a token gets one."""
         name = row.name
-        agent = agent_named(row.name, self.access.state())
+        agent = find_agent_by_name(row.name, self.access.state())
         if agent is not None and row != AgentRow(name):
             raise UserMistake(
                 f"the agent {name} exists: leave out the options for a token, or revoke it"
@@ -51,7 +56,7 @@ class AgentRegistry:
             raise UserMistake(
                 "give --repositories, --as or both; --bot goes with --repositories alone"
             )
-        if row.bot and (not LOGIN.fullmatch(row.bot) or agent_of_bot(row.bot, state)):
+        if row.bot and (not LOGIN.fullmatch(row.bot) or find_agent_by_bot_login(row.bot, state)):
             raise UserMistake(f"{quoted(row.bot)} is no login, or that of another agent")
         user = await self.access.user(row.user.removeprefix("@")) if row.user else None
         if user and user.bot:
@@ -64,21 +69,23 @@ class AgentRegistry:
 
     async def rows(self, _: Caller, __: Nothing) -> list[AgentRow]:
         tokens = {one.name for one in self.tokens.grants() if one.agent}
-        return [self._row(one, tokens) for one in all_agents(self.access.state())]
+        return [self._row(one, tokens) for one in list_all_agents(self.access.state())]
 
     async def revoke(self, _: Caller, named: Named) -> str:
         name = named.name
         if Grant(name, agent=True) in self.tokens.grants():
             await self.tokens.revoke(name)
-        elif agent_named(name, self.access.state()) is None:
+        elif find_agent_by_name(name, self.access.state()) is None:
             raise UserMistake(f"there is no agent {quoted(name)}; `ecos agent list` shows them")
         await self.calls.decide(AgentChanged(name, None))
-        if agent_named(name, self.access.state()) is not None:
+        if find_agent_by_name(name, self.access.state()) is not None:
             return f"The token of {name} is revoked. Remove the agent from ecosystem.yml, too."
         return f"{name} is revoked, and its claims end."
 
     def _row(self, agent: Agent, tokens: set[str]) -> AgentRow:
-        confirmed = agent.user is None or user_of(agent, self.access.state()) is not None
+        confirmed = (
+            agent.user is None or find_consenting_user(agent, self.access.state()) is not None
+        )
         names = tuple(map(str, agent.repositories))
         return AgentRow(
             name=agent.name,

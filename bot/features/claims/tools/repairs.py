@@ -4,17 +4,22 @@ from bot.api.arguments import Outcome
 from bot.api.caller import Caller, claims_of
 from bot.features.claims.facts import LAPSED
 from bot.features.claims.repairs.rules import is_first, may_take
-from bot.state.feature_tables.claims import CLAIMS, closed_by, closed_instead, marked
+from bot.state.feature_tables.claims import (
+    CLAIMS,
+    get_stored_marks,
+    list_issues_closed_by,
+    list_issues_closed_instead,
+)
 from bot.state.feature_tables.repairs import (
     REPAIRS,
-    causes,
-    flaws,
-    is_agents,
-    is_given_up,
-    is_own_branch,
-    is_unrepaired,
-    issue_of,
-    pull_to_repair,
+    find_issue_for_repair,
+    find_pull_to_repair,
+    has_unrepaired_cause,
+    is_agent_pull,
+    is_open_same_repo_pull,
+    is_repair_given_up,
+    list_flaw_names,
+    list_repair_causes,
 )
 from bot.vocabulary import IssueId
 from bot.work.reasons import Status
@@ -32,7 +37,7 @@ WORDS = {
 
 def repairable(caller: Caller, item: IssueId) -> IssueId | None:
     """The pull request of ``item`` that needs repair, if the caller may work on it."""
-    pull = pull_to_repair(item, caller.state)
+    pull = find_pull_to_repair(item, caller.state)
     return pull if pull and pull.repo in caller.works else None
 
 
@@ -41,7 +46,9 @@ def interrupted_repair(caller: Caller, item: IssueId) -> IssueId | None:
     claim = LAPSED.of(caller.state).get(item)
     pull = claim.pull if claim else None
     return (
-        pull if pull and pull.repo in caller.works and is_unrepaired(pull, caller.state) else None
+        pull
+        if pull and pull.repo in caller.works and has_unrepaired_cause(pull, caller.state)
+        else None
     )
 
 
@@ -51,10 +58,14 @@ def repairs_for(caller: Caller, work: Work) -> list[IssueId]:
     now = caller.ports.now()
     ranked = []
     for pull in REPAIRS.of(state):
-        if pull.repo not in caller.works or not (reasons := causes(pull, state)):
+        if pull.repo not in caller.works or not (reasons := list_repair_causes(pull, state)):
             continue
-        item = issue_of(pull, state)
-        if item is None or item.repo not in caller.works or pull_to_repair(item, state) != pull:
+        item = find_issue_for_repair(pull, state)
+        if (
+            item is None
+            or item.repo not in caller.works
+            or find_pull_to_repair(item, state) != pull
+        ):
             continue
         if (
             may_take(caller.holder, item, pull, state, now)
@@ -66,7 +77,7 @@ def repairs_for(caller: Caller, work: Work) -> list[IssueId]:
 
 
 def why_repair(caller: Caller, pull: IssueId) -> str:
-    reasons = ", ".join(WORDS[flaw] for flaw in flaws(pull, caller.state))
+    reasons = ", ".join(WORDS[flaw] for flaw in list_flaw_names(pull, caller.state))
     return f"{caller.name(pull)} needs repair: {reasons}"
 
 
@@ -84,13 +95,13 @@ def outlook_of_repairs(caller: Caller, pull: IssueId, *, named: bool) -> str:
     """A sentence for the answer to ``done`` if ``next`` will not give the repairs of ``pull``."""
     if pull.repo not in caller.works:
         return ""
-    if is_given_up(pull, caller.state):
+    if is_repair_given_up(pull, caller.state):
         return (
             f" {caller.name(pull)} still needs work. Unless you push to it, it waits for a person."
         )
-    if is_agents(pull, caller.state):
+    if is_agent_pull(pull, caller.state):
         return ""
-    if named or not is_own_branch(pull, caller.state):
+    if named or not is_open_same_repo_pull(pull, caller.state):
         return f" You get no repairs of {caller.name(pull)}: it is from a fork, or not known to be yours."
     return f" If {caller.name(pull)} is yours, call `done` with it as `pull_request` to get its repairs."
 
@@ -103,10 +114,10 @@ async def is_callers(caller: Caller, item: IssueId, pull: IssueId) -> bool:
     snapshot = caller.state.items[pull]
     claim = CLAIMS.of(caller.state).get(item)
     if caller.holder.login:
-        return caller.holder.has_account(snapshot.author.login)
+        return caller.holder.has_login(snapshot.author.login)
     if (
         claim is None
-        or not claim.precedes(snapshot.created_at)
+        or not claim.was_made_by_time(snapshot.created_at)
         or _is_other_work(caller, item, pull)
     ):
         return False
@@ -118,9 +129,15 @@ def _is_other_work(caller: Caller, item: IssueId, pull: IssueId) -> bool:
     state = caller.state
     claims = CLAIMS.of(caller.state)
     author = state.items[pull].author.login
-    for issue in closed_by(pull, state):
-        claimed = issue in claims and claims[issue].holder.has_account(author)
-        if issue.repo in caller.sees and (claimed or author in marked(issue, state).theirs):
+    for issue in list_issues_closed_by(pull, state):
+        claimed = issue in claims and claims[issue].holder.has_login(author)
+        if issue.repo in caller.sees and (
+            claimed or author in get_stored_marks(issue, state).manual_assignees
+        ):
             return True
-    others = {issue for issue in closed_instead(pull, item, state) if issue.repo in caller.sees}
+    others = {
+        issue
+        for issue in list_issues_closed_instead(pull, item, state)
+        if issue.repo in caller.sees
+    }
     return bool(others) and others.isdisjoint(claims_of(caller.holder.agent, state))

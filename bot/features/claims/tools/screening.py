@@ -12,9 +12,14 @@ from bot.features.claims.barriers import Barrier, Barriers, WorkBarred
 from bot.features.claims.texts import barred, skipped
 from bot.orchestrator.decide.writer_rights import Rights, rights_in
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.agents import given_profiles
-from bot.state.feature_tables.approvals import DESCRIPTION, approval_of, bot_editors, is_agent
-from bot.state.feature_tables.claims import TERMINAL
+from bot.state.feature_tables.agents import get_configured_profiles
+from bot.state.feature_tables.approvals import (
+    DESCRIPTION_PLACEHOLDER_TIME,
+    find_current_approval,
+    is_agent_account,
+    list_bot_editors,
+)
+from bot.state.feature_tables.claims import TERMINAL_HOLDER
 from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId
 
 REMEMBERED = Duration(900_000)
@@ -57,13 +62,16 @@ class Screening:
         """Whether its text is not approved, and known to be by somebody without rights. It does not ask GitHub."""
         state = caller.state
         rights = self._remembered(caller, item.repo)
-        if item not in state.items or approval_of(item, state):
+        if item not in state.items or find_current_approval(item, state):
             return False
         if self.is_hidden(caller, item.repo):
             return True
-        for writer in (state.items[item].author, *bot_editors(item, DESCRIPTION, state)):
+        for writer in (
+            state.items[item].author,
+            *list_bot_editors(item, DESCRIPTION_PLACEHOLDER_TIME, state),
+        ):
             if writer.bot or not writer.login:
-                outsider = not (trust_agents and is_agent(writer, item.repo, state))
+                outsider = not (trust_agents and is_agent_account(writer, item.repo, state))
             else:
                 right = rights.of(writer.id) if rights else None
                 outsider = right is not None and not right.covers(Permission.TRIAGE)
@@ -86,7 +94,9 @@ class Screening:
         barrier = self.known(caller)
         if not Barriers(caller.holder, state).rules.skip_unreadable:
             return
-        undecided = (item for item in items if not barrier(item) and not approval_of(item, state))
+        undecided = (
+            item for item in items if not barrier(item) and not find_current_approval(item, state)
+        )
         authors = {(state.items[item].author, item.repo) for item in undecided}
         await asyncio.gather(*(self.learn_right(caller, *pair) for pair in authors))
 
@@ -105,7 +115,7 @@ class Screening:
     async def refusal(self, caller: Caller, item: IssueId) -> Outcome | None:
         """Why the caller may not claim ``item``, by the rights as they are now."""
         own = caller.claims().get(item)
-        room = None if own and own.until else lack_of_room(caller)
+        room = None if own and own.expires_at else lack_of_room(caller)
         barrier = room or Barriers(caller.holder, caller.state).at(item)
         if barrier is not None:
             return _refusal(caller, item, barrier)
@@ -125,9 +135,12 @@ def lack_of_room(caller: Caller) -> Barrier | None:
         return None
     agent = caller.holder.agent
     state = caller.state
-    instance = None if agent in given_profiles(state) else caller.holder.instance
+    instance = None if agent in get_configured_profiles(state) else caller.holder.instance
     claims = claims_of(agent, state, instance).items()
-    if sum(bool(claim.until) and item.repo in caller.works for item, claim in claims) < capacity:
+    if (
+        sum(bool(claim.expires_at) and item.repo in caller.works for item, claim in claims)
+        < capacity
+    ):
         return None
     return Barrier.NO_CAPACITY if capacity else Barrier.PAUSED
 
@@ -135,7 +148,7 @@ def lack_of_room(caller: Caller) -> Barrier | None:
 async def unreadable(caller: Caller, item: IssueId) -> Outcome | None:
     """The refusal if the policy keeps the caller from taking or finishing what it may not read. Raises Outage."""
     state = caller.state
-    if not state.policy.agent_rules.skip_unreadable or caller.holder == TERMINAL:
+    if not state.policy.agent_rules.skip_unreadable or caller.holder == TERMINAL_HOLDER:
         return None
     if item not in state.items or (await caller.passages(item))[1].readable:
         return None

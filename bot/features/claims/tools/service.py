@@ -40,11 +40,16 @@ from bot.features.claims.tools.screening import unreadable
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
 from bot.messaging.tokens import Grants
-from bot.state.feature_tables.claims import TERMINAL, Claim, closed_instead, deciding_pull
-from bot.state.feature_tables.holds import excess_releases, last_question
-from bot.state.feature_tables.repairs import causes, flaws
-from bot.state.feature_tables.standing_back import require_writer
-from bot.state.visibility import may_know
+from bot.state.feature_tables.claims import (
+    TERMINAL_HOLDER,
+    Claim,
+    find_closing_pull,
+    list_issues_closed_instead,
+)
+from bot.state.feature_tables.holds import find_unsettled_question, list_excess_release_times
+from bot.state.feature_tables.repairs import list_flaw_names, list_repair_causes
+from bot.state.feature_tables.standing_back import require_not_standing_back
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Index, IssueId, Relation
 from bot.work.order import ItemFilter
 from bot.work.reasons import Status
@@ -83,7 +88,9 @@ class ClaimTools:
         """
         now = self._calls.ports.now()
         for item, claim in claims.items():
-            counts = claim.until or (claim.pull and causes(claim.pull, self._calls.replica.state))
+            counts = claim.expires_at or (
+                claim.pull and list_repair_causes(claim.pull, self._calls.replica.state)
+            )
             if counts and now - claim.seen >= min(MINUTE, claim.lasting // 10):
                 await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder))
 
@@ -129,10 +136,13 @@ class ClaimTools:
     async def _take(
         self, caller: Caller, item: IssueId, lasting: Duration | None, token: Index | None = None
     ) -> Outcome | WorkRefused:
-        require_writer(caller.state)
-        others = [one for one, claim in caller.claims().items() if claim.until]
+        require_not_standing_back(caller.state)
+        others = [one for one, claim in caller.claims().items() if claim.expires_at]
         of_agent = claims_of(caller.holder.agent, caller.state).values()
-        if caller.holder != TERMINAL and sum(bool(one.until) for one in of_agent) >= MOST_CLAIMS:
+        if (
+            caller.holder != TERMINAL_HOLDER
+            and sum(bool(one.expires_at) for one in of_agent) >= MOST_CLAIMS
+        ):
             where = (
                 "`inbox` lists them" if len(others) >= MOST_CLAIMS else "other instances have some"
             )
@@ -141,9 +151,9 @@ class ClaimTools:
             if barred := await self.backlog.screening.refusal(caller, item):
                 return barred
             pull = interrupted_repair(caller, item) if token else repairable(caller, item)
-            reasons_to_repair = flaws(pull, caller.state) if pull else []
+            reasons_to_repair = list_flaw_names(pull, caller.state) if pull else []
             call = WorkCalled(item, Verb.CLAIM, caller.holder, token, lasting, pull=pull)
-            question = last_question(item, caller.state)
+            question = find_unsettled_question(item, caller.state)
             cause = await self._decide(caller, call)
         if isinstance(cause, WorkRefused):
             return cause
@@ -153,7 +163,7 @@ class ClaimTools:
             also += " A question about it was answered: `context` has both."
         if notes := NOTES.of(caller.state).get(item):
             also += f" Notes from earlier work: {len(notes)}; `context` has them."
-        if caller.holder == TERMINAL and (reasons := hindrances(item, caller.work())):
+        if caller.holder == TERMINAL_HOLDER and (reasons := hindrances(item, caller.work())):
             also += f" It is not ready: {render_reasons(reasons, caller.name)}."
         message = f"You hold {caller.name(item)} with token {token}.{also}"
         outcome = success(message, {"token": token, **caller.status(item)})
@@ -171,7 +181,7 @@ class ClaimTools:
         )
         note = asked.note and checked("note", asked.note)
         outcome = await self._answer(caller, call, "{} is released.", note)
-        if outcome["ok"] and (times := excess_releases(call.item, caller.state)):
+        if outcome["ok"] and (times := list_excess_release_times(call.item, caller.state)):
             outcome["message"] += (
                 f" It was given back {len(times)} times, and now waits for a person."
             )
@@ -191,7 +201,7 @@ class ClaimTools:
         if not asked.pull_request:
             if refused := await self._refuse_if_stale(caller, item):
                 return refused
-            require_writer(caller.state)
+            require_not_standing_back(caller.state)
         pull = pull_for(caller, item, asked.pull_request)
         unposted = why_unposted(caller, note, item.repo) if note else None
         posted = bool(note) and unposted is None
@@ -199,7 +209,7 @@ class ClaimTools:
         call = replace(
             _call(caller, Verb.DONE, item, asked.token), pull=pull, own_pull=own, posted=posted
         )
-        deciding = deciding_pull(item, caller.state)
+        deciding = find_closing_pull(item, caller.state)
         waits = pull or deciding
         message = "{} is left to its pull request." if waits else "{} is closed in a moment."
         if unposted and not waits:
@@ -211,7 +221,7 @@ class ClaimTools:
         return outcome
 
     async def discovered(self, caller: Caller, asked: tools.Discovered) -> Outcome:
-        require_writer(caller.state)
+        require_not_standing_back(caller.state)
         item = found_at(caller, asked)
         title = checked("title", " ".join(asked.title.split()))
         placement = await placement_of(caller, item, asked)
@@ -272,7 +282,7 @@ class ClaimTools:
         """What the state refuses already is logged once at most, so that asking again and again fills no disk."""
         body, head = (self._calls.text(one, call.item) if one else None for one in (text, title))
         call = replace(call, text=body.id if body else None, title=head.id if head else None)
-        tried = act(call, caller.state, caller.ports.now(), maintainer=call.by == TERMINAL)
+        tried = act(call, caller.state, caller.ports.now(), maintainer=call.by == TERMINAL_HOLDER)
         refused = tried if isinstance(tried, WorkRefused) else forbidden(call, caller.work())
         texts = tuple(filter(None, (body, head)))
         if call.verb is Verb.FILE:
@@ -314,20 +324,22 @@ def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None
         raise UserMistake(f"{caller.name(named)} is no open pull request: check the number")
     if named is not None and state.policy.agent_rules.check_pull_request:
         closed = [
-            other for other in closed_instead(named, item, state) if other.repo in caller.sees
+            other
+            for other in list_issues_closed_instead(named, item, state)
+            if other.repo in caller.sees
         ]
         if closed:
             raise UserMistake(
                 f"{caller.name(named)} closes {caller.name(closed[0])}, not {caller.name(item)}: "
                 f"check the number, or add `Closes {caller.name(item)}` to its description"
             )
-    links = (one for one in state.links_at(item) if one.relation is Relation.CLOSES)
+    links = (one for one in state.list_links_in_effect(item) if one.relation is Relation.CLOSES)
     pulls = (named,) if named else (one.source for one in links)
     for pull in pulls:
         is_open = (
             pull.repo in caller.sees and pull in state.items and state.items[pull].is_open_pull
         )
-        if is_open and not may_know(state, pull.repo, item.repo):
+        if is_open and not may_readers_know(state, pull.repo, item.repo):
             raise UserMistake(
                 f"readers of {caller.name(item)} may not see {caller.name(pull)}: "
                 "keep your claim, and call done after the merge"

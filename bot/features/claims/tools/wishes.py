@@ -3,14 +3,14 @@
 from bot.api.caller import Caller
 from bot.features.claims.repairs.rows import ReviewRow
 from bot.messaging.events.formats import timestamp
-from bot.state.feature_tables.repairs import open_requests
+from bot.state.feature_tables.repairs import list_open_repair_requests
 from bot.vocabulary import IssueId
 
 
 async def list_wishes(caller: Caller, pull: IssueId) -> list[ReviewRow]:
     """Return the open requests that were written elsewhere than on ``pull``, the newest first."""
     rows = []
-    for request in reversed(open_requests(pull, caller.state)):
+    for request in reversed(list_open_repair_requests(pull, caller.state)):
         if (wish := request.wish) is None:
             continue
         if (text := caller.words(wish.words.text)) is None:  # Its comment was deleted.

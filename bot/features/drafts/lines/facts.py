@@ -18,9 +18,9 @@ from bot.record.link import Provenance
 from bot.record.message import Message
 from bot.record.payload import Done
 from bot.state.fold.facts import Fold
-from bot.state.fold.receipts import Receipt
+from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
-from bot.state.pending import Pending
+from bot.state.pending import PendingAction
 from bot.state.tables import FeatureTable
 from bot.vocabulary import DraftId, Index, Instant, IssueId, TextId
 
@@ -205,7 +205,7 @@ def _see(branch: State, fact: BoxesSeen, index: Index, now: Instant) -> None:
     _put(branch, fact.item, _with(lines_at(fact.item, branch), fact.boxes), index)
 
 
-def _done(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _done(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     """After an uncertain write the boxes count as ticked, since a person may have unticked one."""
     edit = pending.action
     assert isinstance(edit, EditLines), "the receipt of no other action"
@@ -222,4 +222,4 @@ FOLDS = (
     Fold(TickingSet, _set),
     Fold(BoxesSeen, _see),
 )
-RECEIPT = Receipt(EditLines, _done)
+RECEIPT = ReceiptHandler(EditLines, _done)

@@ -18,7 +18,7 @@ from bot.text.relations import grammar
 
 
 def _keys(inbound: Inbound, state: State) -> tuple[str, ...]:
-    return (keys.item_key(inbound.item),) if isinstance(inbound, TicksDue) else ()
+    return (keys.make_item_key(inbound.item),) if isinstance(inbound, TicksDue) else ()
 
 
 def _people(inbound: Inbound, state: State) -> Iterator[Actor]:

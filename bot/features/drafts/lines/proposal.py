@@ -11,7 +11,7 @@ from bot.features.drafts.lines.facts import Box, boxes_of, lines_at
 from bot.features.drafts.lines.texts import TEXTS
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.entries import Counts, Entry, EntryKind
 from bot.text.escape import fenced
 from bot.text.markdown.reader import read
@@ -42,7 +42,7 @@ class Plan:
         self._audience = audience
         state = audience.state
         body = state.items[item].body
-        known = ENTRIES.of(state).get(item)
+        known = PLAN_ENTRIES.of(state).get(item)
         text = audience.words(body) if body else None
         current = known is None or audience.words(known.text) == text
         self.text = text if text and current else ""
@@ -142,7 +142,7 @@ def ticks(item: IssueId, audience: Audience) -> tuple[str, tuple[Box, ...]] | No
     """The description with the ticks that ``--tick`` makes now, and their boxes; ``None`` if there are none."""
     state = audience.state
     work = audience.work
-    entries = known.entries if (known := ENTRIES.of(state).get(item)) else ()
+    entries = known.entries if (known := PLAN_ENTRIES.of(state).get(item)) else ()
     boxes = boxes_of(entries)
     once = {*lines_at(item, state).ticked}
     # A new line moves the boxes below it, so none is ticked for an item that has lost a tick.

@@ -33,7 +33,7 @@ from bot.record.inbound import Actor, Inbound, ItemWritten
 from bot.record.leaving import ThreadLeft
 from bot.record.link import Origin, Provenance
 from bot.record.message import Message
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import State
 from bot.vocabulary import DraftId, IssueId, Permission, TextId
 
@@ -103,7 +103,7 @@ def rule(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _newly_ticked(item: IssueId, state: State) -> Iterator[Fact]:
-    entries = known.entries if (known := ENTRIES.of(state).get(item)) else ()
+    entries = known.entries if (known := PLAN_ENTRIES.of(state).get(item)) else ()
     boxes = boxes_of(entries)
     ticked: set[Box] = {box for one in entries if one.ticked for box in boxes[one.start]}
     if new := ticked.difference(lines_at(item, state).ticked):
@@ -123,7 +123,7 @@ def _due(due: TicksDue, by: Provenance, situation: Situation) -> Decision:
 
 
 def writes(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
-    for item in sorted(LINES.changed(before.known, changes.after)):
+    for item in sorted(LINES.find_changed_keys(before.known, changes.after)):
         wanted = lines_at(item, changes.after).wanted
         if wanted is not None and wanted != lines_at(item, before.known).wanted:
             yield wanted

@@ -14,7 +14,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import Inbound, ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.text import Place, Text, salted
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Instant, IssueId
 
@@ -87,7 +87,7 @@ class LineWorker(FeatureWorker):
         home = state.repositories[item.repo]
         if home.installation is None or home.snapshot.archived:
             return
-        if silent_until(item, state) > context.now:
+        if get_silence_end(item, state) > context.now:
             return
         readers = Audience(state, context.words, context.pages, home.snapshot)
         if (found := ticks(item, readers)) is None:

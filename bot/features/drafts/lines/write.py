@@ -15,7 +15,7 @@ from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, Refresh
-from bot.state.pending import is_ahead
+from bot.state.pending import is_beyond_clock_skew
 from bot.text.section import digest
 from bot.vocabulary import Instant
 
@@ -53,7 +53,7 @@ def rested(action: Refresh | EditLines, context: Context) -> Instant:
         for one in context.state.outbox.values()
         if one.last_attempt
         and _crosses(one.action, action)
-        and not is_ahead(one.last_attempt, context.now)
+        and not is_beyond_clock_skew(one.last_attempt, context.now)
     )
     return Instant(max(ends, default=0))
 

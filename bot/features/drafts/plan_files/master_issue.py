@@ -9,10 +9,10 @@ from bot.features.drafts.plan_files.merging import describe_lines, merge
 from bot.frozen import dataclass
 from bot.github.writes.marker import digest
 from bot.record.observed import STAND_IN
-from bot.state.feature_tables.claims import marked
+from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
-from bot.state.repo_settings import settings_for
-from bot.state.visibility import may_know
+from bot.state.repo_settings import resolve_settings
+from bot.state.visibility import may_readers_know
 from bot.text.escape import quoted
 from bot.text.plan.paths import is_archived_path
 from bot.text.plan.source_mark import (
@@ -74,7 +74,7 @@ def list_master_issues(
     accounts = (STAND_IN, state.app and state.app.user)
     own_issues = (issue for issue in state.items.values() if issue.author.id in accounts)
     for issue in sorted(own_issues, key=lambda issue: issue.id):
-        if issue.body is None or marked(issue.id, state).marks.not_planned:
+        if issue.body is None or get_stored_marks(issue.id, state).marks.not_planned:
             continue
         body = words(issue.body) or ""
         mark = read_mark(body)
@@ -98,10 +98,10 @@ def write_description(file: PlanFile, issue: MasterIssue | None, state: State, p
 def _name_source(file: PlanFile, repo: RepoId, state: State, pages: str) -> str:
     """Link the version that was read. A local file, or one in a hidden repository, gets only its name."""
     name = quoted(PurePosixPath(file.path).name)
-    if file.commit and file.home is not None and may_know(state, file.home, repo):
+    if file.commit and file.home is not None and may_readers_know(state, file.home, repo):
         home = state.repositories[file.home].snapshot.name
         name = f"[{quoted(file.path)}]({pages}/{home}/blob/{file.commit}/{quote(file.path)})"
-    language = settings_for(state, state.repositories[repo].snapshot).language
+    language = resolve_settings(state, state.repositories[repo].snapshot).language
     return TEXTS[language].source(
         name=Markdown(name),
         version=(file.commit or file.plan.version)[:7],

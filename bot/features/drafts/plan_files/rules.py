@@ -23,11 +23,11 @@ from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.payload import Done
-from bot.state.feature_tables.plans import TRACKED
-from bot.state.fold.receipts import Receipt
-from bot.state.keys import item_key
+from bot.state.feature_tables.plans import TRACKED_MASTERS
+from bot.state.fold.receipts import ReceiptHandler
+from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.state.pending import Pending
+from bot.state.pending import PendingAction
 from bot.text.plan.source_mark import read_mark
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
@@ -70,7 +70,7 @@ def decide_issue(inbound: Inbound, situation: Situation) -> Decision:
 
 def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, PlanFileRead):
-        yield item_key(inbound.item)
+        yield make_item_key(inbound.item)
 
 
 def _add_text(task: Task, action: FilePlan, audience: Audience) -> Task:
@@ -101,14 +101,16 @@ async def _open_issue(task: Task) -> Result:
     return Performed(found.status, already=True, details=Details(IssueFiled(min(found.body))))
 
 
-def _track_issue(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _track_issue(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
     """Make the new issue a master issue at once, so that it does not look like work for agents."""
     assert isinstance(pending.action, FilePlan)
     if (filed := done.details.get(IssueFiled)) is not None:
-        TRACKED.put(branch, IssueId(pending.action.item.repo, filed.number), True, index)
+        TRACKED_MASTERS.put(branch, IssueId(pending.action.item.repo, filed.number), True, index)
 
 
-RECEIPT = Receipt(FilePlan, _track_issue)
+RECEIPT = ReceiptHandler(FilePlan, _track_issue)
 NEEDS = Needs(_list_keys)
 SENTENCE = LogDescription(
     PlanFileRead,

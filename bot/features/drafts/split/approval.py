@@ -35,9 +35,9 @@ from bot.record.inbound import CommandSubmitted
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
-from bot.state.feature_tables.plans import ENTRIES, TrackingChanged
+from bot.state.feature_tables.plans import PLAN_ENTRIES, TrackingChanged
 from bot.state.model import State
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.text.markdown.blocks import line_at
 from bot.text.relations import grammar
 from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId, UserId
@@ -87,7 +87,9 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
         mistakes += (Mistake(part.key, "forbidden-waiting", item) for item in barred)
     if not (found.parts or found.dependencies or mistakes):
         mistakes.append(Mistake("", "nothing"))
-    if by.by != OPERATOR and any(one.voids(by.by, approved.at) for one in draft.edits):
+    if by.by != OPERATOR and any(
+        one.invalidates_approval(by.by, approved.at) for one in draft.edits
+    ):
         mistakes.append(Mistake("", "just-edited"))
     if (last := SPLITS.of(situation.known).get(draft.item)) is not None and last.underway:
         mistakes.append(Mistake("", "underway"))
@@ -102,7 +104,7 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
         parts=found.parts,
         dependencies=found.dependencies,
     )
-    if draft.item in masters(situation.known):
+    if draft.item in find_master_issues(situation.known):
         return (split,)
     return split, TrackingChanged(draft.item, tracked=True, provenance=approver)
 
@@ -114,7 +116,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         if draft is None or draft.purpose is not Purpose.SPLIT or draft.body is None:
             continue
         plan = asked.state.items[draft.item]
-        entries = ENTRIES.of(asked.state).get(draft.item)
+        entries = PLAN_ENTRIES.of(asked.state).get(draft.item)
         texts = filter(None, (draft.body, plan.title, plan.body, entries and entries.text))
         words = (await asking.look(TextRequest(tuple(texts), (), grammar()))).contents
         if draft.body in words:
@@ -239,7 +241,7 @@ def _proposed(read: comment.Read) -> Iterator[ProposedIssue]:
 
 def _starts(plan: IssueId, state: State, words: Mapping[TextId, str]) -> dict[str, int]:
     """The starts of the plan's entries, by the number of their line."""
-    if (known := ENTRIES.of(state).get(plan)) is None:
+    if (known := PLAN_ENTRIES.of(state).get(plan)) is None:
         return {}
     source = words.get(known.text, "")
     return {str(line_at(source, one.start) + 1): one.start for one in known.entries}

@@ -9,7 +9,7 @@ from bot.features.drafts.split.verify import item_named
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.record.text import Span
-from bot.state.visibility import may_know, may_link
+from bot.state.visibility import may_link_items, may_readers_know
 from bot.vocabulary import IssueId, Relation, RepoId
 from bot.work.graph import find_reachable
 from bot.work.plan import find_contained_work
@@ -80,7 +80,7 @@ class DependencyCheck:
         """Let ``waiting`` wait for a new issue in ``repo``, or say why not. That one waits for ``blockers``."""
         if waiting is None or waiting not in self._items or not is_workable(waiting, self._state):
             return Obstacle.NOT_OF_PLAN
-        if not may_know(self._state, repo, waiting.repo):
+        if not may_readers_know(self._state, repo, waiting.repo):
             return Obstacle.NOT_OF_PLAN
         links = [Link(waiting, Relation.DEPENDS_ON, blocker) for blocker in blockers]
         if any(map(self._closes_cycle, links)):
@@ -102,7 +102,7 @@ class DependencyCheck:
         are_work = all(
             end in self._items and is_workable(end, self._state) for end in (item, blocker)
         )
-        return are_work and may_link(self._state, item, blocker)
+        return are_work and may_link_items(self._state, item, blocker)
 
     def _closes_cycle(self, link: Link) -> bool:
         """The parts of an issue inherit its blockers, so the blocker may not wait for them either."""

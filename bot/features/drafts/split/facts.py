@@ -7,10 +7,10 @@ from bot.orchestrator.inputs.command_answer import KEY_HOLDER, OPERATOR
 from bot.orchestrator.say.log_text import LogDescription, LogText, who
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
-from bot.state.feature_tables.plans import ENTRIES, SERVED, Served, ServedLine
+from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLine, FiledLines
 from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.state.tables import FeatureTable, unless_newer
+from bot.state.tables import FeatureTable, prefer_new_item_row
 from bot.vocabulary import DraftId, Index, Instant, IssueId, Relation, RepoId, TextId
 
 
@@ -90,7 +90,7 @@ def _moved(split: Split, item: IssueId, to: IssueId) -> Split:
 
 
 SPLITS = FeatureTable("splits", IssueId, Split, moved=_moved)
-PARTS = FeatureTable("split-parts", IssueId, bool, carried=unless_newer)
+PARTS = FeatureTable("split-parts", IssueId, bool, carried=prefer_new_item_row)
 """The issues of all splits: true once an approval has linked one, false while it is only recognised."""
 
 
@@ -152,13 +152,13 @@ def _approve(branch: State, fact: SplitApproved, index: Index, now: Instant) -> 
         fact.draft, fact.body, fact.provenance, now, fact.parts, dependencies=fact.dependencies
     )
     SPLITS.put(branch, fact.item, split, index)
-    entries = ENTRIES.of(branch).get(fact.item)
-    before = SERVED.of(branch).get(fact.item)
-    new = [ServedLine(start, one.key) for one in fact.parts for start in one.lines]
+    entries = PLAN_ENTRIES.of(branch).get(fact.item)
+    before = FILED_LINES.of(branch).get(fact.item)
+    new = [FiledLine(start, one.key) for one in fact.parts for start in one.lines]
     if entries is not None and new:
         earlier = before.lines if before and before.text == entries.text else ()
         lines = (*(one for one in earlier if one.item), *new)
-        SERVED.put(branch, fact.item, Served(entries.text, lines), index)
+        FILED_LINES.put(branch, fact.item, FiledLines(entries.text, lines), index)
 
 
 def _link(branch: State, fact: PartLinked, index: Index, now: Instant) -> None:
@@ -166,22 +166,22 @@ def _link(branch: State, fact: PartLinked, index: Index, now: Instant) -> None:
         SPLITS.put(branch, fact.item, replace(split, at=now), index)
     change(branch, fact.item, fact.key, lambda part: replace(part, linked=True), index)
     PARTS.put(branch, fact.new, True, index)
-    if (served := SERVED.of(branch).get(fact.item)) is not None:
+    if (served := FILED_LINES.of(branch).get(fact.item)) is not None:
         lines = tuple(
-            ServedLine(one.start, item=fact.new) if one.key == fact.key else one
+            FiledLine(one.start, item=fact.new) if one.key == fact.key else one
             for one in served.lines
         )
-        SERVED.put(branch, fact.item, replace(served, lines=lines), index)
+        FILED_LINES.put(branch, fact.item, replace(served, lines=lines), index)
 
 
 def _recognise(branch: State, fact: PartRecognised, index: Index, now: Instant) -> None:
     PARTS.put(branch, fact.part, False, index)
-    entries = ENTRIES.of(branch).get(fact.item)
-    before = SERVED.of(branch).get(fact.item)
+    entries = PLAN_ENTRIES.of(branch).get(fact.item)
+    before = FILED_LINES.of(branch).get(fact.item)
     if entries is not None and entries.text == fact.text and fact.lines:
         earlier = before.lines if before and before.text == entries.text else ()
-        found = (ServedLine(start, item=fact.part) for start in fact.lines)
-        SERVED.put(branch, fact.item, Served(entries.text, (*earlier, *found)), index)
+        found = (FiledLine(start, item=fact.part) for start in fact.lines)
+        FILED_LINES.put(branch, fact.item, FiledLines(entries.text, (*earlier, *found)), index)
 
 
 def _undo(branch: State, fact: SplitUndone, index: Index, now: Instant) -> None:
@@ -192,9 +192,9 @@ def _undo(branch: State, fact: SplitUndone, index: Index, now: Instant) -> None:
 def _end(branch: State, fact: SplitEnded, index: Index, now: Instant) -> None:
     if (split := SPLITS.of(branch).get(fact.item)) is not None:
         SPLITS.put(branch, fact.item, replace(split, underway=False), index)
-    if (served := SERVED.of(branch).get(fact.item)) is not None:
+    if (served := FILED_LINES.of(branch).get(fact.item)) is not None:
         filed = tuple(one for one in served.lines if one.item)
-        SERVED.put(branch, fact.item, replace(served, lines=filed), index)
+        FILED_LINES.put(branch, fact.item, replace(served, lines=filed), index)
 
 
 def _approved(fact: SplitApproved, log: LogText) -> str:

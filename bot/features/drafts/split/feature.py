@@ -2,11 +2,11 @@
 
 from bot.features.drafts.split import approval, facts, recognition, rules, served, texts, writes
 from bot.orchestrator.feature import Feature
-from bot.state.feature_tables.plans import SERVED
+from bot.state.feature_tables.plans import FILED_LINES
 
 SPLITTING = Feature(
     folds=(*facts.FOLDS, served.FOLD),
-    tables=(facts.SPLITS, facts.PARTS, SERVED),
+    tables=(facts.SPLITS, facts.PARTS, FILED_LINES),
     wordings=texts.WORDINGS,
     sentences=(
         *facts.SENTENCES,

@@ -43,7 +43,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import item_terms
 from bot.record.draft import Purpose
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.plans import ENTRIES, SERVED
+from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
 from bot.state.model import State
 from bot.text.entries import Entry
 from bot.text.escape import code
@@ -101,8 +101,8 @@ def find_filed_lines(plan: IssueId, audience: Audience) -> dict[int, IssueId | N
     An issue counts before ecos has read it, which may take until the next poll.
     """
     state = audience.state
-    served = SERVED.of(state).get(plan)
-    known = ENTRIES.of(state).get(plan)
+    served = FILED_LINES.of(state).get(plan)
+    known = PLAN_ENTRIES.of(state).get(plan)
     if served is None or known is None or served.text != known.text:
         return {}
     parts = audience.work.get_neighbours(plan).parts
@@ -115,7 +115,7 @@ def open_lines(item: IssueId, audience: Audience) -> list[Entry]:
 
     A line such as ``- [ ] #3`` asks for no new issue, also if that item is no part of the plan, as after an unlink.
     """
-    known = ENTRIES.of(audience.state).get(item)
+    known = PLAN_ENTRIES.of(audience.state).get(item)
     if known is None:
         return []
     listing = read_listing(item, audience.work, as_master=True)  # A split tracks its plan.

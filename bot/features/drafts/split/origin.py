@@ -58,7 +58,7 @@ def read_origin(body: str) -> SplitOrigin | None:
 
 
 def find_plan(origin: SplitOrigin, state: State) -> IssueId | None:
-    home = state.meant(origin.plan.repo)
+    home = state.resolve_repository_name(origin.plan.repo)
     if home is None:
         return None
     plan = IssueId(home.snapshot.id, origin.plan.number)

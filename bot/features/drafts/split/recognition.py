@@ -17,10 +17,10 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, Origin, Provenance
 from bot.record.payload import Received
 from bot.record.text import Words
-from bot.state.feature_tables.plans import ENTRIES
-from bot.state.keys import item_key
+from bot.state.feature_tables.plans import PLAN_ENTRIES
+from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.state.visibility import may_know_in_reach
+from bot.state.visibility import may_readers_know_if_reachable
 from bot.vocabulary import Instant, IssueId, Permission, Relation, TextId, UserId
 from bot.work.endings import is_dropped
 
@@ -72,7 +72,7 @@ class PartFinder(OwnIssueFinder[SplitOrigin]):
             if plan is None or plan not in state.items or not _is_unlinked(part, state):
                 continue
             split = SPLITS.of(state).get(plan)
-            is_unread = plan.repo in state.imports and plan not in ENTRIES.of(state)
+            is_unread = plan.repo in state.imports and plan not in PLAN_ENTRIES.of(state)
             if not is_unread and not (split and split.underway):
                 yield part, plan
 
@@ -81,7 +81,7 @@ def describe_part(
     part: IssueId, plan: IssueId, origin: SplitOrigin, state: State, words: Words
 ) -> PartFound:
     """Find the lines of ``plan`` for which ``part`` was filed."""
-    entries = ENTRIES.of(state).get(plan)
+    entries = PLAN_ENTRIES.of(state).get(plan)
     if entries is None:
         return PartFound(plan, part, origin.needs, None, ())
     digests = digest_lines(words(entries.text) or "")
@@ -96,7 +96,7 @@ def _is_unlinked(part: IssueId, state: State) -> bool:
 
 def _is_outdated(found: PartFound, state: State) -> bool:
     """Tell whether the plan was edited after its lines were looked for. Then they are looked for again."""
-    entries = ENTRIES.of(state).get(found.item)
+    entries = PLAN_ENTRIES.of(state).get(found.item)
     return entries is not None and entries.text != found.text
 
 
@@ -119,14 +119,14 @@ def list_part_facts(found: PartFound, state: State, me: UserId, now: Instant) ->
         LinkDeclared(link, Origin(part), by, now)
         for link in (Link(part, Relation.PART_OF, plan), *blockers)
         if link.target != part and link.target.repo in state.repositories
-        if may_know_in_reach(state, link.target.repo, part.repo)
+        if may_readers_know_if_reachable(state, link.target.repo, part.repo)
     )
     return (*declared, PartRecognised(plan, part, found.text, found.lines))
 
 
 def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, PartFound):
-        yield from map(item_key, (inbound.part, *inbound.needs))
+        yield from map(make_item_key, (inbound.part, *inbound.needs))
 
 
 NEEDS = Needs(_list_keys)

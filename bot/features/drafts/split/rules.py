@@ -33,9 +33,9 @@ from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, LinkDeclined, Origin
 from bot.record.payload import Received
 from bot.state.feature_tables.approvals import EDITS, Approval, TextApproved
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.model import State
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import DraftId, IssueId, Permission, Relation
 
 
@@ -50,7 +50,7 @@ class SplitAdvanced(FeatureInbound):
 
 
 def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
-    for plan in sorted(SPLITS.changed(changes.before, changes.after)):
+    for plan in sorted(SPLITS.find_changed_keys(changes.before, changes.after)):
         was = SPLITS.of(changes.before).get(plan)
         split = SPLITS.of(changes.after).get(plan)
         if split is None:
@@ -77,7 +77,7 @@ def advanced(inbound: Inbound, situation: Situation) -> Decision:
         facts += (LinkDeclined(Link(one, Relation.PART_OF, plan), split.undone) for one in closed)
     settled = [*settle_dependencies(split, situation)]
     facts += settled
-    untracked = plan not in masters(situation.known)
+    untracked = plan not in find_master_issues(situation.known)
     links = tuple(fact.link for fact in settled)
     report = SplitReported(split.draft, split.parts, inbound.undone, untracked, links)
     return Decision((*facts, SplitEnded(plan))) + replying(plan, report, situation)
@@ -104,9 +104,9 @@ def _linked(plan: IssueId, split: Split, part: Part, situation: Situation) -> It
 def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, SplitAdvanced) and (split := SPLITS.of(state).get(inbound.item)):
         items = (item for one in split.parts for item in (one.item, *one.waits_for))
-        yield from map(item_key, filter(None, items))
+        yield from map(make_item_key, filter(None, items))
         for link in split.list_new_links():
-            yield from map(item_key, (link.source, link.target))
+            yield from map(make_item_key, (link.source, link.target))
 
 
 class SplitWatcher(FeatureWorker):

@@ -13,7 +13,7 @@ from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
-from bot.state.feature_tables.plans import ENTRIES, SERVED, Served
+from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLines
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.text.entries import Entry
@@ -50,7 +50,7 @@ class LinesMoved(Fact):
 
 
 async def _ask(asked: Asked, asking: Asking) -> Answers:
-    table = SERVED.of(asked.state)
+    table = FILED_LINES.of(asked.state)
     found = list[Detail]()
     if not table:
         return (), ()
@@ -103,21 +103,21 @@ def followed(inbound: Inbound, situation: Situation) -> Decision:
     """Only for the text whose entries count now."""
     facts: list[Fact] = []
     for found in situation.observed.details.every(LinesFound):
-        served = SERVED.of(situation.known).get(found.item)
-        entries = ENTRIES.of(situation.known).get(found.item)
+        served = FILED_LINES.of(situation.known).get(found.item)
+        entries = PLAN_ENTRIES.of(situation.known).get(found.item)
         if served and entries and (served.text, entries.text) == (found.before, found.text):
             facts.append(LinesMoved(found.item, found.text, found.moves))
     return Decision(tuple(facts)) if facts else NOTHING
 
 
 def _move(branch: State, fact: LinesMoved, index: Index, now: Instant) -> None:
-    served = SERVED.of(branch).get(fact.item)
+    served = FILED_LINES.of(branch).get(fact.item)
     to = dict(fact.moves)
     kept = (one for one in (served.lines if served else ()) if one.start in to)
     if lines := tuple(replace(one, start=to[one.start]) for one in kept):
-        SERVED.put(branch, fact.item, Served(fact.text, lines), index)
+        FILED_LINES.put(branch, fact.item, FiledLines(fact.text, lines), index)
     else:
-        SERVED.drop(branch, fact.item, index)
+        FILED_LINES.drop(branch, fact.item, index)
 
 
 NEEDS = Needs(lambda *_: (), ask=_ask)

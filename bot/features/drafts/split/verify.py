@@ -36,8 +36,8 @@ from bot.features.drafts.split.wording import (
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import RepositorySnapshot
-from bot.state.feature_tables.agents import given_profiles
-from bot.state.visibility import may_know
+from bot.state.feature_tables.agents import get_configured_profiles
+from bot.state.visibility import may_readers_know
 from bot.text.address import is_addressed
 from bot.text.hidden import without_invisible
 from bot.text.markdown.reader import read
@@ -194,7 +194,11 @@ def drop_issue(key: str, issues: Sequence[Checked], audience: Audience) -> list[
     for heir in issues:
         if key in heir.after:
             after = tuple(dict.fromkeys(own for own in (*heir.after, *dropped.after) if own != key))
-            known = (it for it in dropped.waits_for if may_know(audience.state, it.repo, heir.repo))
+            known = (
+                it
+                for it in dropped.waits_for
+                if may_readers_know(audience.state, it.repo, heir.repo)
+            )
             items = tuple(dict.fromkeys((*heir.waits_for, *known)))
             issue = replace(heir.issue, needs=(*after, *map(str, map(audience.short, items))))
             rest.append(replace(heir, issue=issue, after=after, waits_for=items))
@@ -210,9 +214,9 @@ def destinations(plan: IssueId, audience: Audience) -> list[RepoId]:
         repo
         for repo, one in state.repositories.items()
         if one.installation is not None
-        and not (one.snapshot.archived or state.is_cut_off(one))
+        and not (one.snapshot.archived or state.is_inaccessible(one))
         and audience.may_name(repo)
-        and may_know(state, plan.repo, repo)
+        and may_readers_know(state, plan.repo, repo)
     ]
 
 
@@ -229,7 +233,7 @@ def join_given_texts(brief: Brief) -> str:
 
 def known_skills(audience: Audience) -> list[str]:
     """Those that somebody on the roster has."""
-    profiles = given_profiles(audience.state).values()
+    profiles = get_configured_profiles(audience.state).values()
     return sorted({skill for profile in profiles for skill, _ in profile.skills})
 
 
@@ -238,7 +242,7 @@ def repository_named(words: str, audience: Audience) -> RepoId | None:
     owner, _, name = words.strip().rpartition("/")
     names = name_lookup.names_in(audience.where, audience.state)
     meant = RepoName(owner, name) if owner else names.meant(name.casefold())
-    known = audience.state.meant(meant) if meant else None
+    known = audience.state.resolve_repository_name(meant) if meant else None
     return known.snapshot.id if known and audience.may_name(known.snapshot.id) else None
 
 
@@ -291,7 +295,9 @@ class _Verifier:
         if name in self._keys:
             return None
         item = item_named(name, self._audience)
-        if item is None or (repo is not None and not may_know(self._state, item.repo, repo)):
+        if item is None or (
+            repo is not None and not may_readers_know(self._state, item.repo, repo)
+        ):
             return Problem(key, Flaw.UNKNOWN_ITEM)
         if self._brief.target in {
             item,

@@ -16,7 +16,7 @@ from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.text import Span
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.markdown.blocks import line_at
 from bot.text.plain import plain
 from bot.vocabulary import FactId
@@ -96,7 +96,7 @@ def _read_last_answer(earlier: Draft, brief: Brief, audience: Audience) -> Propo
 
 def _number_lines(brief: Brief, audience: Audience) -> dict[str, FactId]:
     """Return the id of each open line, by its number in the plan's description."""
-    entries = ENTRIES.of(audience.state).get(brief.target)
+    entries = PLAN_ENTRIES.of(audience.state).get(brief.target)
     source = (audience.words(entries.text) if entries else None) or ""
     numbers = defaultdict[str, list[str]](list)
     for line in open_lines(brief.target, audience):

@@ -31,7 +31,7 @@ from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, Engine
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.markdown.blocks import line_at
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
@@ -89,7 +89,7 @@ class _Writer:
         self._brief = brief
         self._audience = audience
         self._say = TEXTS[audience.language]
-        entries = ENTRIES.of(audience.state).get(brief.target)
+        entries = PLAN_ENTRIES.of(audience.state).get(brief.target)
         self._source = (audience.words(entries.text) if entries else None) or ""
         starts = defaultdict[str, list[int]](list)
         for line in open_lines(brief.target, audience):

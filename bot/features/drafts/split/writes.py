@@ -34,14 +34,14 @@ from bot.record.action import Action
 from bot.record.detail import Details, Ended
 from bot.record.kind import kind
 from bot.record.payload import Done
-from bot.state.feature_tables.claims import LAPSES, taken
-from bot.state.feature_tables.holds import HOLDS
-from bot.state.feature_tables.plans import SERVED
-from bot.state.fold.receipts import Receipt
+from bot.state.feature_tables.claims import EXPIRED_CLAIM_COUNTS, find_taken_reason
+from bot.state.feature_tables.holds import HOLD_TABLES
+from bot.state.feature_tables.plans import FILED_LINES
+from bot.state.fold.receipts import ReceiptHandler
 from bot.state.model import State
-from bot.state.pending import Pending
-from bot.state.repo_settings import label_of
-from bot.state.views import ref_of
+from bot.state.pending import PendingAction
+from bot.state.repo_settings import get_blocked_label
+from bot.state.views import get_issue_ref
 from bot.text.section import without_sections
 from bot.text.skills import skill_in
 from bot.text.templates import Markdown
@@ -127,7 +127,9 @@ def _in_repository(task: Task, action: FilePart | ClosePart, audience: Audience)
     if issue is None or home.installation is None:
         return task
     footer = TEXTS[replace(audience, where=home.snapshot).language].footer(
-        name=Markdown(str(ref_of(state, action.item))), draft=split.draft, login=split.by.login
+        name=Markdown(str(get_issue_ref(state, action.item))),
+        draft=split.draft,
+        login=split.by.login,
     )
     skills = (f"skill:{skill_in(one)}" for one in issue.skills)
     labels = tuple(dict.fromkeys(filter(None, (*skills, state.policy.agent_rules.label))))
@@ -161,7 +163,7 @@ def _to_file(task: Task, action: FilePart, audience: Audience) -> Task:
 
 
 def _digest_own_lines(action: FilePart, audience: Audience) -> frozenset[str]:
-    served = SERVED.of(audience.state).get(action.item)
+    served = FILED_LINES.of(audience.state).get(action.item)
     if served is None:
         return frozenset()
     starts = {line.start for line in served.lines if line.key == action.key}
@@ -212,7 +214,7 @@ def _to_close(task: Task, action: ClosePart, audience: Audience) -> Task:
         return task
     if part.item.repo != part.repo or _is_worked_on(part.item, split, audience):
         return task
-    blocked = label_of(audience.state, part.repo) or ""
+    blocked = get_blocked_label(audience.state, part.repo) or ""
     labels = frozenset(one.casefold() for one in (*there.plan.labels, blocked))
     return replace(there, plan=Filed(part.item.number, there.plan.title, labels))
 
@@ -221,11 +223,11 @@ def _is_worked_on(item: IssueId, split: Split, audience: Audience) -> bool:
     """Also if an item outside the split relies on it."""
     state = audience.state
     near = audience.work.get_neighbours(item)
-    held = any(item in table.of(state) for table in (LAPSES, *HOLDS))
+    held = any(item in table.of(state) for table in (EXPIRED_CLAIM_COUNTS, *HOLD_TABLES))
     relying = {*near.parts, *near.closed_by, *near.served_by, *near.needed_by, *near.duplicates}
     held_up = (link.source for link in split.list_new_links() if link.target == item)
     others = relying - {*held_up, *(part.item for part in split.parts)}
-    return held or taken(item, state) is not None or bool(others)
+    return held or find_taken_reason(item, state) is not None or bool(others)
 
 
 async def _close(task: Task) -> Result:
@@ -269,7 +271,7 @@ def _touches(body: Any) -> list[Comment]:
     ]
 
 
-def _note(branch: State, pending: Pending, done: Done, index: Index, now: Instant) -> None:
+def _note(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     action = pending.action
     filed = done.details.get(IssueFiled)
     assert isinstance(action, FilePart | ClosePart)
@@ -284,7 +286,7 @@ def _note(branch: State, pending: Pending, done: Done, index: Index, now: Instan
         change(branch, action.item, action.key, lambda part: replace(part, closed=True), index)
 
 
-RECEIPTS = (Receipt(FilePart, _note), Receipt(ClosePart, _note))
+RECEIPTS = (ReceiptHandler(FilePart, _note), ReceiptHandler(ClosePart, _note))
 SENTENCES = (
     LogDescription(PartClosed, lambda *_: "it is closed as not planned"),
     LogDescription(PartWasThere, lambda *_: "ecos had filed it before"),

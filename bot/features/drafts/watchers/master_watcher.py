@@ -20,7 +20,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
 from bot.state import repo_settings
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.silence import get_silence_end
 from bot.vocabulary import FOREVER, Duration, Index, Instant, IssueId
 
 LINKS = Duration(1_000)
@@ -71,7 +71,7 @@ class MasterWatcher(FeatureWorker):
         items = self._items()
         if items and (self._held or self._compared is not context.state.versions):
             return self._next(context.limits.redraft)
-        ends = (silent_until(item, context.state) for item in items)
+        ends = (get_silence_end(item, context.state) for item in items)
         return min((at for at in ends if context.now < at < FOREVER), default=None)
 
     def _next(self, step: Duration) -> Instant:
@@ -107,7 +107,7 @@ class MasterWatcher(FeatureWorker):
         await self._context.propose(Received(found), cause)
 
     def _items(self) -> list[IssueId]:
-        named = repo_settings.masters(self._context.state)
+        named = repo_settings.find_master_issues(self._context.state)
         return sorted({*SEEN.of(self._context.state), *(named if len(named) > 1 else ())})
 
     def _compare(self, item: IssueId) -> Report | None:
@@ -128,7 +128,7 @@ class MasterWatcher(FeatureWorker):
         linked, news = masters.differences(seen_at(item, state), now)
         if linked:
             return MastersSeen(item, linked)
-        if silent_until(item, state) > context.now:
+        if get_silence_end(item, state) > context.now:
             return None
         drafts = {name: OPEN.of(state)[name] for name in open_at(item, state)}
         waiting = bool(news) and not masters.importing(readers)

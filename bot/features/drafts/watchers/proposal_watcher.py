@@ -21,7 +21,7 @@ from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.link import Origin
 from bot.record.payload import Received
-from bot.state.pending import is_ahead
+from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import HOUR, DraftId, Duration, Instant
 
 AGEING = 8
@@ -133,7 +133,9 @@ class ProposalWatcher(FeatureWorker):
 
     def _shown_at(self, draft: Draft) -> Instant:
         """When the proposal was written; if a clock was ahead then, when the draft was asked for."""
-        return draft.at if is_ahead(draft.shown_at, self._context.now) else draft.shown_at
+        return (
+            draft.at if is_beyond_clock_skew(draft.shown_at, self._context.now) else draft.shown_at
+        )
 
     async def _say(
         self, cause: str, inbound: DraftJudged | DraftLapsed | ProposalFoundClosed

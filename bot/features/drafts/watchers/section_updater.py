@@ -16,7 +16,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.draft import Purpose
 from bot.record.fact import Fact, ItemObserved, ItemRemoved, RepositoryObserved, RepositoryRemoved
 from bot.record.payload import Decided, Received
-from bot.state.keys import item_key
+from bot.state.keys import make_item_key
 from bot.state.table import Table
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -69,7 +69,7 @@ class SectionUpdater(FeatureWorker):
     def _notice(self) -> None:
         """Find the issues with a section that have changed, or where ecos wrote the section."""
         for item, version in self._versions.items():
-            now = self._context.state.version(item_key(item))
+            now = self._context.state.get_version(make_item_key(item))
             if now != version:
                 self._versions[item] = now
                 self._stirred.add(item)

@@ -8,10 +8,10 @@ from bot.features.drafts.quoting import is_outdated, waits
 from bot.features.drafts.table import OPEN
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.payload import Received
-from bot.state.feature_tables.adoption import has_left
+from bot.state.feature_tables.adoption import is_stopped_by_operator
 from bot.state.feature_tables.sessions import SESSIONS
-from bot.state.feature_tables.silence import silent_until
-from bot.state.keys import item_key
+from bot.state.feature_tables.silence import get_silence_end
+from bot.state.keys import make_item_key
 from bot.vocabulary import FOREVER, Instant
 
 Due = dict[str, DraftOutdated | FindingsDue]
@@ -40,12 +40,16 @@ class SessionWatcher(FeatureWorker):
         later = []
         for name, session in SESSIONS.of(state).items():
             item = session.item
-            if item in taken or has_left(item.repo, state) or not waits(name, session, state):
+            if (
+                item in taken
+                or is_stopped_by_operator(item.repo, state)
+                or not waits(name, session, state)
+            ):
                 continue
-            if (until := silent_until(item, state)) > self._context.now:
+            if (until := get_silence_end(item, state)) > self._context.now:
                 later.append(until)
             else:
-                due[f"findings:{name}:{state.version(item_key(item))}"] = FindingsDue(item)
+                due[f"findings:{name}:{state.get_version(make_item_key(item))}"] = FindingsDue(item)
         return due, min((until for until in later if until < FOREVER), default=None)
 
     def _outdated(self) -> Due:

@@ -13,7 +13,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import Purpose
 from bot.record.link import Link
 from bot.record.observed import AppSeen
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.entries import Counts, Entry, EntryKind
 from bot.text.markdown.reader import read
 from bot.text.outline import outline
@@ -92,7 +92,7 @@ def _as_counted(entry: Entry) -> Entry:
 
 def _work_of_lines(item: IssueId, text: str, audience: Audience) -> dict[int, tuple[IssueId, ...]]:
     """By the starts of the entries in ``text``. It includes what a split filed for them."""
-    known = ENTRIES.of(audience.state).get(item)
+    known = PLAN_ENTRIES.of(audience.state).get(item)
     if known is None or audience.words(known.text) != text:
         return {}
     listing = audience.work.get_listing(item)
@@ -144,10 +144,10 @@ def _work(id_: FactId, one: IssueId, item: IssueId, audience: Audience) -> WorkF
 
 def _tie(one: IssueId, item: IssueId, audience: Audience) -> Link:
     """The first of the links between the two. Work of another master issue only relates to this one."""
-    links = audience.state.links_at(one)
+    links = audience.state.list_links_in_effect(one)
     ties = (
         link
         for link in links
-        if item in (link.source, link.target) and audience.state.links[link].confirmed
+        if item in (link.source, link.target) and audience.state.links[link].is_confirmed
     )
     return next(ties, Link(source=one, target=item, relation=Relation.RELATES))

@@ -36,7 +36,7 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.payload import Received
 from bot.record.text import CREW, Place, Text, salted
-from bot.state.feature_tables.spent import spend, spent_today
+from bot.state.feature_tables.spent import get_model_usage_today, record_model_usage
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
@@ -73,7 +73,7 @@ def _charge(branch: State, fact: CostBooked, index: Index, now: Instant) -> None
     if known is not None:
         spent = known.spent.less(fact.booked) + fact.spent
         OPEN.put(branch, fact.draft, replace(known, spent=spent), index)
-    spend(branch, fact.spent, fact.booked, now)
+    record_model_usage(branch, fact.spent, fact.booked, now)
 
 
 def _booked(booking: CrewBooked | CostBooked, log: LogText) -> str:
@@ -291,7 +291,7 @@ class DraftRunner(DraftWriter):
     def _allowance(self, draft: Draft) -> Spent:
         """What is left of the draft's own budget and of the day's, minus what is reserved for other drafts."""
         limits = self._context.limits
-        day = spent_today(self._context.state, self._context.now)
+        day = get_model_usage_today(self._context.state, self._context.now)
         for other in self._reserved.values():
             day += other
         left = limits.day.less(day)

@@ -15,7 +15,13 @@ from bot.features.drafts.writers.draft_writer import DraftWriter
 from bot.record.draft import Purpose
 from bot.record.session import Note, NoteKind, SessionId
 from bot.record.text import Text, salted
-from bot.state.feature_tables.sessions import SESSIONS, Contents, Session, logged_notes, sessions_at
+from bot.state.feature_tables.sessions import (
+    SESSIONS,
+    Session,
+    SessionContents,
+    list_item_sessions,
+    load_logged_notes,
+)
 from bot.text.address import visible
 from bot.text.escape import inert
 from bot.text.templates import Macros, Markdown
@@ -39,7 +45,7 @@ def part_in(section: str, session: SessionId) -> re.Match[str] | None:
 
 
 def with_part(
-    section: str, session: SessionId, contents: Contents, say: Macros
+    section: str, session: SessionId, contents: SessionContents, say: Macros
 ) -> tuple[str, list[Note]]:
     """``section`` with a new part for ``session``, and the notes that this shows. All other text stays."""
     notes = [note for note in contents.notes if note.kind in KINDS]
@@ -131,7 +137,7 @@ class FindingsWriter(DraftWriter):
 
     def _sessions(self, draft: Draft, earlier: str) -> list[tuple[SessionId, Session]]:
         """The waiting sessions, oldest first. On request, also the current one and all that have no part yet."""
-        every = sessions_at(draft.item, self._context.state)
+        every = list_item_sessions(draft.item, self._context.state)
         wanted = set(draft.sessions)
         if not draft.unasked:
             wanted.update(id_ for id_, _ in every[:1])
@@ -140,16 +146,18 @@ class FindingsWriter(DraftWriter):
 
     async def _contents(
         self, name: SessionId, session: Session
-    ) -> tuple[Contents, dict[str, TextId]]:
+    ) -> tuple[SessionContents, dict[str, TextId]]:
         """The notes, and the text of each logged one by its key. One that is logged during the read is left out."""
         read = self._context.session
         words = self._context.words
-        logged = {note.key: one.words.text for one in session.logged if (note := one.note(words))}
+        logged = {
+            note.key: one.words.text for one in session.logged if (note := one.load_note(words))
+        }
         if read is None:
-            return Contents(logged_notes(session.logged, words)), logged
+            return SessionContents(load_logged_notes(session.logged, words)), logged
         contents = await read(name)
         now = SESSIONS.of(self._context.state).get(name) or session
-        late = {note.key for note in logged_notes(now.logged[len(session.logged) :], words)}
+        late = {note.key for note in load_logged_notes(now.logged[len(session.logged) :], words)}
         return replace(
             contents, notes=tuple(one for one in contents.notes if one.key not in late)
         ), logged

@@ -9,7 +9,7 @@ from bot.orchestrator.inputs import adoption
 from bot.orchestrator.say.audience import Audience, other_end
 from bot.record.link import Link
 from bot.state import repo_settings
-from bot.state.imports import first_imports
+from bot.state.imports import find_repos_in_first_import
 from bot.vocabulary import IssueId
 from bot.work import plan
 from bot.work.endings import get_end_reason, is_done
@@ -73,7 +73,7 @@ def progress(item: IssueId, audience: Audience) -> Progress:
 
 def linked_masters(item: IssueId, audience: Audience) -> dict[IssueId, Link]:
     """The master issues linked to ``item``, each with one of its links; a link from ``item`` is preferred."""
-    masters = repo_settings.masters(audience.state)
+    masters = repo_settings.find_master_issues(audience.state)
     links = sorted(audience.shown(item), key=lambda link: link.source == item)
     found = {other_end(link, item): link for link in links}
     return {one: found[one] for one in sorted(masters & found.keys()) if audience.state_of(one)}
@@ -93,7 +93,7 @@ def _marks_of(master: IssueId, audience: Audience) -> Iterator[Mark]:
 
 def importing(audience: Audience) -> bool:
     """Whether a repository that the readers know is being read for the first time."""
-    return any(map(audience.may_name, first_imports(audience.state)))
+    return any(map(audience.may_name, find_repos_in_first_import(audience.state)))
 
 
 def watched(item: IssueId, audience: Audience) -> Iterable[IssueId]:
@@ -106,9 +106,9 @@ def watched(item: IssueId, audience: Audience) -> Iterable[IssueId]:
     proposes = (
         audience.open(item)
         and home.installation is not None
-        and item in repo_settings.masters(state)
+        and item in repo_settings.find_master_issues(state)
         and adoption.adopted(item.repo, state)
-        and repo_settings.proposes_updates(state, home.snapshot)
+        and repo_settings.should_propose_updates(state, home.snapshot)
     )
     linked = linked_masters(item, audience) if proposes else ()
     if not importing(audience):

@@ -12,7 +12,7 @@ from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
 from bot.orchestrator.runtime.library import Paper, Query, ServiceUnavailable, words
 from bot.record.draft import CrewFault, PapersChecked, Purpose, SyncOutcome
 from bot.record.text import Place, Span, salted
-from bot.state.feature_tables.silence import silent_until
+from bot.state.feature_tables.silence import get_silence_end
 from bot.text.section import without_sections
 from bot.vocabulary import DraftId, IssueId, Visibility
 
@@ -77,7 +77,7 @@ class PapersWriter(DraftWriter):
             return SyncOutcome.WAITING
         if made.empty and not written:
             return SyncOutcome.EMPTY
-        muted = silent_until(item, context.state) > context.now
+        muted = get_silence_end(item, context.state) > context.now
         return SyncOutcome.MUTED if muted else SyncOutcome.PROPOSED
 
     async def _written(self, item: IssueId) -> tuple[str | None, ...]:

@@ -14,10 +14,15 @@ from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.plan_order import is_pull
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, PinnedPull, Stage
-from bot.state.feature_tables.runs import Blame, blame_failure, failed_runs, needs_person_to_rerun
-from bot.state.feature_tables.standing_back import stands_back
-from bot.state.views import ref_of
+from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeStage, PinnedPull
+from bot.state.feature_tables.runs import (
+    Blame,
+    blame_failure,
+    list_failed_head_runs,
+    needs_person_to_rerun,
+)
+from bot.state.feature_tables.standing_back import is_standing_back
+from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, IssueRef, Language
 
@@ -43,7 +48,7 @@ async def list_for_terminal(caller: Caller, asked: ListMerge) -> MergeList:
     listing = Listing({}, ())
     if not asked.only_request:
         listing = await fetch_listing(item, audience, caller.ports.github.send)
-    command = f'ecos plan "{ref_of(audience.state, item)}"'
+    command = f'ecos plan "{get_issue_ref(audience.state, item)}"'
     return describe_merge(item, listing, audience, Language.ENGLISH, command)
 
 
@@ -92,13 +97,13 @@ def describe_merge(
         if audience.readable(caveat.item)
     ]
     return MergeList(
-        item=str(ref_of(state, item)),
+        item=str(get_issue_ref(state, item)),
         is_on=state.policy.merge,
         is_laptop=bool(state.app and state.app.as_user),
         pulls=tuple(_make_row(pinned, audience) for pinned in listing.pin()),
         left_out=tuple(left_out),
         request=tuple(requested),
-        is_running=bool(request and request.waiting) or is_under_way(item, state),
+        is_running=bool(request and request.waiting_pulls) or is_under_way(item, state),
         warnings=tuple(warnings),
         is_merged=listing.is_merged,
     )
@@ -117,11 +122,11 @@ async def request_merge(
     send: Send = calls.ports.github.send
     if not state.policy.merge:
         raise UserMistake(OFF)
-    if stands_back(state):
+    if is_standing_back(state):
         raise UserMistake(STANDS_BACK)
     listing = await fetch_listing(item, audience, send)
     current = {
-        Shown(str(ref_of(state, pinned.pull)), pinned.head, pinned.base): pinned
+        Shown(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
         for pinned in listing.pin()
     }
     if changed := [shown.item for shown in asked.pulls if shown not in current]:
@@ -169,8 +174,8 @@ def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str
 def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str) -> str:
     say = TEXTS[language]
     state = audience.state
-    if pinned.stage is Stage.WAITING:
-        for run in failed_runs(pinned.pull, state):
+    if pinned.stage is MergeStage.WAITING:
+        for run in list_failed_head_runs(pinned.pull, state):
             if blame_failure(run) is Blame.DEPENDENCY_MERGED and needs_person_to_rerun(run):
                 repository = state.repositories[pinned.pull.repo].snapshot.name
                 address = Markdown(f"{audience.pages}/{repository}/{run.page}")

@@ -27,18 +27,18 @@ from bot.record import codec
 from bot.record.payload import Erased
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
 from bot.record.text import Span, Text
-from bot.state.feature_tables.claims import TERMINAL
+from bot.state.feature_tables.claims import TERMINAL_HOLDER
 from bot.state.feature_tables.sessions import (
     SESSIONS,
-    Logged,
+    LoggedNote,
+    RestoreSource,
     Session,
-    Source,
-    instant_in,
-    last_opened,
-    sessions_at,
-    task_name,
+    find_last_opened_session,
+    list_item_sessions,
+    normalize_task_name,
+    parse_iso_time,
 )
-from bot.state.reach import find_out_of_reach
+from bot.state.reach import find_unreachable_repos
 from bot.vocabulary import Instant, Permission, TextId
 
 LISTED = 200
@@ -56,7 +56,7 @@ class SessionTools:
         new = self._new_id()
         running = 1 + len(self._sessions.standings(new))
         too_few = f"{asked.replicas} replicas were asked for, and this ecos has {running}"
-        joins = any(one.closed is None for _, one in sessions_at(item, caller.state))
+        joins = any(one.closed is None for _, one in list_item_sessions(item, caller.state))
         if asked.replicas > running and not joins:
             raise UserMistake(
                 f"{too_few}: leave the number out, or start a group with `ecos orchestrate`"
@@ -105,7 +105,7 @@ class SessionTools:
             text = self._calls.text(words, session.item)
             span = Span(text.id, 0, len(words))
             await commit_call(self._calls, replace(call, note_kind=kind, words=span), text)
-            note = Logged(by, caller.ports.now(), kind, span).note(lambda _: words)
+            note = LoggedNote(by, caller.ports.now(), kind, span).load_note(lambda _: words)
             assert note is not None
         else:
             note = await self._sessions.note(name, by, kind, words)
@@ -144,7 +144,9 @@ class SessionTools:
     async def restore(self, caller: Caller, asked: tools.SessionRestore) -> tools.SessionReport:
         (name, session, at) = _then(caller, asked.session, asked.timestamp)
         new = self._new_id()
-        call = replace(_call(caller, name, SessionVerb.OPEN), session=new, source=Source(name, at))
+        call = replace(
+            _call(caller, name, SessionVerb.OPEN), session=new, source=RestoreSource(name, at)
+        )
         then = await self._sessions.contents(name, at)
         now = await self._sessions.contents(name)
 
@@ -163,7 +165,7 @@ class SessionTools:
 
     async def erase(self, caller: Caller, asked: tools.SessionErase) -> tools.SessionOutcome:
         if caller.grant == OPERATOR:  # `ecos erase` also erases what is out of reach
-            repos = caller.sees | find_out_of_reach(caller.state)
+            repos = caller.sees | find_unreachable_repos(caller.state)
             caller = dataclasses.replace(caller, sees=repos, works=repos)
         call = _call(caller, asked.session, SessionVerb.ERASE)
         what = asked.note.strip().lower()
@@ -236,7 +238,7 @@ async def commit_call(calls: Calls, call: SessionCalled, *texts: Text) -> None:
 def _meant(caller: Caller, words: str) -> list[tuple[SessionId, Session]]:
     """At least one. Raises UserMistake, the same for a hidden session as for one that does not exist."""
     if re.search("[#/]", words):
-        if found := sessions_at(item := caller.item(words), caller.state):
+        if found := list_item_sessions(item := caller.item(words), caller.state):
             return found
         raise UserMistake(f"{caller.name(item)} has no session: create one first")
     session = SESSIONS.of(caller.state).get(name := SessionId(words.strip().lower()))
@@ -254,10 +256,10 @@ def _named(caller: Caller, words: str) -> tuple[SessionId, Session]:
 def _then(caller: Caller, words: str, time: str) -> tuple[SessionId, Session, Instant]:
     """Of the sessions of an issue, the last one that had been opened by then. A time to come means now."""
     found = _meant(caller, words)
-    instant = instant_in(time)
+    instant = parse_iso_time(time)
     if instant is None:
         raise UserMistake(f"{quoted(time)} is no time: write 2025-11-05T20:00:00Z")
-    if then := last_opened(found, at := min(instant, caller.ports.now())):
+    if then := find_last_opened_session(found, at := min(instant, caller.ports.now())):
         return *then, at
     first = timestamp(min(one.opened for _, one in found))
     raise UserMistake(f"the session was opened at {first}: give a later time")
@@ -275,11 +277,13 @@ async def _erase(
     """``what``: a key of ``WHOLE``, or the id of a note, which goes from all sessions. Returns a message."""
     contents = await sessions.contents(call.session)
     notes = {one for one in contents.notes if what in ("all", one.id)}
-    tasks = {task_name(one.text) for one in notes if one.kind in TASK_KINDS}
+    tasks = {normalize_task_name(one.text) for one in notes if one.kind in TASK_KINDS}
     notes |= {
-        one for one in contents.notes if one.kind in TASK_KINDS and task_name(one.text) in tasks
+        one
+        for one in contents.notes
+        if one.kind in TASK_KINDS and normalize_task_name(one.text) in tasks
     }
-    every = dict(sessions_at(call.item, caller.state))
+    every = dict(list_item_sessions(call.item, caller.state))
     await _check_erasure(caller, call, what, notes, every)
     meant = _with_copies(call.session, every) if what in WHOLE else {*every}
     kept = {one.words.text for name in every.keys() - meant for one in every[name].logged}
@@ -287,7 +291,7 @@ async def _erase(
     changed = []
     shared = False
     texts = {
-        name: {one.words.text for one in every[name].logged if one.note(caller.words) in notes}
+        name: {one.words.text for one in every[name].logged if one.load_note(caller.words) in notes}
         for name in meant
     }
     for name in sorted(meant):
@@ -331,12 +335,14 @@ async def _check_erasure(
                 f"session {call.session} has no note {quoted(what)}: give a note's id"
             )
         logged = (one for session in every.values() for one in session.logged)
-        if any(one.words.start and one.note(caller.words) in notes for one in logged):
+        if any(one.words.start and one.load_note(caller.words) in notes for one in logged):
             raise UserMistake(
                 "this note was written on GitHub: delete its comment, or give the comment's address to "
                 "`ecos erase`; both erase all notes of that comment"
             )
-    if caller.holder != TERMINAL and (what in WHOLE or {one.by for one in notes} != {str(call.by)}):
+    if caller.holder != TERMINAL_HOLDER and (
+        what in WHOLE or {one.by for one in notes} != {str(call.by)}
+    ):
         roles = await caller.access.roles(caller.grant, [call.item.repo])
         if not roles[call.item.repo].covers(Permission.MAINTAIN):
             raise UserMistake(

@@ -13,11 +13,11 @@ from bot.messaging.events.formats import timestamp
 from bot.record.session import TASK_KINDS, Note, NoteKind, SessionId, Strategy
 from bot.state.feature_tables.sessions import (
     SESSIONS,
-    Contents,
     Session,
-    board,
-    sessions_at,
-    task_name,
+    SessionContents,
+    build_task_board,
+    list_item_sessions,
+    normalize_task_name,
 )
 from bot.vocabulary import Instant, IssueId
 
@@ -33,7 +33,7 @@ def head(caller: Caller, name: SessionId, session: Session) -> SessionHead:
         "status": "open" if session.closed is None else "closed",
         "sync_strategy": session.strategy.value,
         "opened": timestamp(session.opened),
-        "ends": timestamp(session.ends),
+        "ends": timestamp(session.ends_at),
     }
 
 
@@ -43,9 +43,9 @@ def entry(note: Note) -> JsonObject:
     return {"id": note.id, **passage.row(), "at": timestamp(note.at)}
 
 
-def body(contents: Contents, joined: list[str], present: set[str], size: int) -> JsonObject:
+def body(contents: SessionContents, joined: list[str], present: set[str], size: int) -> JsonObject:
     """In each list, what matters least is last. What cannot fit into ``size`` is left out already."""
-    tasks = sorted(board(contents.notes), key=lambda one: one.kind is NoteKind.DONE)
+    tasks = sorted(build_task_board(contents.notes), key=lambda one: one.kind is NoteKind.DONE)
     names = dict.fromkeys((*joined, *(one.by for one in contents.notes), *sorted(present)))
     notes = {
         f"{kind}s": [one for one in reversed(contents.notes) if one.kind is kind]
@@ -73,13 +73,16 @@ async def nearest(
 ) -> JsonObject:
     """The sessions of the first of ``items``. Plain notes and finished tasks are last, so they are left out first."""
     having = {session.item for session in SESSIONS.of(caller.state).values()}
-    near = [sessions_at(item, caller.state)[0] for item in items if item in having]
+    near = [list_item_sessions(item, caller.state)[0] for item in items if item in having]
     each = list[tuple[str, Note]]()
     left_out["sessions"] = len(near[NEAREST:])
     try:
         for name, _ in near[:NEAREST]:
             notes = (await sessions.contents(name)).notes
-            shown = (*board(notes), *(note for note in notes[::-1] if note.kind not in TASK_KINDS))
+            shown = (
+                *build_task_board(notes),
+                *(note for note in notes[::-1] if note.kind not in TASK_KINDS),
+            )
             each += ((name, note) for note in shown)
     except Outage:
         left_out["session_documents"] = "ecos cannot read them at present"
@@ -94,8 +97,10 @@ async def nearest(
 
 def task_before(text: str, notes: Iterable[Note]) -> str:
     """So that the writer notices a mistyped task, or one that another works on."""
-    name = task_name(text)
-    same = [one for one in notes if one.kind in TASK_KINDS and task_name(one.text) == name]
+    name = normalize_task_name(text)
+    same = [
+        one for one in notes if one.kind in TASK_KINDS and normalize_task_name(one.text) == name
+    ]
     return f" The task was {max(same).kind}, by {max(same).by}." if same else " This is a new task."
 
 
@@ -124,7 +129,7 @@ def sync(name: SessionId, session: Session, sessions: Sessions) -> JsonObject:
     return {"meaning": meaning, "replicas": replicas}
 
 
-def since(session: Session, at: Instant, then: Contents, now: Contents) -> str:
+def since(session: Session, at: Instant, then: SessionContents, now: SessionContents) -> str:
     new = sorted({*now.notes}.difference(then.notes))
     kinds = Counter("task change" if one.kind in TASK_KINDS else one.kind for one in new)
     counts = (f"{count:,} {kind}{'s' * (count > 1)}" for kind, count in kinds.items())

@@ -13,7 +13,7 @@ from bot.features.sessions.yjs.ranges import Ranges
 from bot.features.sessions.yjs.update import UNCHANGED, Insertion, Update
 from bot.frozen import dataclass
 from bot.record.session import Note
-from bot.state.feature_tables.sessions import NOTE_SIZE
+from bot.state.feature_tables.sessions import MAX_NOTE_CHARACTERS
 from bot.vocabulary import Duration, Instant
 
 AHEAD = Duration(300_000)
@@ -72,8 +72,8 @@ def _check_note(one: Insertion, name: str, now: Instant) -> None:
         raise UserMistake(f"write in your own name: `by` is {name}, and keys begin with {name}/")
     if not _KEY.fullmatch(rest):
         raise UserMistake(f"a key is {name}/ and up to 64 letters, digits, '.', ':', '-' and '_'")
-    if note and (not note.text.strip() or len(note.text) > NOTE_SIZE):
-        raise UserMistake(f"a note has 1 to {NOTE_SIZE:,} characters")
+    if note and (not note.text.strip() or len(note.text) > MAX_NOTE_CHARACTERS):
+        raise UserMistake(f"a note has 1 to {MAX_NOTE_CHARACTERS:,} characters")
     if note and note.at > now + AHEAD:
         raise UserMistake("`at` is in the future: use Date.now(), and check your clock")
 

@@ -11,7 +11,7 @@ from bot.features.sessions.yjs.binary import Reader, pack
 from bot.features.sessions.yjs.ranges import Ranges
 from bot.features.sessions.yjs.update import NOTES, PAD, Id, Insertion, Update, decode, encode
 from bot.record.session import Erasure, Note
-from bot.state.feature_tables.sessions import Logged
+from bot.state.feature_tables.sessions import LoggedNote
 from bot.vocabulary import TextId
 
 RESERVED = range(2**32, 2**33)
@@ -86,9 +86,11 @@ class Document:
                 while waiting and waiting[0][0] < self.clocks[client]:
                     due.append(heappop(waiting)[1])
 
-    def add_logged(self, logged: Sequence[Logged], words: Callable[[TextId], str | None]) -> None:
+    def add_logged(
+        self, logged: Sequence[LoggedNote], words: Callable[[TextId], str | None]
+    ) -> None:
         for clock in range(self.clocks.get(LOG, 0), len(logged)):
-            note = logged[clock].note(words)
+            note = logged[clock].load_note(words)
             key = note.key if note else f"/{clock}"
             self.add(encode(Update((Insertion(LOG, clock, 1, note, key),))))
 

@@ -26,7 +26,7 @@ from bot.features.sessions.yjs.service import SIZE, Sessions
 from bot.features.sessions.yjs.update import UNCHANGED, decode
 from bot.features.sessions.yjs.warnings import warnings
 from bot.record.session import SessionId
-from bot.state.feature_tables.sessions import MOST_EDITORS, Session
+from bot.state.feature_tables.sessions import MAX_EDITORS_PER_PARTICIPANT, Session
 from bot.system.clock import wall_clock
 
 CURSOR_SIZE = 4_000
@@ -166,8 +166,10 @@ class Editor:
         session, barred = await self._rights.check()
         if barred or not (new := unowned(clients, session) - self._unknown):
             return session, barred
-        if len(self._unknown | new) > MOST_EDITORS:
-            raise UserMistake(f"an agent has at most {MOST_EDITORS:,} client ids in a session")
+        if len(self._unknown | new) > MAX_EDITORS_PER_PARTICIPANT:
+            raise UserMistake(
+                f"an agent has at most {MAX_EDITORS_PER_PARTICIPANT:,} client ids in a session"
+            )
         try:
             await self._rights.register(new)
         except Outage:
@@ -242,7 +244,7 @@ def unowned(clients: Collection[int], session: Session) -> set[int]:
 def _cursors(reader: Reader, name: str) -> list[Cursor]:
     """Each state gets ``by``, the agent's name."""
     found = []
-    for _ in range(min(reader.number(), MOST_EDITORS)):
+    for _ in range(min(reader.number(), MAX_EDITORS_PER_PARTICIPANT)):
         client = reader.number()
         counter = reader.number()
         text = reader.string()

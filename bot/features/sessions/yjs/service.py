@@ -19,7 +19,12 @@ from bot.features.sessions.yjs.update import Insertion, Update, encode
 from bot.messaging.peers import Peers
 from bot.record.payload import Erased, Payload
 from bot.record.session import TASK_KINDS, Erasure, Note, NoteKind, SessionId, Strategy
-from bot.state.feature_tables.sessions import SESSIONS, Contents, logged_notes, task_name
+from bot.state.feature_tables.sessions import (
+    SESSIONS,
+    SessionContents,
+    load_logged_notes,
+    normalize_task_name,
+)
 from bot.state.model import State
 from bot.system.notifier import Notifier
 from bot.vocabulary import Instant, TextId
@@ -84,14 +89,14 @@ class Sessions:
             self.fault = None
             await self._changed.wait(seen, 5.0)
 
-    async def contents(self, name: SessionId, until: Instant | None = None) -> Contents:
+    async def contents(self, name: SessionId, until: Instant | None = None) -> SessionContents:
         """The contents, with other replicas' edits if they answer at once. ``until``: as of that time."""
         session = SESSIONS.of(self._state()).get(name)
         if session is None:
-            return Contents()
+            return SessionContents()
         logged = [one for one in session.logged if until is None or one.at <= until]
         if session.strategy is Strategy.STRONG:
-            return Contents(logged_notes(logged, self._words))
+            return SessionContents(load_logged_notes(logged, self._words))
         await self.documents.follow()
         if self.gossip is not None:
             await self.gossip.settle(name)
@@ -106,7 +111,7 @@ class Sessions:
                 if nth % PAGE == 0 or len(edit.update) > 1_000:
                     await asyncio.sleep(0)
         notes = sorted(document.notes, key=attrgetter(*Note.__match_args__))
-        return Contents(tuple(notes), document.pad, self.filled(name), unheard)
+        return SessionContents(tuple(notes), document.pad, self.filled(name), unheard)
 
     async def notes(self, name: SessionId) -> Collection[Note]:
         """The notes that this replica has, in any order."""
@@ -147,7 +152,11 @@ class Sessions:
         # The new status of a task must win over the known ones, even over one from a clock that is ahead.
         if kind in TASK_KINDS:
             later = (one for one in document.notes if one.at >= at and one.kind in TASK_KINDS)
-            times = (one.at + 1 for one in later if task_name(one.text) == task_name(text))
+            times = (
+                one.at + 1
+                for one in later
+                if normalize_task_name(one.text) == normalize_task_name(text)
+            )
             at = Instant(max(times, default=at))
         note = Note(at, f"{by}/{client:x}-{clock:06}", by, kind, text)
         self.write(name, by, Update((Insertion(client, clock, 1, note, note.key),)))

@@ -17,17 +17,19 @@ MISSING = (
 
 
 def warnings(session: Session, filled: float, now: Instant) -> Iterator[str]:
-    if now >= session.ends - limits.WARNED_FOR:
+    if now >= session.ends_at - limits.SESSION_WARNING_LEAD_TIME:
         end = "closes" if session.closed is None else "is deleted"
-        yield f"This session {end} on {timestamp(session.ends)[:10]}. To go on, restore it as a new one."
+        yield f"This session {end} on {timestamp(session.ends_at)[:10]}. To go on, restore it as a new one."
     editors = max((len(one.editors) for one in session.participants), default=0)
     shares = {
         "its size": filled,
-        f"{limits.MOST_LOGGED:,} notes in the log": len(session.logged) / limits.MOST_LOGGED,
-        f"{limits.MOST_PARTICIPANTS} participants": len(session.participants)
-        / limits.MOST_PARTICIPANTS,
-        f"{limits.MOST_EDITORS:,} Yjs clients for one agent": editors / limits.MOST_EDITORS,
+        f"{limits.MAX_LOGGED_NOTES:,} notes in the log": len(session.logged)
+        / limits.MAX_LOGGED_NOTES,
+        f"{limits.MAX_SESSION_PARTICIPANTS} participants": len(session.participants)
+        / limits.MAX_SESSION_PARTICIPANTS,
+        f"{limits.MAX_EDITORS_PER_PARTICIPANT:,} Yjs clients for one agent": editors
+        / limits.MAX_EDITORS_PER_PARTICIPANT,
     }
     for what, share in shares.items():
-        if share >= limits.WARNING_SHARE and session.closed is None:
+        if share >= limits.LIMIT_WARNING_FRACTION and session.closed is None:
             yield f"This session has used {int(100 * share)} % of {what}. Close it soon, and create another."

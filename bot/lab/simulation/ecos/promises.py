@@ -22,7 +22,7 @@ from bot.record.entry import Committed
 from bot.record.payload import Attempting, Decided, Done, Payload, Received, cause_of
 from bot.record.text import Words
 from bot.state.model import State
-from bot.state.snapshot import state_hash
+from bot.state.snapshot import compute_state_hash
 from bot.vocabulary import Index
 
 
@@ -57,7 +57,7 @@ def differing(states: Mapping[NodeId, State]) -> Iterator[Violation]:
     """P5: replicas that have applied the same entries have the same state."""
     hashes: dict[Index, tuple[NodeId, str]] = {}
     for name, state in states.items():
-        mine = state_hash(state)
+        mine = compute_state_hash(state)
         other, known = hashes.setdefault(state.applied, (name, mine))
         if known != mine:
             yield Violation("P5", f"{name} and {other} differ at {state.applied}")

@@ -8,7 +8,7 @@ import pytest
 from bot.features.claims.teams.model import ProfileChange
 from bot.features.claims.tools.arguments import Ask, Claim, Done, Inbox, Next, Release
 from bot.lab.sandbox import acts
-from bot.state.feature_tables.repairs import MOST_REPAIRS, REPAIRS
+from bot.state.feature_tables.repairs import MAX_FAILED_REPAIRS, REPAIRS
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import AGENTS, MINUTE
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, OPENING, PULL, WAZAA, Shift
@@ -75,11 +75,11 @@ def test_done_answers_a_failure_but_not_one_that_came_later(shift: Shift) -> Non
 
 def test_after_three_repairs_a_person_must_ask(shift: Shift) -> None:
     given = []
-    for _ in range(MOST_REPAIRS + 1):
+    for _ in range(MAX_FAILED_REPAIRS + 1):
         shift.fail()
         given.append(shift.repairs())
         shift.push()
-    assert given == [*[FAILED] * MOST_REPAIRS, []]
+    assert given == [*[FAILED] * MAX_FAILED_REPAIRS, []]
     assert not brief(shift)
     shift.fail()
     assert "still needs work after 3 repairs" in brief(shift)[0]
@@ -92,7 +92,7 @@ def test_after_three_repairs_a_person_must_ask(shift: Shift) -> None:
 
 
 def test_repairs_after_which_ci_passed_do_not_count(shift: Shift) -> None:
-    for _ in range(MOST_REPAIRS + 1):
+    for _ in range(MAX_FAILED_REPAIRS + 1):
         shift.fail()
         assert shift.repairs() == FAILED
         shift.push()
@@ -105,11 +105,11 @@ def test_an_answered_request_leaves_three_repairs_for_a_failure(shift: Shift) ->
     assert shift.repairs() == ASKED
     shift.settle()
     given = []
-    for _ in range(MOST_REPAIRS + 1):
+    for _ in range(MAX_FAILED_REPAIRS + 1):
         shift.push()
         shift.fail()
         given.append(shift.repairs())
-    assert given == [*[FAILED] * MOST_REPAIRS, []]
+    assert given == [*[FAILED] * MAX_FAILED_REPAIRS, []]
 
 
 @pytest.mark.parametrize("end", ["approval", "dismissal", "push", None])
@@ -178,7 +178,7 @@ def test_a_repair_that_is_given_back_or_expires_goes_on(shift: Shift, released: 
 def test_a_question_uses_up_no_repair_and_its_answer_goes_to_the_asker(shift: Shift) -> None:
     shift.open("anna", "WAZAA", "New work")
     shift.fail()
-    for nth in range(MOST_REPAIRS):
+    for nth in range(MAX_FAILED_REPAIRS):
         assert shift.call("ada", Ask(ISSUE, f"Is test {nth} flaky?", shift.next()["token"]))["ok"]
         shift.settle()
         shift.says("tom", ISSUE, "No.")

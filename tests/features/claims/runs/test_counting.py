@@ -7,7 +7,7 @@ from bot.features.claims.repairs.facts import ConflictSeen
 from bot.features.claims.tools.arguments import Ask
 from bot.lab.sandbox import acts
 from bot.record.clients import Ending
-from bot.state.feature_tables.attempts import MOST_TURNS
+from bot.state.feature_tables.attempts import MAX_REPAIR_TURNS
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness
 from tests.features.claims.test_holds import brief
@@ -52,7 +52,7 @@ class Repairs(RunHarness):
         return most
 
     def use_up_repairs(self, **how):
-        assert self.count_repairs(lambda: self.report("failure"), **how) == MOST_TURNS
+        assert self.count_repairs(lambda: self.report("failure"), **how) == MAX_REPAIR_TURNS
         assert self.need == "turns"
 
     @property
@@ -71,14 +71,14 @@ def test_resolved_conflicts_do_not_count(run):
 
 
 def test_a_conflict_that_comes_back_without_a_new_commit_counts(run):
-    assert run.count_repairs(run.conflict, pushes=False) == MOST_TURNS
+    assert run.count_repairs(run.conflict, pushes=False) == MAX_REPAIR_TURNS
 
 
 def test_a_resolved_conflict_excuses_no_other_repair(run):
     run.report("failure")
     assert run.repair()
     assert run.count_repairs(run.conflict, most=2) == 2
-    assert run.count_repairs(lambda: run.report("failure")) == MOST_TURNS - 1
+    assert run.count_repairs(lambda: run.report("failure")) == MAX_REPAIR_TURNS - 1
 
 
 def test_a_success_is_counted_even_if_the_next_failure_comes_with_it(run):
@@ -97,7 +97,7 @@ def test_answered_requests_do_not_count(run):
 
 def test_repairs_that_break_off_count(run):
     run.says("anna", PULL, "/ecos repair rename it")
-    assert run.count_repairs(lambda: None, broke_off=True) == MOST_TURNS
+    assert run.count_repairs(lambda: None, broke_off=True) == MAX_REPAIR_TURNS
 
 
 @pytest.mark.parametrize("by_review", [True, False])
@@ -110,7 +110,7 @@ def test_the_requests_of_an_agent_always_count(run, by_review):
             run.say("renobot", PULL, "/ecos repair once more")
         run.settle()
 
-    assert run.count_repairs(request) == MOST_TURNS
+    assert run.count_repairs(request) == MAX_REPAIR_TURNS
 
 
 def test_a_quick_check_that_passes_does_not_excuse_a_slow_one(run):
@@ -118,7 +118,7 @@ def test_a_quick_check_that_passes_does_not_excuse_a_slow_one(run):
         run.report("success", "lint")
         run.report("failure")
 
-    assert run.count_repairs(report_both) == MOST_TURNS
+    assert run.count_repairs(report_both) == MAX_REPAIR_TURNS
 
 
 def test_green_checks_reset_the_count_but_not_for_ever(run):
@@ -126,7 +126,7 @@ def test_green_checks_reset_the_count_but_not_for_ever(run):
         run.report("success")
         run.report("failure")
 
-    assert run.count_repairs(pass_then_fail, most=20) == MOST_RESETS + MOST_TURNS
+    assert run.count_repairs(pass_then_fail, most=20) == MOST_RESETS + MAX_REPAIR_TURNS
 
 
 @pytest.mark.parametrize("place", ["pull request", "issue", "terminal", "review", "answer"])
@@ -213,7 +213,7 @@ def test_the_hold_ends_when_the_base_is_fixed(run):
         run.act(acts.EndWorkflow("anna", WAZAA, "build", "failure", NUMBER))
         run.settle()
 
-    assert run.count_repairs(fail_workflow) == MOST_TURNS
+    assert run.count_repairs(fail_workflow) == MAX_REPAIR_TURNS
     for result in ("failure", "success"):
         run.act(acts.WriteFile("anna", WAZAA, "base.txt", result))
         run.act(acts.EndWorkflow("anna", WAZAA, "build", result))

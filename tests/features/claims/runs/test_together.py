@@ -13,11 +13,15 @@ from bot.features.claims.runs.joining import map_next_round
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.record.clients import Ending
-from bot.state.feature_tables.attempts import AGENT_RUNS, account_of
+from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
 from bot.state.feature_tables.claims import Holder
-from bot.state.feature_tables.deliveries import DELIVERIES
-from bot.state.feature_tables.holds import open_question
-from bot.state.feature_tables.joint_runs import MEMBERS, list_members, list_needed_pulls
+from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
+from bot.state.feature_tables.holds import find_open_question
+from bot.state.feature_tables.joint_runs import (
+    JOINT_RUN_MEMBERS,
+    list_needed_pulls,
+    list_pull_members,
+)
 from bot.work.status import build_work_for_readers
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import PROFILE
@@ -60,13 +64,16 @@ def test_each_issue_begins_as_soon_as_its_blocker_has_joined(polls):
     job = crew.job()
     assert job.depends_on == (f"gerivdb/{second}",)
     web = crew.join(job)
-    assert list(list_members(crew.id(api), crew.state)) == [crew.id(crew.issue), crew.id(second)]
+    assert list(list_pull_members(crew.id(api), crew.state)) == [
+        crew.id(crew.issue),
+        crew.id(second),
+    ]
     assert list_needed_pulls(crew.id(web), crew.state) == [crew.id(api)]
 
     crew.settle()
     assert crew.standing(third) == "in review"
-    assert account_of(PROFILE, crew.state).opened == 2
-    (delivery,) = DELIVERIES.of(crew.state)[crew.id(third)]
+    assert get_profile_account(PROFILE, crew.state).opened == 2
+    (delivery,) = RUNNER_DELIVERIES.of(crew.state)[crew.id(third)]
     assert (delivery.pull, delivery.is_repair) == (crew.id(web), False)
     assert crew.next().job is None
 
@@ -118,7 +125,7 @@ def test_a_failed_issue_holds_only_what_needs_it():
     assert crew.end(crew.job(), Ending.TESTS_FAILED).asked
     other = crew.add(WEB, crew.issue)
     crew.settle()
-    assert crew.id(second) not in MEMBERS.of(crew.state)
+    assert crew.id(second) not in JOINT_RUN_MEMBERS.of(crew.state)
     assert short(crew.job()) == other
     assert crew.next(2).job is None
 
@@ -261,7 +268,7 @@ def test_tests_that_keep_failing_after_a_changed_dependency_end_in_a_question():
         crew.settle()
         if crew.end(crew.job(), Ending.TESTS_FAILED).asked:
             break
-    assert open_question(crew.id(third), crew.state)
+    assert find_open_question(crew.id(third), crew.state)
 
 
 @both_ways
@@ -289,7 +296,7 @@ def test_a_conflict_with_the_base_starts_one_repair_of_the_joint_pull_request():
 def test_what_was_delivered_is_erased_with_its_issue():
     crew = JointHarness()
     crew.join(crew.job())
-    (delivery,) = DELIVERIES.of(crew.state)[crew.id(crew.issue)]
+    (delivery,) = RUNNER_DELIVERIES.of(crew.state)[crew.id(crew.issue)]
     texts = (delivery.summary, delivery.tests)
     assert all(map(crew.history.text, texts))
     crew.does(acts.DeleteIssue, "anna", crew.issue)
@@ -304,11 +311,16 @@ def test_a_closed_pull_request_holds_its_work_with_one_question(polls):
     assert crew.next().job is None
     crew.settle()
     issues = (crew.issue, second, third, fourth)
-    assert [bool(open_question(crew.id(issue), crew.state)) for issue in issues] == [1, 0, 0, 0]
+    assert [bool(find_open_question(crew.id(issue), crew.state)) for issue in issues] == [
+        1,
+        0,
+        0,
+        0,
+    ]
     assert [*map(crew.standing, issues)] == ["on hold", "on hold", "blocked", "blocked"]
 
     crew.does(acts.ReopenIssue, "anna", closed)
-    assert not open_question(crew.id(crew.issue), crew.state)
+    assert not find_open_question(crew.id(crew.issue), crew.state)
     assert [*map(crew.standing, issues[:3])] == ["in review"] * 3
     assert short(crew.job()) == fourth
 
@@ -334,7 +346,7 @@ def test_the_commit_of_a_killed_runner_has_joined():
     crew.join(crew.job())
     pull = crew.join(crew.job(lasting=300), reports=False)
     crew.wait(15 * MINUTE)
-    assert MEMBERS.of(crew.state)[crew.id(second)].pull == crew.id(pull)
+    assert JOINT_RUN_MEMBERS.of(crew.state)[crew.id(second)].pull == crew.id(pull)
 
 
 def test_a_restarted_runner_gets_its_joint_attempt_back():

@@ -19,7 +19,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import Grant
 from bot.record.snapshots import Actor
 from bot.state.feature_tables import standing_back
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import Permission, RepoName, Visibility
 from tests.cli.living import lived_in, sandbox, settled
 
@@ -144,7 +144,7 @@ async def test_an_installation_that_stands_back_refuses_a_file_at_once(
 ):
     async with open_shop(tmp_path, capfd) as it:
         await it.act(acts.WriteFile, "plan.md", PLAN)
-        monkeypatch.setattr(standing_back, "stands_back", lambda state: True)
+        monkeypatch.setattr(standing_back, "is_standing_back", lambda state: True)
 
         code, said = await it.split("api:plan.md", "--yes")
 
@@ -259,7 +259,9 @@ async def test_a_files_issue_is_a_plan_from_the_start_and_no_new_work_is_no_fail
 
     async def open_and_look(calls, by, file):
         await open_issue(calls, by, file)
-        ordinary_issues.append({*calls.replica.state.items} - masters(calls.replica.state))
+        ordinary_issues.append(
+            {*calls.replica.state.items} - find_master_issues(calls.replica.state)
+        )
 
     monkeypatch.setattr(writing, "_open_issue", open_and_look)
     async with open_shop(tmp_path, capfd) as it:

@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.drafts.split import comment
 from bot.lab.sandbox import acts
-from bot.state.feature_tables.approvals import SETTLING
+from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL
 from bot.vocabulary import Permission
 from tests.features.drafts.split.test_split import HERE, WAZAA, proposed
 
@@ -33,7 +33,7 @@ def test_an_existing_issue_waits_for_a_new_one_until_the_split_is_undone():
     world = split_again_for_the_middle()
     assert f"- [x] D1 `{LAST}` waits for `N1`" in world.proposal().body
     world.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
-    world.wait(SETTLING)
+    world.wait(MIN_TIME_FROM_EDIT_TO_APPROVAL)
     assert "N1: You may not write in the repository of" in world.tell("/ecos approve", by="tom")
 
     assert "now depends on" in world.tell("/ecos approve")

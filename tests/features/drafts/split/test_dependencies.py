@@ -9,7 +9,7 @@ from bot.features.drafts.split.dependency_check import advise_on_dependencies
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import Engine
-from bot.state.feature_tables.approvals import SETTLING
+from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL
 from bot.vocabulary import Permission
 from tests.features.drafts.split.test_split import HERE, WAZAA, World
 from tests.replica.virtual import Course
@@ -49,7 +49,7 @@ def test_the_plans_order_is_linked_where_the_approver_may_write_and_can_be_undon
     world = plan_existing_issues(ORDERED)
     assert list_rows(world) == [(COMPARE, COPY, True), (DELETE, COMPARE, True)]
     world.act(acts.SetRole("anna", WAZAA, "tom", Permission.WRITE))
-    world.wait(SETTLING)
+    world.wait(MIN_TIME_FROM_EDIT_TO_APPROVAL)
 
     assert "D1: You may not write" in world.tell("/ecos approve", by="tom")
     assert list_linked(world) == set()

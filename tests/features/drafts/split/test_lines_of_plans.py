@@ -4,7 +4,7 @@ import pytest
 
 from bot.crews.proposal import TITLE_LIMIT
 from bot.features.drafts.split import comment
-from bot.state.repo_settings import masters_in_order
+from bot.state.repo_settings import list_masters_in_order
 from tests.features.drafts.split.test_split import HERE, proposed
 from tests.features.drafts.test_lines import Plan
 from tests.features.polling.harness import PollingHarness
@@ -99,7 +99,7 @@ def test_an_approval_makes_a_plan_a_master_issue_and_its_undoing_names_the_issue
     assert "/ecos track" not in world.tell("/ecos approve", where=plan)
     world.tell("/ecos undo split", where=plan)
     said = "\n".join(world.said(plan))
-    assert world.id(plan) in masters_in_order(world.state)
+    assert world.id(plan) in list_masters_in_order(world.state)
     assert "issues/36)) that nobody has touched. A reply in" in said
 
 

@@ -12,7 +12,7 @@ from bot.features.drafts.split.inheritance import inherit_needs
 from bot.record.draft import Engine
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
-from bot.state.repo_settings import masters
+from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import FactId
 from tests.features.drafts.split.test_split import BODY, FIRST, HERE, World, answered, proposed
 
@@ -79,12 +79,12 @@ def test_an_approval_on_the_terminal_tracks_the_plan_and_names_no_login():
     world = World()
     plan = world.open("anna", "WAZAA", "Speed", "- [ ] Load tests")
     world.tell("/ecos split", where=plan)
-    assert world.id(plan) not in masters(world.state)
+    assert world.id(plan) not in find_master_issues(world.state)
 
     world.propose(Received(OperatorSpoke("Familyname", ("approve",))), "terminal:1")
     world.flow()
 
-    assert world.id(plan) in masters(world.state)
+    assert world.id(plan) in find_master_issues(world.state)
     assert any("0 of 1 done" in said.body for said in world.own_comments(plan))
     issue = world.written(world.filed()[0].at)
     assert "approved by operator." in world.text(issue)

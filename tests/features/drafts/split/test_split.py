@@ -16,7 +16,7 @@ from bot.lab.sandbox.model.records import Comment, Issue
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.draft import CrewFault, Engine
 from bot.record.policy import Policy
-from bot.state.feature_tables.approvals import SETTLING, approval_of
+from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL, find_current_approval
 from bot.vocabulary import Duration, FactId, Language, Permission, RepoName, Visibility
 from bot.work.plan import compute_progress
 from bot.work.reasons import Status
@@ -131,7 +131,7 @@ def test_without_a_model_each_open_line_becomes_one_piece_of_work_with_its_issue
     } <= world.links()
     new = world.id("FLUENCE#21")
     assert {"skill:rust", "agent-ready", "blocked"} == {*world.labels("FLUENCE#21")}
-    assert approval_of(new, world.state) is not None
+    assert find_current_approval(new, world.state) is not None
     assert policy_barrier(new, world.state) is None
     assert build_work_for_readers(world.state, None).get_status(new) is Status.BLOCKED
     assert world.counts() == (5, 2)
@@ -228,7 +228,7 @@ def test_the_approver_must_have_seen_this_version_and_may_write_in_each_reposito
     assert "N1: You may not write in its repository" in reply
     assert "Somebody else edited it" in reply
 
-    world.wait(SETTLING)
+    world.wait(MIN_TIME_FROM_EDIT_TO_APPROVAL)
     world.change(("[x] N1", "[ ] N1"), by="tom")
     world.tell("/ecos approve", by="tom")
     assert [one.at.repo for one in world.filed()] == [world.id(HERE).repo] * 2
@@ -318,7 +318,7 @@ def test_on_a_laptop_with_the_users_token_a_split_is_edited_filed_and_undone() -
     first, second = laptop.id("WAZAA#32"), laptop.id("WAZAA#33")
     work = build_work_for_readers(laptop.state, None)
     assert (work.get_status(first), work.get_status(second)) == (Status.READY, Status.BLOCKED)
-    assert approval_of(first, laptop.state)
+    assert find_current_approval(first, laptop.state)
     assert [laptop.state.items[one].author.bot for one in (first, second)] == [True, True]
     assert len(compute_progress(laptop.id(HERE), work).tasks) == 2
 
@@ -373,7 +373,7 @@ def test_each_issue_is_filed_once_with_its_links_whenever_ecos_dies() -> None:
         assert [one.title for one in world.filed()] == [one.title for one in calm.filed()]
         assert world.links() == calm.links()
         assert sum("is filed as" in one for one in world.said(HERE)) == 1
-        assert all(approval_of(one.at, world.state) for one in world.filed())
+        assert all(find_current_approval(one.at, world.state) for one in world.filed())
 
 
 @long

@@ -21,11 +21,11 @@ from bot.orchestrator.say.wording import minute
 from bot.record.action import Action, Aspect, Refresh
 from bot.record.clients import Ending
 from bot.record.inbound import Inbound
-from bot.state.events import state_of
-from bot.state.feature_tables.attempts import AGENT_RUNS, Attempt
-from bot.state.kept import Kept
+from bot.state.events import get_item_state
+from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
+from bot.state.kept import MaintainedAspect
 from bot.state.model import State
-from bot.state.pending import is_ahead
+from bot.state.pending import is_beyond_clock_skew
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Instant, IssueId, ItemState
 
@@ -51,7 +51,7 @@ def comment(item: IssueId, audience: Audience) -> str | None:
     )
 
 
-def _row(attempt: Attempt, audience: Audience) -> Markdown:
+def _row(attempt: AgentAttempt, audience: Audience) -> Markdown:
     minutes, seconds = divmod(round(attempt.time / 1000), 60)
     return TEXTS[audience.language].attempt(
         number=attempt.number,
@@ -68,10 +68,10 @@ def _due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[A
     """A sweep leaves the comments of closed issues as they are, unless they must go: there may be thousands."""
     state = changes.after
     runs = AGENT_RUNS.of(state)
-    items = {*AGENT_RUNS.changed(changes.before, state)}
+    items = {*AGENT_RUNS.find_changed_keys(changes.before, state)}
     for item in changes.again:
         goes = (item, RUN_COMMENT) in state.own and not adopted(item.repo, state)
-        if goes or (item in runs and state_of(state, item) is ItemState.OPEN):
+        if goes or (item in runs and get_item_state(state, item) is ItemState.OPEN):
             items.add(item)
     yield from (Refresh(item, RUN_COMMENT) for item in sorted(items) if item in state.items)
 
@@ -95,7 +95,10 @@ def _rested(action: Refresh, context: Context) -> Instant:
         elif last.ending is not Ending.PULL_REQUEST and run.need is None:
             waits.append((last.ended, gap))
     return Instant(
-        max((at + wait for at, wait in waits if not is_ahead(at, context.now)), default=0)
+        max(
+            (at + wait for at, wait in waits if not is_beyond_clock_skew(at, context.now)),
+            default=0,
+        )
     )
 
 
@@ -126,6 +129,6 @@ RUN_COMMENTS = Feature(
             idle=_unchanged,
         ),
     ),
-    kept=(Kept(RUN_COMMENT, lambda done: done.comment is not None, comment=True),),
+    kept=(MaintainedAspect(RUN_COMMENT, lambda done: done.comment is not None, comment=True),),
     last_rules=(_due,),
 )

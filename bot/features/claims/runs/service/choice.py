@@ -19,10 +19,15 @@ from bot.frozen import replace
 from bot.messaging.events.formats import timestamp
 from bot.record.clients import MACHINE_FAULTS, Ending
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.attempts import AGENT_RUNS, Attempt, Need, need_of
+from bot.state.feature_tables.attempts import (
+    AGENT_RUNS,
+    AgentAttempt,
+    InterventionReason,
+    find_intervention_reason,
+)
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.joint_runs import list_run_members
-from bot.state.feature_tables.repairs import Flaw, flaws
+from bot.state.feature_tables.repairs import Flaw, list_flaw_names
 from bot.text.skills import label_digest
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.graph import find_reachable
@@ -115,7 +120,7 @@ class Choice:
         best = self._backlog.best(self._caller, self.plan, wanted, skip, self._barriers)
         return best.item if best else min(failing, key=failing.__getitem__, default=None)
 
-    def _showed_fault(self, last_two: Sequence[Attempt]) -> bool:
+    def _showed_fault(self, last_two: Sequence[AgentAttempt]) -> bool:
         if self.budget.account.pause and last_two and last_two[-1].ending is Ending.AGENT_FAILED:
             return True
         return sum(attempt.ending in MACHINE_FAULTS for attempt in last_two) == 2
@@ -135,7 +140,7 @@ class Choice:
         """Whether the repair of ``item`` is only for new tests, and more commits are about to come."""
         state = self._state
         pull = repairable(self._caller, item)
-        if pull is None or flaws(pull, state) != [Flaw.DEPENDENCY_CHANGED]:
+        if pull is None or list_flaw_names(pull, state) != [Flaw.DEPENDENCY_CHANGED]:
             return False
         graph = map_needed_repositories(plan, state)
         repos = {item.repo, *find_reachable(item.repo, graph.__getitem__)}
@@ -169,7 +174,7 @@ class Choice:
             return "later-tests"
         if wait := self.budget.find_wait(self._runner, item, is_named=item == self.issue):
             return wait
-        if need_of(item, state):
+        if find_intervention_reason(item, state):
             return "stopped"
         if item in self._running:
             return "running"
@@ -208,7 +213,10 @@ class Choice:
         if any(self.why_not(item) is Obstacle.PAUSED for item in items):
             return Obstacle.PAUSED.value, _explained(Obstacle.PAUSED, self.budget, "")
         held = found.list_with_status(Status.ON_HOLD)
-        stopped = sum(need_of(item, self._state) is Need.STOPPED for item in held)
+        stopped = sum(
+            find_intervention_reason(item, self._state) is InterventionReason.STOPPED
+            for item in held
+        )
         reasons += Counter({ADVICE["stopped"]: stopped})
         counts = found.count_by_status() | {"on_hold": len(held) - stopped}
         counts["blocked"] -= len(self._startable_issues)

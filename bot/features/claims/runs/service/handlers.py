@@ -35,24 +35,24 @@ from bot.orchestrator.runtime.freshness import Staleness
 from bot.record.clients import NOT_STARTED, Ending, Grant
 from bot.record.policy import AGENT_NAME, Agent
 from bot.record.text import Text
-from bot.state.feature_tables.agents import agent_named
+from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
-    DOLLAR,
+    MICROS_PER_DOLLAR,
     Booking,
-    Need,
-    Pause,
-    attempt_in,
-    booking_of,
-    need_of,
+    InterventionReason,
+    ProfilePause,
+    find_attempt,
+    find_booking,
+    find_intervention_reason,
 )
-from bot.state.feature_tables.claims import Holder, deciding_pull
+from bot.state.feature_tables.claims import Holder, find_closing_pull
 from bot.state.feature_tables.deliveries import Delivery
 from bot.state.feature_tables.holds import QUESTIONS
-from bot.state.feature_tables.joint_runs import MEMBERS
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
 from bot.state.feature_tables.run_requests import RunRequest
-from bot.state.feature_tables.standing_back import stands_back
-from bot.state.visibility import may_know
+from bot.state.feature_tables.standing_back import is_standing_back
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, IssueId
 from bot.work.reasons import Status
 from bot.work.status import is_workable
@@ -74,7 +74,7 @@ class RunService:
 
     async def enroll(self, caller: Caller, asked: types.Enroll) -> str:
         """An agent that exists keeps its rights."""
-        if agent_named(_name(asked.profile), caller.state) is None:
+        if find_agent_by_name(_name(asked.profile), caller.state) is None:
             await self._calls.decide(AgentChanged(asked.profile, Agent(asked.profile)))
         return asked.profile
 
@@ -141,7 +141,7 @@ class RunService:
         token = Index(asked.token)
         profile = caller.holder.agent
         time = round(asked.seconds * 1000)
-        if booking := booking_of(profile, token, caller.state):
+        if booking := find_booking(profile, token, caller.state):
             call = BeatCalled(booking.item, profile, token, time, cost_of(asked.dollars))
             new = rules.reported(call, booking, caller.state, caller.ports.now())
             self._report(
@@ -165,7 +165,7 @@ class RunService:
             changed = await self._starter.issue_changes.find_stop(caller, booking, digest)
             # The machine may have slept while GitHub was asked.
             staleness = staleness or self._stale.check_item(caller, booking.item)
-            booking = booking_of(profile, token, caller.state)
+            booking = find_booking(profile, token, caller.state)
         account = budget_of(profile, caller.state, caller.ports.now()).account
         slots = dict(account.chosen).get("slots")
         if booking is None:
@@ -174,7 +174,7 @@ class RunService:
             )
         booking = rules.reported(call, booking, caller.state, caller.ports.now())
         seconds = left(booking.most_time, booking.time, 1000)
-        dollars = left(booking.most_cost, booking.cost, DOLLAR)
+        dollars = left(booking.most_cost, booking.cost, MICROS_PER_DOLLAR)
         overtaken = overtaken or _stop_for_merge(caller, booking)
         stop, message = _interruption(caller, booking) or overtaken or changed or (None, "")
         if stop is None and 0 in (seconds, dollars):
@@ -200,7 +200,7 @@ class RunService:
     async def _overtaken(self, caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
         """Somebody else has opened a pull request for the issue meanwhile."""
         item = booking.item
-        pull = deciding_pull(booking.item, caller.state)
+        pull = find_closing_pull(booking.item, caller.state)
         if booking.turn or pull is None or (item, pull.id) in self._own_pulls:
             return None
         if caller.work().get_status(item) is not Status.IN_REVIEW:
@@ -219,7 +219,7 @@ class RunService:
         if (ending is Ending.PULL_REQUEST) and asked.pull_request is None:
             raise UserMistake("nothing was done: give the number of the pull request")
         profile = caller.holder.agent
-        if (booking := booking_of(profile, Index(asked.token), caller.state)) is None:
+        if (booking := find_booking(profile, Index(asked.token), caller.state)) is None:
             await self._charge_late(caller, asked)
             return types.EndResult("The attempt had ended already.")
         item = booking.item
@@ -248,7 +248,7 @@ class RunService:
             *texts,
             *delivered_texts,
         )
-        if need and need_of(item, caller.state):
+        if need and find_intervention_reason(item, caller.state):
             return types.EndResult(f"It waits for a person: {NEEDS[need]}.", asked=True)
         return types.EndResult(
             "It is in review." if ending is Ending.PULL_REQUEST else "It is given back."
@@ -273,7 +273,7 @@ class RunService:
             broke_off=call.broke_off,
         )
         # The name of any other branch has words of the issue's title, which must stay erasable.
-        branch = delivered.branch if call.item in MEMBERS.of(caller.state) else ""
+        branch = delivered.branch if call.item in JOINT_RUN_MEMBERS.of(caller.state) else ""
         texts = [text for text in (summary, tests) if text]
         return replace(call, delivery=delivery, branch=branch), texts
 
@@ -291,7 +291,7 @@ class RunService:
         profile = caller.holder.agent
         token = Index(asked.token)
         runs = AGENT_RUNS.of(caller.state).items()
-        if item := next((item for item, run in runs if attempt_in(run, profile, token)), None):
+        if item := next((item for item, run in runs if find_attempt(run, profile, token)), None):
             call = EndCalled(item, profile, token, asked.ending, cost=cost_of(asked.dollars))
             if rules.charged_late(call, caller.state):
                 await self._calls.decide(call)
@@ -330,7 +330,7 @@ def _name(profile: str) -> str:
 
 
 def _known(caller: Caller, profile: str) -> str:
-    if agent_named(profile, caller.state) is None:
+    if find_agent_by_name(profile, caller.state) is None:
         raise UserMistake(f"there is no agent {quoted(profile)}; `ecos run --agent NAME` adds one")
     return profile
 
@@ -345,7 +345,7 @@ async def _agent(caller: Caller, profile: str, slot: str = "") -> Caller:
 
 async def _suppose_agent(caller: Caller, profile: str) -> Caller:
     """As ``_agent``, for what a dry run asks too. That does not register its profile."""
-    if caller.grant == OPERATOR and agent_named(profile, caller.state) is None:
+    if caller.grant == OPERATOR and find_agent_by_name(profile, caller.state) is None:
         return replace_fields(caller, holder=Holder(_name(profile)), for_terminal=True)
     return await _agent(caller, profile)
 
@@ -354,7 +354,7 @@ def _child(caller: Caller, job: types.Job) -> Caller:
     """As with the token for the job's issue. The agent need not be registered yet."""
     item = caller.item(job.item)
     state = caller.state
-    sees = frozenset(repo for repo in caller.sees if may_know(state, repo, item.repo))
+    sees = frozenset(repo for repo in caller.sees if may_readers_know(state, repo, item.repo))
     grant = Grant(caller.holder.agent, agent=True, only=item)
     return replace_fields(caller, grant=grant, sees=sees, works=caller.works & sees)
 
@@ -374,11 +374,11 @@ def _interruption(caller: Caller, booking: Booking) -> tuple[Ending, str] | None
     """Why the attempt cannot go on, through no failure of its agent."""
     item = booking.item
     state = caller.state
-    if stands_back(state):
+    if is_standing_back(state):
         return Ending.STOPPED, "another installation of ecos goes on"
     if item.repo not in caller.works or not is_workable(item, state):
         return Ending.STOPPED, "the issue is closed or gone"
-    if need_of(item, state) is Need.STOPPED:
+    if find_intervention_reason(item, state) is InterventionReason.STOPPED:
         return Ending.STOPPED, "a person stopped it"
     questions = QUESTIONS.of(state).get(item)
     work = caller.work()
@@ -388,19 +388,19 @@ def _interruption(caller: Caller, booking: Booking) -> tuple[Ending, str] | None
         return Ending.STOPPED, "the issue is on hold"
     if work.get_status(item) is Status.BLOCKED:
         return Ending.BLOCKED, "the issue is blocked"
-    member = MEMBERS.of(state).get(item)
+    member = JOINT_RUN_MEMBERS.of(state).get(item)
     if member and find_closed_pull(member.plan, item.repo, state):
         return Ending.STOPPED, "the pull request of its plan was closed"
     if rules.claim_of(booking, state) is None:
         return Ending.STOPPED, "its claim has ended"
-    if budget_of(caller.holder.agent, state, caller.ports.now()).pause == Pause():
+    if budget_of(caller.holder.agent, state, caller.ports.now()).pause == ProfilePause():
         return Ending.STOPPED, "the profile is paused"
     return None
 
 
 def _stop_for_merge(caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
     """Stop an attempt whose pull request waits to be merged. One in a joint run waits instead."""
-    is_joint = booking.item in MEMBERS.of(caller.state)
+    is_joint = booking.item in JOINT_RUN_MEMBERS.of(caller.state)
     if is_joint or not would_push_to_held_pull(booking.item, caller.state, caller.work()):
         return None
     return Ending.STOPPED, WAITS_TO_MERGE

@@ -11,9 +11,9 @@ from bot.github.objects import ItemRead
 from bot.record.clients import Ending
 from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import Booking
-from bot.state.feature_tables.claims import deciding_pull, marked
+from bot.state.feature_tables.claims import find_closing_pull, get_stored_marks
 from bot.state.feature_tables.joint_runs import has_state
-from bot.state.feature_tables.run_requests import is_requested, lacks_label
+from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.text.hidden import without_hidden
 from bot.text.skills import label_digest
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, ItemState
@@ -86,9 +86,11 @@ class IssueChanges:
         """
         item = booking.item
         state = caller.state
-        if item not in state.items or (deciding_pull(item, state) and not booking.turn):
+        if item not in state.items or (find_closing_pull(item, state) and not booking.turn):
             return None  # Nothing is left to hold back.
-        if lacks_label(item, state) and not is_requested(item, caller.holder.agent, state):
+        if lacks_required_label(item, state) and not is_run_requested(
+            item, caller.holder.agent, state
+        ):
             return Ending.STOPPED, _UNLABELLED
         try:
             if item in EDITS.of(state) and not await is_vouched(caller, item):
@@ -105,7 +107,11 @@ class IssueChanges:
             return _EDITED
         version = _read_version(caller, item)
         # An issue that ecos knows without the label runs because the operator asked for it.
-        label = None if lacks_label(item, caller.state) else caller.state.policy.agent_rules.label
+        label = (
+            None
+            if lacks_required_label(item, caller.state)
+            else caller.state.policy.agent_rules.label
+        )
         change = _describe_change(await _fetch_issue(caller, item), label, given)
         # If ecos knows that the issue is closed, it has nothing more to read.
         if change and has_state(item, ItemState.OPEN, caller.state):
@@ -114,7 +120,7 @@ class IssueChanges:
 
 
 def _read_version(caller: Caller, item: IssueId) -> object:
-    return caller.state.items.get(item), marked(item, caller.state).marks
+    return caller.state.items.get(item), get_stored_marks(item, caller.state).marks
 
 
 async def _fetch_issue(caller: Caller, item: IssueId) -> ItemRead | None:

@@ -8,10 +8,10 @@ from bot.features.claims.runs.branches import name_joint_branch
 from bot.features.claims.runs.joining import Wait, find_wait
 from bot.features.claims.runs.joint_facts import TogetherChosen
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER
-from bot.state.feature_tables.joint_runs import MEMBERS, find_joined_pull
-from bot.state.fold.facts import fold
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
+from bot.state.fold.facts import apply_fact
 from bot.state.model import State
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId
 from bot.work.joint import (
     can_begin_in_joint_run,
@@ -36,7 +36,7 @@ class JointChoice:
         """Find the plan in whose run ``issue`` is worked on: the one that it has joined, or would join."""
         state = self._work.state
         if find_joined_pull(issue, state):
-            return MEMBERS.of(state)[issue].plan
+            return JOINT_RUN_MEMBERS.of(state)[issue].plan
         return self._plans.get(issue)
 
     @cached_property
@@ -61,10 +61,10 @@ class JointChoice:
 
 def suppose_choice(caller: Caller, asked: types.Next) -> State:
     """Return a copy of the state for a preview, with the choice that the real run would store."""
-    state = caller.state.branch()
+    state = caller.state.create_branch()
     if asked.plan and asked.together is not None:
         chosen = TogetherChosen(caller.item(asked.plan), KEY_HOLDER, asked.together)
-        fold(state, chosen, state.applied, caller.ports.now())
+        apply_fact(state, chosen, state.applied, caller.ports.now())
     return state
 
 
@@ -72,7 +72,7 @@ def describe_joint(caller: Caller, issue: IssueId, plan: IssueId) -> types.Joint
     """Describe the run of ``plan`` with what the readers of ``issue`` may know."""
     branch = name_joint_branch(plan)
     known = caller.state.items.get(plan)
-    is_shown = plan.repo in caller.sees and may_know(caller.state, plan.repo, issue.repo)
+    is_shown = plan.repo in caller.sees and may_readers_know(caller.state, plan.repo, issue.repo)
     if known is None or not is_shown:
         return types.Joint(branch=branch)
     title = caller.words(known.title) or ""

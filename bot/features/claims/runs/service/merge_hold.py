@@ -1,8 +1,8 @@
 """Keeps runners from a pull request that a person has asked to merge."""
 
-from bot.state.feature_tables.claims import closers
-from bot.state.feature_tables.joint_runs import list_members
-from bot.state.feature_tables.merges import is_held_for_merge, list_held_pulls
+from bot.state.feature_tables.claims import find_closing_items
+from bot.state.feature_tables.joint_runs import list_pull_members
+from bot.state.feature_tables.merges import is_awaiting_merge, list_pulls_awaiting_merge
 from bot.state.model import State
 from bot.vocabulary import IssueId
 from bot.work.plan import find_contained_work
@@ -16,10 +16,10 @@ def would_push_to_held_pull(item: IssueId, state: State, work: Work) -> bool:
 
     ``work`` may be that of a board, whose state lacks later requests.
     """
-    held = [pull for pull in list_held_pulls(state) if pull.repo == item.repo]
+    held = [pull for pull in list_pulls_awaiting_merge(state) if pull.repo == item.repo]
     if not held:
         return False
-    if any(is_held_for_merge(pull, state) for pull in closers(item, state)):
+    if any(is_awaiting_merge(pull, state) for pull in find_closing_items(item, state)):
         return True
-    plans = {member.plan for pull in held for member in list_members(pull, state).values()}
+    plans = {member.plan for pull in held for member in list_pull_members(pull, state).values()}
     return any(item in find_contained_work(plan, work) for plan in plans)

@@ -11,7 +11,12 @@ from bot.features.claims.runs.branches import branch_in, shown
 from bot.record.fact import ItemObserved
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.repairs import REPAIRS, causes, issue_of, repair_of
+from bot.state.feature_tables.repairs import (
+    REPAIRS,
+    find_issue_for_repair,
+    get_repair_state,
+    list_repair_causes,
+)
 from bot.vocabulary import Duration, Instant, IssueId, ItemState, RepoId
 
 FIRST_LOOK = Duration(2_000)
@@ -35,9 +40,11 @@ async def branch_of(caller: Caller, pull: IssueId, *, must_be_open: bool = False
 def _is_watched(caller: Caller, pull: IssueId) -> bool:
     """Whether it is from one of the caller's runs, and needs no repair yet."""
     state = caller.state
-    if repair_of(pull, state).maker != caller.holder.agent or pull.repo not in caller.works:
+    if get_repair_state(pull, state).maker != caller.holder.agent or pull.repo not in caller.works:
         return False
-    return not causes(pull, state) and issue_of(pull, state) in AGENT_RUNS.of(state)
+    return not list_repair_causes(pull, state) and find_issue_for_repair(
+        pull, state
+    ) in AGENT_RUNS.of(state)
 
 
 class Conflicts:
@@ -69,7 +76,7 @@ class Conflicts:
         self._looks = {
             pull: look
             for pull, look in self._looks.items()
-            if pull in REPAIRS.of(state) and not causes(pull, state)
+            if pull in REPAIRS.of(state) and not list_repair_causes(pull, state)
         }
         for pull in REPAIRS.of(state):
             if not _is_watched(caller, pull):

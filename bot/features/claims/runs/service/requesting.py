@@ -8,7 +8,7 @@ from bot.features.claims.runs.joint_facts import TogetherCalled
 from bot.features.claims.runs.requests import RunCalled, ShownText
 from bot.features.claims.runs.service.issue_text import digest_known_text, is_vouched
 from bot.record.snapshots import Actor
-from bot.state.feature_tables.run_requests import RunRequest, lacks_label
+from bot.state.feature_tables.run_requests import RunRequest, lacks_required_label
 from bot.vocabulary import IssueId
 from bot.work.joint import map_issues_to_joint_plans
 from bot.work.plan import find_contained_work
@@ -55,7 +55,7 @@ async def describe_candidate(caller: Caller, item: IssueId) -> types.Candidate:
         item=str(caller.name(item)),
         title=caller.words(issue.title) or "",
         text_digest=text_digest,
-        lacks_label=lacks_label(item, caller.state),
+        lacks_label=lacks_required_label(item, caller.state),
         unapproved=unapproved,
     )
 

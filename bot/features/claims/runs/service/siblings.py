@@ -6,7 +6,11 @@ from bot.api.caller import Caller
 from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as types
 from bot.state.feature_tables.attempts import AGENT_RUNS
-from bot.state.feature_tables.joint_runs import MEMBERS, list_members, list_needed_pulls
+from bot.state.feature_tables.joint_runs import (
+    JOINT_RUN_MEMBERS,
+    list_needed_pulls,
+    list_pull_members,
+)
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.vocabulary import IssueId, RepoId
@@ -22,7 +26,7 @@ async def list_siblings(caller: Caller, asked: types.ListSiblings) -> types.Sibl
     issues = _list_own_issues(home, asked, state)
     branches: dict[RepoId, str] = {}
     for pull in _list_basis(issues, state):
-        members = list_members(pull, state)
+        members = list_pull_members(pull, state)
         issues += members
         known = state.items.get(pull)  # With polling, it may be too new to be known.
         if members and (known is None or known.is_open_pull):
@@ -54,7 +58,7 @@ def _list_own_issues(home: RepoId, asked: types.ListSiblings, state: State) -> l
 
 def _list_basis(issues: Iterable[IssueId], state: State) -> list[IssueId]:
     """List the pull requests of joint runs that ``issues`` were built on, directly or not."""
-    members = filter(None, map(MEMBERS.of(state).get, issues))
+    members = filter(None, map(JOINT_RUN_MEMBERS.of(state).get, issues))
     direct = [need for member in members for need in member.needs]
     return _follow(direct, lambda pull: list_needed_pulls(pull, state))
 

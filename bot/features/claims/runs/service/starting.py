@@ -37,19 +37,19 @@ from bot.record.kind import Fact
 from bot.record.text import Text
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
-    DOLLAR,
+    MICROS_PER_DOLLAR,
     Booking,
-    Need,
-    Settings,
-    account_of,
+    InterventionReason,
+    LimitSettings,
+    get_profile_account,
 )
-from bot.state.feature_tables.claims import deciding_pull
-from bot.state.feature_tables.joint_runs import MEMBERS
-from bot.state.feature_tables.standing_back import STANDS_BACK, stands_back
-from bot.state.fold.facts import fold
+from bot.state.feature_tables.claims import find_closing_pull
+from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS
+from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
+from bot.state.fold.facts import apply_fact
 from bot.state.model import State
-from bot.state.repo_settings import settings_for
-from bot.state.visibility import may_know
+from bot.state.repo_settings import resolve_settings
+from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Index, Instant, IssueId, Language
 from bot.work.joint import can_begin_in_joint_run, list_unmerged_prerequisites
 
@@ -59,11 +59,11 @@ UNSHOWN_PAUSE = Duration(30_000)
 
 
 def language_at(caller: Caller, item: IssueId) -> Language:
-    return settings_for(caller.state, caller.state.repositories[item.repo].snapshot).language
+    return resolve_settings(caller.state, caller.state.repositories[item.repo].snapshot).language
 
 
 def question_for(
-    calls: Calls, caller: Caller, item: IssueId, need: Need | None
+    calls: Calls, caller: Caller, item: IssueId, need: InterventionReason | None
 ) -> tuple[Text, ...]:
     return (calls.text(question(need, language_at(caller, item)), item),) if need else ()
 
@@ -78,7 +78,7 @@ class Starter:
         self.conflicts = Conflicts(calls)
         self.issue_changes = IssueChanges()
         self._starting = Counter[str]()
-        self.declared: dict[str, Settings] = {}
+        self.declared: dict[str, LimitSettings] = {}
         """By profile: the limits of the runner that asked last. The log has only those of the last start."""
         self._unshown: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
         """By profile and issue: until when its repair is passed over, and why."""
@@ -89,8 +89,8 @@ class Starter:
     async def _why_nothing(
         self, caller: Caller, asked: types.Next, *, is_preview: bool = False
     ) -> tuple[str, str]:
-        if stands_back(caller.state):
-            return "stands-back", f"No work is started: {STANDS_BACK}."
+        if is_standing_back(caller.state):
+            return "stands-back", f"No work is started: {STANDING_BACK_MESSAGE}."
         choice = self._choice(caller, asked, is_preview=is_preview)
         why = choice.why_nothing()
         for repo, author in choice.outsiders.items():
@@ -144,7 +144,7 @@ class Starter:
 
     def _slots(self, caller: Caller, asked: types.Next) -> int:
         """A runner that asks for none is leaving."""
-        chosen = dict(account_of(caller.holder.agent, caller.state).chosen)
+        chosen = dict(get_profile_account(caller.holder.agent, caller.state).chosen)
         return 0 if asked.limits.slots == 0 else chosen.get("slots", asked.limits.slots or 1)
 
     def _may_start(self, caller: Caller, asked: types.Next) -> bool:
@@ -162,7 +162,7 @@ class Starter:
         message = f"{profile} has {slots} slots."
         if self._may_start(caller, asked):
             reason, message = await self._why_nothing(caller, asked)
-        busy = account_of(profile, caller.state).running or self._starting[profile]
+        busy = get_profile_account(profile, caller.state).running or self._starting[profile]
         looks = reason in ("nothing-ready", STALE) or (
             reason in ("backoff", "paused")
             and not self._choice(caller, asked).budget.obstacle(asked.runner)
@@ -208,7 +208,7 @@ class Starter:
             return None
 
     def _booking(self, caller: Caller) -> Booking | None:
-        running = account_of(caller.holder.agent, caller.state).running
+        running = get_profile_account(caller.holder.agent, caller.state).running
         return next(
             (booking for booking in running if booking.slot == caller.holder.instance), None
         )
@@ -223,9 +223,9 @@ class Starter:
         item = booking.item
         profile = caller.holder.agent
         now = caller.ports.now()
-        pull = deciding_pull(item, caller.state)
+        pull = find_closing_pull(item, caller.state)
         held = claim_of(booking, caller.state) and item.repo in caller.works
-        held = held and not stands_back(caller.state)
+        held = held and not is_standing_back(caller.state)
         if held and ((pull and not booking.turn) or await self._vouched(caller, item)):
             branch = await branch_of(caller, pull.id) if pull else None
             job = await self._describe_job(caller, item, pull.id if pull else None, branch)
@@ -249,7 +249,7 @@ class Starter:
         return None
 
     async def _start(self, caller: Caller, asked: types.Next) -> types.Job | None:
-        if stands_back(caller.state):
+        if is_standing_back(caller.state):
             return None
         profile = caller.holder.agent
         tried = self._list_postponed(caller)
@@ -337,7 +337,7 @@ class Starter:
         unmerged = [
             issue
             for issue in list_unmerged_prerequisites(item, work)
-            if issue.repo != item.repo and issue in MEMBERS.of(state)
+            if issue.repo != item.repo and issue in JOINT_RUN_MEMBERS.of(state)
         ]
         met = [
             dependency.item
@@ -347,7 +347,7 @@ class Starter:
         needed = (
             str(caller.name(blocker))
             for blocker in (*unmerged, *met)
-            if may_know(state, blocker.repo, item.repo)
+            if may_readers_know(state, blocker.repo, item.repo)
         )
         return types.Job(
             item=name,
@@ -381,7 +381,7 @@ class Starter:
         tried = self._list_postponed(caller)
         while len(jobs) < self._slots(caller, asked):
             item = self._choice(caller, asked, is_preview=True).best(tried)
-            if item is None or stands_back(state):
+            if item is None or is_standing_back(state):
                 if jobs:
                     break
                 _, message = await self._why_nothing(caller, asked, is_preview=True)
@@ -397,8 +397,8 @@ class Starter:
             facts = _decide_start(caller, call, state) if call.need is None else ()
             if facts:
                 for fact in facts:
-                    fold(state, fact, Index(state.applied + 1 + len(jobs)), now)
-                booking = account_of(caller.holder.agent, state).running[-1]
+                    apply_fact(state, fact, Index(state.applied + 1 + len(jobs)), now)
+                booking = get_profile_account(caller.holder.agent, state).running[-1]
                 job = _add_attempt_to_job(caller, state, offered, booking)
                 jobs += [replace_struct(job, token=0)] if job else []
         return types.Preview(tuple(jobs))
@@ -422,7 +422,7 @@ def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.Waiti
             faults=backoff.faults,
             is_due=backoff.until <= now,
         )
-        for backoff in account_of(caller.holder.agent, state).backoffs
+        for backoff in get_profile_account(caller.holder.agent, state).backoffs
         if backoff.runner == runner and backoff.cause in BASE_FAULTS and backoff.is_in_force(now)
         if backoff.repo in caller.works and backoff.repo in state.repositories
     )
@@ -435,8 +435,8 @@ def _add_attempt_to_job(
         return None
     attempt = run.attempts[-1]
     budget = budget_of(attempt.profile, state, booking.seen, booking.declared)
-    after_failure = replace(run, used=run.used + booking.use)
-    member = MEMBERS.of(state).get(booking.item)
+    after_failure = replace(run, used=run.used + booking.usage)
+    member = JOINT_RUN_MEMBERS.of(state).get(booking.item)
     return replace_struct(
         job,
         joint=describe_joint(caller, booking.item, member.plan) if member else None,
@@ -445,9 +445,11 @@ def _add_attempt_to_job(
         turn=run.total.turns + 1 if booking.turn else 0,
         token=booking.token,
         seconds=booking.time / 1000,
-        dollars=None if booking.time and booking.cost is None else (booking.cost or 0) / DOLLAR,
+        dollars=None
+        if booking.time and booking.cost is None
+        else (booking.cost or 0) / MICROS_PER_DOLLAR,
         seconds_left=left(booking.most_time, booking.time, 1000),
-        dollars_left=left(booking.most_cost, booking.cost, DOLLAR),
+        dollars_left=left(booking.most_cost, booking.cost, MICROS_PER_DOLLAR),
         needs_repair=attempt.repairs,
         is_last=budget.need(after_failure, turn=booking.turn) is not None,
         is_last_today=not budget.has_attempts_today,

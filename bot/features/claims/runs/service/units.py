@@ -3,12 +3,12 @@
 from typing import Any
 
 from bot.features.claims.runs.arguments import Limits
-from bot.state.feature_tables.attempts import DOLLAR, Settings
+from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, LimitSettings
 
-_SCALE = {"minutes": 60_000, "dollars": DOLLAR}
+_SCALE = {"minutes": 60_000, "dollars": MICROS_PER_DOLLAR}
 
 
-def settings_of(limits: Limits) -> Settings:
+def settings_of(limits: Limits) -> LimitSettings:
     values = ((name, getattr(limits, name)) for name in sorted(limits.__struct_fields__))
     return tuple(
         (name, round(value * _SCALE.get(name.removeprefix("daily_"), 1)))
@@ -26,7 +26,7 @@ def limits_of(settings: dict[str, int]) -> Limits:
 
 
 def cost_of(dollars: float | None) -> int | None:
-    return None if dollars is None else round(dollars * DOLLAR)
+    return None if dollars is None else round(dollars * MICROS_PER_DOLLAR)
 
 
 def left(most: int | None, used: int | None, unit: int) -> float | None:

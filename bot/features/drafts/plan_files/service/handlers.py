@@ -8,7 +8,7 @@ from bot.features.drafts.plan_files.refusal import FileRefused, Reason
 from bot.features.drafts.plan_files.service.reading import read_plan_file
 from bot.features.drafts.plan_files.service.writing import check_open, write_master_issue
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER
-from bot.state.feature_tables.standing_back import require_writer
+from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.model import State
 from bot.state.visibility import may_show_code
 from bot.vocabulary import RepoId, RepoName, Visibility
@@ -32,7 +32,7 @@ async def write_confirmed(calls: Calls, caller: Caller, confirmed: FileConfirmed
 async def _read(caller: Caller, named: FileNamed) -> PlanFile:
     access = caller.access
     state = caller.state
-    require_writer(state)
+    require_not_standing_back(state)
     target = await access.repository(caller.grant, named.repository or named.home or "")
     if named.local is not None:
         return PlanFile(named.local, *_identify_local(named, target, state), commit=None)
@@ -47,7 +47,7 @@ def _identify_local(
 ) -> tuple[str, RepoId, RepoId | None]:
     """Return the path, the target and the home. A file in a checkout is the same as its copy on GitHub."""
     owner, _, name = (named.home or "").partition("/")
-    home = state.meant(RepoName(owner, name)) if named.home else None
+    home = state.resolve_repository_name(RepoName(owner, name)) if named.home else None
     if home is not None:
         return named.path, target, home.snapshot.id
     path = f"{named.home}/{named.path}" if named.home else named.path

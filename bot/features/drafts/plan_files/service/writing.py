@@ -21,9 +21,9 @@ from bot.orchestrator.inputs.texts_to_reread import AGAIN
 from bot.record import codec
 from bot.record.inbound import Actor, CommandSubmitted, ItemChange, ItemWritten, Source
 from bot.record.payload import Done, Received
-from bot.state.feature_tables.plans import ENTRIES, TRACKED
+from bot.state.feature_tables.plans import PLAN_ENTRIES, TRACKED_MASTERS
 from bot.state.model import State
-from bot.state.views import ref_of
+from bot.state.views import get_issue_ref
 from bot.system.tasks import wait_for
 from bot.vocabulary import IssueId, IssueRef, ItemState, Permission, RepoId
 
@@ -71,7 +71,7 @@ def check_open(issue: MasterIssue, file: PlanFile, state: State) -> None:
         raise FileRefused(
             file.path,
             Reason.ISSUE_CLOSED,
-            f"its issue {ref_of(state, issue.item)} is closed. {advice}",
+            f"its issue {get_issue_ref(state, issue.item)} is closed. {advice}",
         )
 
 
@@ -89,24 +89,24 @@ async def _write(calls: Calls, by: Actor, file: PlanFile) -> IssueId:
     if issue.mark.version != file.plan.version:
         receipt = await _submit(calls, by, file, issue)
         if receipt.text is None:
-            name = ref_of(calls.replica.state, issue.item)
+            name = get_issue_ref(calls.replica.state, issue.item)
             raise FileRefused(
                 file.path, Reason.CHANGED, f"somebody has just edited {name}. Ask again in a minute"
             )
         await calls.replica.wait_until(lambda: _has_version(find_issue(), file))
-    if issue.item not in TRACKED.of(calls.replica.state):
+    if issue.item not in TRACKED_MASTERS.of(calls.replica.state):
         await calls.decide(CommandSubmitted(issue.item, by, ("track",)))
     # A text that ecos wrote states no links, so they are made by commands in the person's name.
     # These check rights and readers as usual.
     for part in sorted(_list_named_work(issue.item, calls.replica.state) - listed_before):
-        link = ("link", str(ref_of(calls.replica.state, part)), "as", "contains")
+        link = ("link", str(get_issue_ref(calls.replica.state, part)), "as", "contains")
         await calls.decide(CommandSubmitted(issue.item, by, link))
     return issue.item
 
 
 def _list_named_work(plan: IssueId, state: State) -> set[IssueId]:
     """List the items that lines of ``plan`` stand for."""
-    listed = ENTRIES.of(state).get(plan)
+    listed = PLAN_ENTRIES.of(state).get(plan)
     return {item for entry in listed.entries for item in entry.items} if listed else set()
 
 

@@ -6,7 +6,7 @@ from bot.features.drafts.split.facts import Split
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.link import Link, LinkDeclared, LinkDeclined, Origin
 from bot.state.model import State
-from bot.state.visibility import may_know, may_link
+from bot.state.visibility import may_link_items, may_readers_know
 
 
 def settle_dependencies(
@@ -25,8 +25,10 @@ def settle_dependencies(
 def _may_declare(split: Split, link: Link, state: State) -> bool:
     """Tell whether ``link`` may be made. ecos may not have read the issues that ``split`` has just filed."""
     if any(part.item == link.target for part in split.parts):
-        return link.source in state.items and may_know(state, link.target.repo, link.source.repo)
-    return may_link(state, link.source, link.target)
+        return link.source in state.items and may_readers_know(
+            state, link.target.repo, link.source.repo
+        )
+    return may_link_items(state, link.source, link.target)
 
 
 def _is_declared(link: Link, state: State) -> bool:
@@ -36,7 +38,7 @@ def _is_declared(link: Link, state: State) -> bool:
 def _is_only_from(split: Split, link: Link, state: State) -> bool:
     """Whether ``split`` made ``link``, and nobody has stated it since."""
     record = state.links.get(link)
-    if record is None or record.declaration is None or record.weighty:
+    if record is None or record.declaration is None or record.confirming_proofs:
         return False
     declaration = record.declaration
     return declaration.provenance == split.by and declaration.origin == Origin(link.source)

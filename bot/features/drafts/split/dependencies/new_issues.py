@@ -8,7 +8,7 @@ from bot.features.drafts.split.verify import item_named, repository_named
 from bot.features.drafts.split.without_model.by_lines import LineSplitter
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.markdown.blocks import line_at
 from bot.vocabulary import IssueId, Relation
 from bot.work.graph import find_reachable
@@ -19,7 +19,7 @@ def accept_waiting(
 ) -> Iterator[tuple[IssueId, comment.Written]]:
     """Yield each existing issue whose line waits for that of a proposed one, if ``check`` accepts that."""
     written = comment.read(proposal)
-    known = ENTRIES.of(audience.state).get(plan)
+    known = PLAN_ENTRIES.of(audience.state).get(plan)
     source = audience.words(known.text) if known else None
     if known is None or source is None:
         return
@@ -41,7 +41,7 @@ def accept_waiting(
 
 def list_unlinked(plan: IssueId, audience: Audience) -> Iterator[tuple[Link, str]]:
     """List what the lines of existing issues wait for while those issues do not, each with the line's words."""
-    known = ENTRIES.of(audience.state).get(plan)
+    known = PLAN_ENTRIES.of(audience.state).get(plan)
     source = audience.words(known.text) if known else None
     if source is None:
         return

@@ -15,7 +15,7 @@ from bot.features.drafts.split.texts import TEXTS
 from bot.features.drafts.split.writer import AROUND, Made
 from bot.github.writes.marker import digest
 from bot.orchestrator.say.audience import Audience
-from bot.state.feature_tables.plans import ENTRIES
+from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.entries import Entry
 from bot.text.markdown.reader import read
 from bot.text.outline import outline
@@ -55,7 +55,7 @@ class _Comparison:
     def __init__(self, plan: IssueId, audience: Audience) -> None:
         self._plan = plan
         self._audience = audience
-        known = ENTRIES.of(audience.state).get(plan)
+        known = PLAN_ENTRIES.of(audience.state).get(plan)
         source = (audience.words(known.text) if known else None) or ""
         document = read(source)
         entries = outline(document, grammar(), WORDS_LIMIT)

@@ -15,7 +15,7 @@ from bot.features.drafts.split.without_model.titles import title_of, write_inert
 from bot.frozen import dataclass
 from bot.github.own.seal import seal_in
 from bot.orchestrator.say.audience import Audience
-from bot.state.visibility import may_know
+from bot.state.visibility import may_readers_know
 from bot.text.entries import Entry, EntryKind
 from bot.text.markdown.reader import read
 from bot.text.order.convention import find_phase, order_tasks
@@ -99,7 +99,9 @@ class LineSplitter:
         found: dict[str, IssueId | None] = {}
         for name in (name for start in group for name in self._order.items.get(start, ())):
             item = item_named(name, self._audience)
-            is_visible = item is not None and may_know(self._audience.state, item.repo, repo)
+            is_visible = item is not None and may_readers_know(
+                self._audience.state, item.repo, repo
+            )
             found[name] = item if is_visible and item != self._plan else None
         return found
 
