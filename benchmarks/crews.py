@@ -20,7 +20,7 @@ from bot.crews.pipe import SWITCHES
 from bot.crews.port import Job, Step
 from bot.crews.settings import UNBOUNDED, CrewSettings, Model
 from bot.crews.shell import CrewPool
-from bot.record.draft import Engine, Purpose, Spent
+from bot.record.draft import DraftEngine, DraftPurpose, ModelUsage
 from bot.vocabulary import (
     DraftId,
     Duration,
@@ -59,7 +59,7 @@ def _work(nth: int) -> WorkFact:
 def _plan() -> Brief:
     numbers = range(1, ITEMS + 1)
     return Brief(
-        purpose=Purpose.LINK_THEORY,
+        purpose=DraftPurpose.LINK_THEORY,
         target=IssueId(RepoId(1), 29),
         ref="WAZAA#29",
         title="Roadmap",
@@ -77,7 +77,7 @@ JOB = Job(
     DraftId("0badcafe"),
     _plan(),
     (),
-    Spent(calls=24, tokens=200_000, millis=600_000, micros=UNBOUNDED),
+    ModelUsage(calls=24, tokens=200_000, millis=600_000, micros=UNBOUNDED),
 )
 
 
@@ -144,7 +144,7 @@ async def _drafts(rows: Rows, size: Size) -> None:
         start = time.perf_counter()
         ended = await asyncio.gather(*(crews.run(JOB, stepped) for _ in range(size.drafts)))
         spent = time.perf_counter() - start
-        if any(one.engine is not Engine.CREW for one in ended):
+        if any(one.engine is not DraftEngine.CREW for one in ended):
             raise RuntimeError(f"a crew failed: {ended[0].trouble}")
         rows.add(
             "20 drafts at once",
@@ -160,7 +160,7 @@ async def _drafts(rows: Rows, size: Size) -> None:
 async def _timed(crews: CrewPool) -> float:
     start = time.perf_counter()
     ended = await crews.run(JOB, lambda step: None)
-    if ended.engine is not Engine.CREW:
+    if ended.engine is not DraftEngine.CREW:
         raise RuntimeError(f"the crew failed: {ended.trouble}")
     return time.perf_counter() - start
 

@@ -24,7 +24,7 @@ from bot.log.history import Change, Slot, Vote
 from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.record import codec
-from bot.record.entry import Committed, Entry, EntryRow, Proposal
+from bot.record.entry import CommittedEntry, Entry, EntryRow, Proposal
 from bot.record.payload import Payload
 from bot.replica import ONCE_KINDS
 from bot.state.fold import evolve, facts
@@ -90,7 +90,7 @@ def write(path: Path, events: int, story: Story = history.payloads) -> None:
                 Index(index), Term(1), proposal.kind, key, proposal.payload, Instant(now + index)
             )
             clockwork.state = evolve.fold_decoded_entry(
-                clockwork.state, Committed(entry, True), payload
+                clockwork.state, CommittedEntry(entry, True), payload
             )
         ledger.write(Change(vote, slots=slots, commit_to=Index(index)))
         vote = None

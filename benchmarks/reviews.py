@@ -22,7 +22,7 @@ from benchmarks.inputs.plans import (
 from bot.lab.runs.lab import OWNER, Lab, Runner, run_lab
 from bot.lab.runs.scripts import Step
 from bot.lab.sandbox.model.records import Issue
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 
 DEPTH = 6
 AGENT_SECONDS = 10.0
@@ -101,7 +101,9 @@ async def _wait_for_next_look(
 
     def is_over() -> bool:
         delivered = {
-            event["item"] for event in runner.events if event.get("ending") == Ending.PULL_REQUEST
+            event["item"]
+            for event in runner.events
+            if event.get("ending") == AttemptEnding.PULL_REQUEST
         }
         return possible <= delivered or time.monotonic() >= due
 

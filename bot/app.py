@@ -116,7 +116,7 @@ class Timeouts:
 
 def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
     """``vfs``: the name of another SQLite VFS, to simulate a disk in tests."""
-    return Ledger(path, ONCE_KINDS, vfs, erases=codec.erased_by)
+    return Ledger(path, ONCE_KINDS, vfs, erases=codec.list_erased_texts)
 
 
 @dataclass(frozen=True, slots=True)

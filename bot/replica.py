@@ -28,8 +28,8 @@ from bot.orchestrator.verify_decision import Recheck, Send
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
-from bot.record.observed import SCANNER, STAND_IN
-from bot.record.payload import PolicyAdopted, Received, Reconciled, cause_of
+from bot.record.observed import SCANNER_USER_ID, STAND_IN_USER_ID
+from bot.record.payload import PolicyAdopted, Received, Reconciled, make_webhook_cause
 from bot.record.policy import Policy
 from bot.record.text import Place
 from bot.state.backlog import BacklogKind, list_backlogs
@@ -46,9 +46,9 @@ NOTICEABLE = Duration(5_000)
 """Shorter pauses between calls are usual."""
 COMPLETE_SINCE = 8
 """The version of the rules from which on an import reads assignees, labels and GitHub's own relations."""
-ONCE_KINDS = frozenset({codec.kind_of(Received)})
+ONCE_KINDS = frozenset({codec.get_kind_name(Received)})
 """The kinds of entries that have no effect if their key is in the log already."""
-_FINAL_KINDS = ONCE_KINDS | {codec.kind_of(Reconciled)}
+_FINAL_KINDS = ONCE_KINDS | {codec.get_kind_name(Reconciled)}
 """After one of these under its key, a delivery is not looked for any more."""
 
 
@@ -184,7 +184,9 @@ class Replica:
         served = {repo for repo, home in known.items() if home.installation}
         failing = () if contact.offline else sorted(served & contact.failing.keys())
         return {
-            "app": app.slug if app and app.user not in (SCANNER, STAND_IN) else None,
+            "app": app.slug
+            if app and app.user not in (SCANNER_USER_ID, STAND_IN_USER_ID)
+            else None,
             "repositories": len(polled),
             "read_until": (contact.read_until or None) if self._context.surveyed else None,
             "unreachable": contact.unreachable,
@@ -248,7 +250,7 @@ class Replica:
         def admits(webhook: Translated) -> bool:
             inbound = webhook.inbound
             if isinstance(inbound, GOING):
-                self._context.leaving.add(cause_of(hook.app_id, inbound.source.delivery))
+                self._context.leaving.add(make_webhook_cause(hook.app_id, inbound.source.delivery))
             return admitted(inbound, self.state, webhook.repository)
 
         return WebhookEndpoint(

@@ -6,7 +6,7 @@ Cheap to make and the same in every run: it uses counters, not random numbers.
 from collections.abc import Iterator
 
 from bot.features.rollup.comment import ROLL_UP
-from bot.record.action import Refresh, action_id
+from bot.record.action import Refresh, make_action_id
 from bot.record.fact import CommandsHandled, EvidenceStated, Fact, ItemObserved
 from bot.record.inbound import (
     Actor,
@@ -71,7 +71,7 @@ def payloads(state_now: "Clockwork") -> Iterator[tuple[Payload, str]]:
         yield Received(_comment(nth)), cause
         yield _decided(nth, cause, state_now.state), cause
         if nth % 5 == 0:
-            action = action_id(cause, 0)
+            action = make_action_id(cause, 0)
             yield Attempting(cause, action, Term(1)), cause
             yield Done(cause, action, Term(1), 201, CommentId(nth + 1), f"{nth:064x}"), cause
         nth += 1

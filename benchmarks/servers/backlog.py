@@ -24,7 +24,7 @@ from bot.record.entry import Proposal
 from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.snapshots import Actor, ItemSnapshot
-from bot.record.text import Place, salted
+from bot.record.text import Place, make_salted_text
 from bot.running import running
 from bot.state.model import Repository
 from bot.system.clock import wall_clock
@@ -47,7 +47,9 @@ def _issue(home: Repository, other: Repository, number: int, change: int = 0) ->
         words = f"Part of #{number - last + 1}"
     elif last == 6 or (last == 7 and not change % 2):
         words = f"Depends on {other.snapshot.name}#{number - 1}"
-    title, body = (salted(one, salt(), Place(repo.id, number)) for one in (f"Step {number}", words))
+    title, body = (
+        make_salted_text(one, salt(), Place(repo.id, number)) for one in (f"Step {number}", words)
+    )
     at, by, now = IssueId(repo.id, number), Actor(repo.owner, repo.name.owner), wall_clock()
     state = ItemState.CLOSED if last == 6 and change % 2 else ItemState.OPEN
     item = ItemSnapshot(at, ItemKind.ISSUE, state, title.id, body.id, by, now, now)

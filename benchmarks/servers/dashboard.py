@@ -23,7 +23,7 @@ from bot.record import codec
 from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.snapshots import ItemSnapshot
-from bot.record.text import Place, Text, salted
+from bot.record.text import Place, Text, make_salted_text
 from bot.running import running
 from bot.state.repo_settings import list_masters_in_order
 from bot.system.clock import wall_clock
@@ -50,7 +50,7 @@ async def _retitle(bot: Bot) -> None:
     for nth in count(1):
         await asked.wait()
         asked.clear()
-        title = salted(f"Title {nth}", salt(), Place(at.repo, at.number))
+        title = make_salted_text(f"Title {nth}", salt(), Place(at.repo, at.number))
         item = replace(bot.state.items[at], title=title.id)
         await _write(bot, item, ItemChange.EDITED, f"title:{nth}", title)
 

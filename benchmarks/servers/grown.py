@@ -27,7 +27,7 @@ from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.shell import Shell
 from bot.orchestrator.sync.reconcile_worker import Inbox
-from bot.record.entry import Committed, Entry, Proposal
+from bot.record.entry import CommittedEntry, Entry, Proposal
 from bot.record.fact import (
     EvidenceStated,
     Fact,
@@ -142,7 +142,7 @@ class Replica:
 
     def __init__(self, state: State) -> None:
         self.now = Instant(START + 10**9)
-        self._runs: asyncio.Queue[tuple[Committed, ...]] = asyncio.Queue()
+        self._runs: asyncio.Queue[tuple[CommittedEntry, ...]] = asyncio.Queue()
         self._index = state.applied
         ports = Ports(lambda: self.now, Texts(), self, self)
         self.context = Context(ports, Pacer(), PAGES, Limits())
@@ -159,11 +159,11 @@ class Replica:
         for said in batch:
             self._index = Index(self._index + 1)
             entry = Entry(self._index, Term(1), said.kind, said.key, said.payload, self.now)
-            self._runs.put_nowait((Committed(entry, True),))
+            self._runs.put_nowait((CommittedEntry(entry, True),))
             receipts.append(Receipt(self._index, Term(1)))
         return tuple(receipts)
 
-    async def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    async def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         while True:
             yield await self._runs.get()
 

@@ -32,7 +32,7 @@ from bot.errors import Outage
 from bot.log.ledger import Ledger
 from bot.log.memory import Memory
 from bot.log.port import Engine, Log
-from bot.record.codec import erased_by
+from bot.record.codec import list_erased_texts
 from bot.record.entry import Proposal
 from bot.system.garbage_collector import calm_collector
 from bot.vocabulary import Instant, ReplicaId
@@ -146,7 +146,7 @@ async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None
     if mode == "client":
         return await Client(position, ports).serve()
     me, addresses = NodeId(position + 1), [f"127.0.0.1:{port}" for port in ports]
-    ledger = Ledger(folder / f"{position}.ledger", [KIND], erases=erased_by)
+    ledger = Ledger(folder / f"{position}.ledger", [KIND], erases=list_erased_texts)
     if mode == "etcd":
         own_first = addresses[position:] + addresses[:position]
         address = EtcdAddress(tuple(f"http://{one}" for one in own_first), "bench")

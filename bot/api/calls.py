@@ -17,7 +17,7 @@ from bot.record.clients import Grant
 from bot.record.inbound import FeatureInbound
 from bot.record.message import Message
 from bot.record.payload import Done, Failed, ParkedChoice, Received, Unparked
-from bot.record.text import Place, Text, salted
+from bot.record.text import Place, Text, make_salted_text
 from bot.replica import Replica
 from bot.state.feature_tables.claims import Claim
 from bot.system.tasks import wait_for
@@ -84,7 +84,7 @@ class Calls:
 
     def text(self, words: str, item: IssueId) -> Text:
         """It is erased with ``item``."""
-        return salted(words, self.salt(), Place(item.repo, item.number))
+        return make_salted_text(words, self.salt(), Place(item.repo, item.number))
 
     async def decide(self, inbound: FeatureInbound, *texts: Text) -> tuple[str, Sequence[Message]]:
         """Returns its cause, and the messages of the ``OperatorAnswered`` that a rule must give it."""

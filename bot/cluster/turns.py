@@ -16,9 +16,9 @@ from bot.log.history import Change, History
 from bot.log.outcome import Stopped
 from bot.log.port import Fence
 from bot.log.tail import Tail
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 
-_Run = tuple[Committed, ...]
+_Run = tuple[CommittedEntry, ...]
 
 
 class HistoryWriter:
@@ -66,7 +66,7 @@ def _finish(done: "asyncio.Future[_Run]", result: _Run | Exception) -> None:
 
 
 Arguments = TypeVarTuple("Arguments")
-Write = Callable[[Change], Awaitable[tuple[Committed, ...]]]
+Write = Callable[[Change], Awaitable[tuple[CommittedEntry, ...]]]
 STUCK = 30.0
 """Seconds that one write may take. Then the member stops, so that nobody counts on it."""
 
@@ -152,7 +152,7 @@ class Turns(ABC):
             self._moved.set()
             await self._stirred.wait()
 
-    async def _write(self, change: Change) -> tuple[Committed, ...]:
+    async def _write(self, change: Change) -> tuple[CommittedEntry, ...]:
         self._writing = 0.0
         committed = await self._writer(change)
         self._writing = None

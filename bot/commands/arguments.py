@@ -14,7 +14,7 @@ from enum import Enum
 from bot.commands.command import Mistake, Remark
 from bot.commands.words import Word
 from bot.frozen import dataclass, field
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeKind
 from bot.text.mentions import Mention, read_reference
 from bot.text.phrases import PHRASES
@@ -53,7 +53,9 @@ KEYWORDS = {
     "tick": Slot.TICK,
     "label": Slot.LABEL,
     "without-label": Slot.WITHOUT_LABEL,
-    **{purpose.value: Slot.PURPOSE for purpose in Purpose if purpose is not Purpose.SPLIT},
+    **{
+        purpose.value: Slot.PURPOSE for purpose in DraftPurpose if purpose is not DraftPurpose.SPLIT
+    },
 }
 """Written bare or as an option: ``as uses``, ``--as uses``, ``--as=uses``."""
 
@@ -84,7 +86,7 @@ class Arguments:
     duration: Duration | None = None
     topic: str | None = None
     trace: str | None = None
-    purpose: Purpose | None = None
+    purpose: DraftPurpose | None = None
     issue: Mention | None = None
     auto: bool | None = None
     stop: bool | None = None
@@ -165,7 +167,7 @@ class Filling:
             elif not self.take_issue():
                 self._take_bare(word)
         if self.filled.tick:
-            self.filled.purpose = Purpose.LINES
+            self.filled.purpose = DraftPurpose.LINES
         return self.filled
 
     def refusal(self, kind: MistakeKind, word: Word, suggestion: str | None = None) -> Refusal:
@@ -205,7 +207,7 @@ class Filling:
         if {slot, *self.filled.slots()} >= {Slot.AUTO, Slot.STOP}:
             raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
         if slot is Slot.PURPOSE:
-            self.filled.purpose = Purpose(keyword.text.lower())
+            self.filled.purpose = DraftPurpose(keyword.text.lower())
         elif slot is Slot.AUTO:
             self.filled.auto = True
         elif slot is Slot.TICK:
@@ -315,7 +317,7 @@ class Filling:
         return None
 
     def _since(self, keyword: Word, word: Word) -> date | Duration:
-        if all(one.text.lower() != Purpose.CHANGELOG for one in self.words):
+        if all(one.text.lower() != DraftPurpose.CHANGELOG for one in self.words):
             raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
         if duration := self._duration():
             return duration

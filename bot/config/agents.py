@@ -6,7 +6,7 @@ from bot.config import profiles
 from bot.config.document import Entry
 from bot.config.file_keys import FileKeys, known_key
 from bot.config.values import quoted
-from bot.record.policy import AGENT_NAME, LOGIN, Agent, Profile
+from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, Agent, Profile
 
 FIELDS = ("repositories", "as", "bot", *profiles.FIELDS)
 _SUCH_AS = "{repositories: [gerivdb/WAZAA], as: anna}"
@@ -37,7 +37,7 @@ def profiles_in(keys: FileKeys, agents: Sequence[Agent]) -> tuple[Profile, ...]:
         for login, entry in keys.table["people"].named(f"anna: {_PERSON}"):
             with keys.caught():
                 name = f"@{login.removeprefix('@').lower()}"
-                if not LOGIN.fullmatch(name[1:]) or name.endswith(_BOT) or name in found:
+                if not LOGIN_PATTERN.fullmatch(name[1:]) or name.endswith(_BOT) or name in found:
                     raise entry.misplaced("write each person's login on GitHub once, such as anna")
                 found[name] = profiles.profile_in(name, _row(entry, profiles.FIELDS, _PERSON))
     return tuple(found.values())
@@ -48,7 +48,7 @@ def _row(entry: Entry, fields: Sequence[str], such_as: str) -> dict[str, Entry]:
 
 
 def _agent(name: str, entry: Entry, keys: FileKeys, others: Sequence[Agent]) -> Agent:
-    if not AGENT_NAME.fullmatch(name):
+    if not AGENT_NAME_PATTERN.fullmatch(name):
         raise entry.misplaced(
             "an agent's name has at most 39 lower-case letters, digits and '-', begins with a letter, "
             "and is neither terminal nor stop: choose another"
@@ -85,7 +85,7 @@ def _bot(entry: Entry, others: Sequence[Agent]) -> str:
 
 def _login(entry: Entry) -> str:
     login = entry.text().removeprefix("@")
-    if not LOGIN.fullmatch(login):
+    if not LOGIN_PATTERN.fullmatch(login):
         raise entry.mistake(
             f'{quoted(login)} is not a login on GitHub: write one such as anna or "renovate[bot]"'
         )

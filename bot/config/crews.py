@@ -16,7 +16,7 @@ from bot.config.variables import is_credential
 from bot.crews.llm.providers import route
 from bot.crews.settings import EXTRACTIVE, SPLIT_RUN, UNBOUNDED, CrewSettings, Model, Price
 from bot.errors import Misconfigured
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, interpreter_in
 from bot.vocabulary import Duration
 
@@ -177,7 +177,7 @@ def _price(text: str) -> Price | None:
     return Price(_dollars(name, prompt), _dollars(name, answer or prompt))
 
 
-def _budget(name: str, text: str) -> Spent:
+def _budget(name: str, text: str) -> ModelUsage:
     """``calls=24 tokens=200000 seconds=300 dollars=0.50``; without ``dollars`` money is not bounded."""
     parts = dict(part.partition("=")[::2] for part in text.split())
     unknown = parts.keys() - {"calls", "tokens", "seconds", "dollars"}
@@ -186,7 +186,7 @@ def _budget(name: str, text: str) -> Spent:
         raise Misconfigured(
             f"{name} is {repeated(text)}: give calls=… tokens=… seconds=… and, if money is bounded, dollars=…"
         )
-    return Spent(
+    return ModelUsage(
         calls=whole_number(f"{name}: calls", parts["calls"], 0, _MOST),
         tokens=whole_number(f"{name}: tokens", parts["tokens"], 0, _MOST),
         millis=1000 * whole_number(f"{name}: seconds", parts["seconds"], 0, _MOST),

@@ -15,7 +15,14 @@ from bot.config.file_keys import FileKeys, known_key
 from bot.config.values import quoted
 from bot.errors import Misconfigured
 from bot.record import codec
-from bot.record.policy import AgentRules, Candidate, FileKind, Policy, Selection, selects
+from bot.record.policy import (
+    AgentRules,
+    FileKind,
+    Policy,
+    RepositoryCandidate,
+    RepositorySelection,
+    is_selected,
+)
 from bot.vocabulary import Language, RepoName
 
 _GROUPS = "[[gerivdb/Vault, gerivdb/WAZAA]]"
@@ -76,7 +83,7 @@ def doubts(policy: Policy) -> Iterator[str]:
             yield f"master issue {ref} belongs to none of its owners: list {ref.repo.owner} there, too"
     topics = policy.selection.topics if policy.selection else ()
     for ref in policy.masters:
-        if not selects(policy.selection, Candidate(ref.repo, topics=topics)):
+        if not is_selected(policy.selection, RepositoryCandidate(ref.repo, topics=topics)):
             yield f"`select` leaves out the repository of master issue {ref}: change one of them"
     if not owners:
         return
@@ -146,7 +153,7 @@ def topic_of(text: str) -> str:
     return text.lower()
 
 
-def _selection(keys: FileKeys) -> Selection | None:
+def _selection(keys: FileKeys) -> RepositorySelection | None:
     written = keys.table["select"]
     if written.value is None:
         return None
@@ -162,7 +169,7 @@ def _selection(keys: FileKeys) -> Selection | None:
                 return parts[key].flag()
         return False
 
-    return Selection(
+    return RepositorySelection(
         tuple(_words(keys, parts["names"], pattern_of, '["api-*", acme/web]')),
         tuple(_words(keys, parts["topics"], topic_of, "[backend]")),
         tuple(_words(keys, parts["exclude"], pattern_of, '["*-old"]')),

@@ -7,7 +7,7 @@ from bot.config.document import Entry
 from bot.config.file_keys import LONGEST_LABEL
 from bot.config.values import quoted
 from bot.errors import UserMistake
-from bot.record.policy import MOST_CAPACITY, TOP_LEVEL, Profile
+from bot.record.policy import MAX_CAPACITY, MAX_SKILL_LEVEL, Profile
 from bot.text.skills import skill_in
 
 FIELDS = ("skills", "capacity")
@@ -53,7 +53,9 @@ def skills_of(given: Iterable[tuple[str, object]]) -> tuple[tuple[str, int], ...
             )
         if name in found:
             raise _Wrong(f"the skill {quoted(name)} is given twice: keep one")
-        found[name] = TOP_LEVEL if level is None else _number("level", str(level), 1, TOP_LEVEL)
+        found[name] = (
+            MAX_SKILL_LEVEL if level is None else _number("level", str(level), 1, MAX_SKILL_LEVEL)
+        )
     if len(found) > MOST_SKILLS:
         raise _Wrong(f"{len(found)} skills are too many: give at most {MOST_SKILLS}")
     return tuple(sorted(found.items()))
@@ -61,7 +63,7 @@ def skills_of(given: Iterable[tuple[str, object]]) -> tuple[tuple[str, int], ...
 
 def capacity_of(words: str) -> int:
     """Raises UserMistake."""
-    return _number("capacity", words, 0, MOST_CAPACITY)
+    return _number("capacity", words, 0, MAX_CAPACITY)
 
 
 def _number(what: str, words: str, least: int, most: int) -> int:

@@ -7,7 +7,7 @@ from bot.config.file_keys import NOWHERE, FileKeys
 from bot.config.plain_text import NotText, decoded
 from bot.frozen import dataclass
 from bot.record import codec
-from bot.record.policy import PATHS, Alias, ConfigFile, FileKind, FileSettings
+from bot.record.policy import CONFIG_FILE_PATHS, Alias, ConfigFile, FileKind, FileSettings
 from bot.vocabulary import RepoName
 
 LONGEST = 32_000
@@ -32,7 +32,7 @@ def read_file(
 ) -> FileRead:
     """Read a file in the repository ``home``. ``taken``: the short names of the files that come first."""
     try:
-        document = _document(data, PATHS[kind])
+        document = _document(data, CONFIG_FILE_PATHS[kind])
     except Mistake as mistake:
         return FileRead(mistakes=(mistake,))
     keys = FileKeys(document, kind, home)
@@ -50,7 +50,7 @@ def read_file(
     )
     if not keys.mistakes and len(codec.dump(settings)) > MOST_SETTINGS:
         keys.mistakes.append(
-            _whole(PATHS[kind], "it has too many names: keep those that people use")
+            _whole(CONFIG_FILE_PATHS[kind], "it has too many names: keep those that people use")
         )
     mistakes = tuple(sorted(keys.mistakes, key=lambda one: one.line))
     return FileRead(settings, mistakes, tuple(keys.doubts))

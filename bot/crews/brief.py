@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from bot.crews.proposal import Wish
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, Visibility
 
 FACT_LIMIT = 240
@@ -72,7 +72,7 @@ class Brief:
     ``text``: the whole plan. Only a split has it, and its ``theory`` is the open lines that have no work.
     """
 
-    purpose: Purpose
+    purpose: DraftPurpose
     target: IssueId
     ref: str
     title: str

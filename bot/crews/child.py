@@ -20,7 +20,7 @@ from bot.crews.run_budget import Exhausted, RunBudget
 from bot.crews.settings import Model
 from bot.crews.split import course as split
 from bot.crews.wire import Start, Stopped, read_model, read_order, run_line
-from bot.record.draft import CrewFault, Spent
+from bot.record.draft import CrewFault, ModelUsage
 from bot.system.own_process import after_fork
 from bot.system.places import make_home
 
@@ -50,13 +50,13 @@ def live(order: bytes, model: bytes, home: Path, channel: Channel, parent: int) 
         os._exit(status)
 
 
-def _ask(channel: Channel, message: Spent | Question) -> str:
+def _ask(channel: Channel, message: ModelUsage | Question) -> str:
     """Return when the bot has stored the cost, or answered the question."""
     channel.send_bytes(run_line(message))
     return channel.recv_bytes().decode().rstrip("\n")
 
 
-def _book(channel: Channel, spent: Spent) -> None:
+def _book(channel: Channel, spent: ModelUsage) -> None:
     _ask(channel, spent)
 
 

@@ -13,7 +13,7 @@ from bot.crews.matching import alike
 from bot.crews.port import Finished, Step
 from bot.crews.split import course as split
 from bot.crews.strict_json import MalformedJson
-from bot.record.draft import CrewFault, Engine
+from bot.record.draft import CrewFault, DraftEngine
 
 TROUBLE = 500
 """Maximum length of an error message, in code points."""
@@ -93,12 +93,14 @@ def finished(
     """The crew's pairs, even if a second round failed; without any review, those with similar words."""
     line = trouble and " ".join(trouble.split())[:TROUBLE]
     if brief.text and (proposal := split.proposed(done)):
-        return Finished((), Engine.CREW, line, proposal=proposal)
+        return Finished((), DraftEngine.CREW, line, proposal=proposal)
     pairs = None if brief.text else outcome(done)
     if pairs is not None:
         # An empty first answer gets no review and is typical of a model that is too small, so compare words.
         similar = alike(brief) if len(done) == 1 else ()
         if not similar:
-            return Finished(pairs, Engine.CREW, line)
-        return Finished(similar, Engine.TEMPLATE, "the model found no pair", CrewFault.UNANSWERED)
-    return Finished(alike(brief), Engine.TEMPLATE, line, fault)
+            return Finished(pairs, DraftEngine.CREW, line)
+        return Finished(
+            similar, DraftEngine.TEMPLATE, "the model found no pair", CrewFault.UNANSWERED
+        )
+    return Finished(alike(brief), DraftEngine.TEMPLATE, line, fault)

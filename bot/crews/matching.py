@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.text.tfidf import Index, Terms, terms
 from bot.vocabulary import FactId, ItemState
 
@@ -73,7 +73,7 @@ class WordMatcher:
     """Implements :class:`bot.crews.port.Crews` without a process or a model, for when no crew is set up."""
 
     async def run(self, job: Job, stepped: Callable[[Step], None]) -> Finished:
-        return Finished(alike(job.brief), Engine.TEMPLATE)
+        return Finished(alike(job.brief), DraftEngine.TEMPLATE)
 
     async def close(self) -> None:
         pass

@@ -18,7 +18,7 @@ from bot.crews.llm.reading import without_thoughts
 from bot.crews.run_budget import Exhausted, RunBudget
 from bot.crews.settings import Model
 from bot.crews.tape import Answered, Missing, Tape
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 
 Message = Mapping[str, Any]
 """``role`` and ``content``, and for tools ``tool_calls`` or ``tool_call_id``."""
@@ -104,9 +104,9 @@ class ModelClient:
     budget: RunBudget
     clock: Callable[[], int]
     sleep: Callable[[float], None]
-    book: Callable[[Spent], None] = lambda _: None
+    book: Callable[[ModelUsage], None] = lambda _: None
     """Called before each call, with ``spent`` and the most that this call can cost; again while it lasts."""
-    spent: Spent = Spent()
+    spent: ModelUsage = ModelUsage()
     """Since the last call of :meth:`step`."""
     failure: Exception | None = None
     """Why the last question had no answer; CrewAI's own errors are less clear."""
@@ -127,9 +127,9 @@ class ModelClient:
         self._record = Tape(Path(self.model.record)) if self.model.record else None
         self._replay = Tape(Path(self.model.replay)) if self.model.replay else None
 
-    def step(self) -> Spent:
+    def step(self) -> ModelUsage:
         spent = self.spent
-        self.spent = Spent()
+        self.spent = ModelUsage()
         return spent
 
     def fits(self, text: str, beside: int = 0) -> bool:
@@ -240,7 +240,7 @@ class ModelClient:
             )
         start = self.clock()
         self.sleep(min(max(asked, PAUSE * 2 ** (attempt - 1)), left / 1000))
-        self.spent += self.budget.settle(Spent(), Spent(millis=self.clock() - start))
+        self.spent += self.budget.settle(ModelUsage(), ModelUsage(millis=self.clock() - start))
         return None
 
     def _once(self, request: Request, ask: Ask) -> Answered | Exception:
@@ -249,21 +249,21 @@ class ModelClient:
             reserved = self.budget.reserve(_tokens(prompt), request.answer_tokens)
         except Exhausted as error:
             return error
-        self.book(self.spent + reserved + Spent(millis=request.timeout))
+        self.book(self.spent + reserved + ModelUsage(millis=request.timeout))
         start = self.clock()
         request = replace(request, go_on=self._watch_time(reserved, request.timeout, start))
         try:
             answered = self._asked(request, prompt, ask, start)
         except Exception as error:  # noqa: BLE001 providers raise errors of any type
-            lost = Spent(millis=self.clock() - start)
-            self.budget.settle(Spent(), lost)
+            lost = ModelUsage(millis=self.clock() - start)
+            self.budget.settle(ModelUsage(), lost)
             self.spent += reserved + lost
             return error
         used = self.budget.used(answered.prompt_tokens, answered.answer_tokens, answered.millis)
         self.spent += self.budget.settle(reserved, used)
         return answered
 
-    def _watch_time(self, reserved: Spent, timeout: int, start: int) -> Callable[[], bool]:
+    def _watch_time(self, reserved: ModelUsage, timeout: int, start: int) -> Callable[[], bool]:
         """Return the ``go_on`` of a call that began at ``start``. It keeps the booked time ahead of the call."""
         booked_at = start
 

@@ -9,7 +9,7 @@ from typing import Protocol
 
 from bot.crews.brief import Brief, Pair
 from bot.crews.proposal import Proposal, Question
-from bot.record.draft import CrewFault, Engine, Spent
+from bot.record.draft import CrewFault, DraftEngine, ModelUsage
 from bot.vocabulary import DraftId
 
 
@@ -19,7 +19,7 @@ class Step:
 
     name: str
     answer: str
-    spent: Spent = Spent()
+    spent: ModelUsage = ModelUsage()
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,10 +30,10 @@ class Reservation:
     """
 
     release: Callable[[], object]
-    renew: Callable[[], Spent | None]
+    renew: Callable[[], ModelUsage | None]
 
 
-async def _unrecorded(spent: Spent) -> None:
+async def _unrecorded(spent: ModelUsage) -> None:
     """For a run that no budget of a day covers."""
 
 
@@ -54,10 +54,12 @@ class Job:
     draft: DraftId
     brief: Brief
     done: tuple[Step, ...] = ()
-    allowance: Spent = Spent()
+    allowance: ModelUsage = ModelUsage()
     automatic: bool = False
     reservation: Reservation | None = field(default=None, compare=False, repr=False)
-    book: Callable[[Spent], Awaitable[None]] = field(default=_unrecorded, compare=False, repr=False)
+    book: Callable[[ModelUsage], Awaitable[None]] = field(
+        default=_unrecorded, compare=False, repr=False
+    )
     ask: Callable[[Question], Awaitable[str]] = field(
         default=_unanswered, compare=False, repr=False
     )
@@ -73,7 +75,7 @@ class Finished:
     """
 
     pairs: tuple[Pair, ...]
-    engine: Engine
+    engine: DraftEngine
     trouble: str | None = None
     fault: CrewFault | None = None
     proposal: Proposal | None = None

@@ -6,7 +6,7 @@ It fails closed: a call without an answer stays paid, and no call is made that t
 from collections.abc import Sequence
 
 from bot.crews.settings import UNBOUNDED, Price
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 
 AMPLE = UNBOUNDED // 2
 """If more money than this is left, no limit was set, however much has been spent."""
@@ -17,12 +17,12 @@ class Exhausted(Exception):
 
 
 class RunBudget:
-    def __init__(self, allowance: Spent, price: Price | None) -> None:
+    def __init__(self, allowance: ModelUsage, price: Price | None) -> None:
         self._allowance = allowance
         self._price = price
-        self.spent = Spent()
+        self.spent = ModelUsage()
 
-    def reserve(self, prompt_tokens: int, answer_tokens: int) -> Spent:
+    def reserve(self, prompt_tokens: int, answer_tokens: int) -> ModelUsage:
         """The maximum cost of one call; it counts as spent from now on. Raises :class:`Exhausted`."""
         if self._price is None and self._allowance.micros < AMPLE:
             raise Exhausted("there is a budget of money, but nobody said what the model costs")
@@ -33,29 +33,29 @@ class RunBudget:
         self.spent += asked
         return asked
 
-    def settle(self, reserved: Spent, used: Spent) -> Spent:
+    def settle(self, reserved: ModelUsage, used: ModelUsage) -> ModelUsage:
         """Replace what was ``reserved`` for a call by what it ``used``, and return the latter."""
-        self.spent = Spent(
+        self.spent = ModelUsage(
             *(s - r + u for s, r, u in zip(*map(_tuple, (self.spent, reserved, used)), strict=True))
         )
         return used
 
     @property
-    def left(self) -> Spent:
-        return self._allowance.less(self.spent)
+    def left(self) -> ModelUsage:
+        return self._allowance.subtract(self.spent)
 
-    def longest(self, millis: int) -> Spent:
+    def longest(self, millis: int) -> ModelUsage:
         """The time of a call that may take so long, as far as time is left."""
-        return Spent(millis=millis).up_to(self.left)
+        return ModelUsage(millis=millis).cap_at(self.left)
 
-    def used(self, prompt_tokens: int, answer_tokens: int, millis: int) -> Spent:
-        return self._cost(prompt_tokens, answer_tokens) + Spent(millis=millis)
+    def used(self, prompt_tokens: int, answer_tokens: int, millis: int) -> ModelUsage:
+        return self._cost(prompt_tokens, answer_tokens) + ModelUsage(millis=millis)
 
-    def _cost(self, prompt_tokens: int, answer_tokens: int) -> Spent:
+    def _cost(self, prompt_tokens: int, answer_tokens: int) -> ModelUsage:
         micros = self._price.of(prompt_tokens, answer_tokens) if self._price else 0
-        return Spent(1, prompt_tokens + answer_tokens, 0, micros)
+        return ModelUsage(1, prompt_tokens + answer_tokens, 0, micros)
 
-    def _left(self, asked: Spent) -> Sequence[tuple[str, int, int]]:
+    def _left(self, asked: ModelUsage) -> Sequence[tuple[str, int, int]]:
         left = self._allowance
         spent = self.spent
         return (
@@ -66,5 +66,5 @@ class RunBudget:
         )
 
 
-def _tuple(spent: Spent) -> tuple[int, int, int, int]:
+def _tuple(spent: ModelUsage) -> tuple[int, int, int, int]:
     return (spent.calls, spent.tokens, spent.millis, spent.micros)

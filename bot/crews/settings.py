@@ -6,17 +6,17 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
 
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 from bot.vocabulary import Duration
 
 EXTRACTIVE = "extractive"
 """Means no model: no crew runs, and words are compared."""
 UNBOUNDED = 2**53 - 1
 """Means that an allowance has no limit."""
-RUN = Spent(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)
-DAY = Spent(calls=480, tokens=4_000_000, millis=7_200_000, micros=UNBOUNDED)
+RUN = ModelUsage(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)
+DAY = ModelUsage(calls=480, tokens=4_000_000, millis=7_200_000, micros=UNBOUNDED)
 """Default limits for the use of a model: in one run, and in all runs of a day."""
-SPLIT_RUN = Spent(calls=48, tokens=1_000_000, millis=1_800_000, micros=UNBOUNDED)
+SPLIT_RUN = ModelUsage(calls=48, tokens=1_000_000, millis=1_800_000, micros=UNBOUNDED)
 """The default limits of a split that reads code. One that does not gets only the time.
 
 They have room for a planner that calls twenty tools one by one, each time sending all that it has read, and then
@@ -109,10 +109,10 @@ class CrewSettings:
 
     python: Path
     model: Model = Model()
-    run: Spent = RUN
-    day: Spent = DAY
+    run: ModelUsage = RUN
+    day: ModelUsage = DAY
     deadline: Duration = Duration(180_000)
-    split_run: Spent | None = None
+    split_run: ModelUsage | None = None
     """Replaces ``run`` for a split."""
     split_deadline: Duration | None = None
     """Replaces ``deadline`` for a split."""

@@ -16,7 +16,7 @@ from bot.crews.proposal import Question
 from bot.crews.settings import EXTRACTIVE, CrewSettings
 from bot.crews.strict_json import MalformedJson
 from bot.crews.wire import Ended, Line, MalformedLine, Run, Stopped, read_run
-from bot.record.draft import CrewFault, Purpose, Spent
+from bot.record.draft import CrewFault, DraftPurpose, ModelUsage
 
 
 class Failed(Exception):
@@ -88,7 +88,7 @@ class CrewPool:
     async def _work(self, job: Job, done: list[Step], stepped: Callable[[Step], None]) -> None:
         """Take all steps within the deadline. Raises :class:`Failed`."""
         deadline = self._settings.deadline
-        if job.brief.purpose is Purpose.SPLIT:
+        if job.brief.purpose is DraftPurpose.SPLIT:
             deadline = self._settings.split_deadline or deadline
         try:
             pipe = await self._supervised()
@@ -135,7 +135,7 @@ class CrewPool:
         try:
             while unfinished(done, job.brief):
                 step = await _next(pipe, run)
-                if isinstance(step, Spent):
+                if isinstance(step, ModelUsage):
                     await job.book(step)
                     pipe.reply(run)
                     continue
@@ -154,7 +154,7 @@ class CrewPool:
             await asyncio.shield(asyncio.create_task(pipe.bury(run)))
 
 
-async def _next(pipe: Pipe, run: Run) -> Step | Spent | Question:
+async def _next(pipe: Pipe, run: Run) -> Step | ModelUsage | Question:
     """The next step of ``run``, a cost to book or a question. Raises :class:`Failed` or :class:`MalformedLine` if
     there is none."""
     match await pipe.heard(run):
@@ -163,7 +163,7 @@ async def _next(pipe: Pipe, run: Run) -> Step | Spent | Question:
         case Line(_, text):
             message = read_run(text)
     match message:
-        case Step() | Spent() | Question():
+        case Step() | ModelUsage() | Question():
             return message
         case Stopped(str(why), CrewFault() as fault):
             raise Failed(fault, why)

@@ -14,7 +14,7 @@ from bot.crews.port import Job, Step
 from bot.crews.proposal import Question
 from bot.crews.settings import Model, Price
 from bot.crews.strict_json import MalformedJson, brief_of, brief_text, noun_of, step_of, step_text
-from bot.record.draft import CrewFault, Spent
+from bot.record.draft import CrewFault, ModelUsage
 from bot.vocabulary import DraftId
 
 Run = NewType("Run", int)
@@ -125,7 +125,7 @@ def read_order(line: bytes | str) -> Start | Kill | Reply:
         DraftId(table["draft"]),
         brief_of(table["brief"]),
         tuple(step_of(step) for step in table["done"]),
-        Spent(**table["allowance"]),
+        ModelUsage(**table["allowance"]),
     )
     return Start(Run(table["run"]), job)
 
@@ -157,11 +157,11 @@ def read_news(line: bytes) -> Ready | Broken | Line | Ended:
             raise MalformedLine("the crews' supervisor wrote what is not a message")
 
 
-def run_line(message: Step | Spent | Question | Stopped) -> bytes:
+def run_line(message: Step | ModelUsage | Question | Stopped) -> bytes:
     match message:
         case Step():
             return _bytes({"step": step_text(message)})
-        case Spent():
+        case ModelUsage():
             return _bytes({"book": asdict(message)})
         case Question():
             return _bytes({"ask": asdict(message)})
@@ -169,7 +169,7 @@ def run_line(message: Step | Spent | Question | Stopped) -> bytes:
             return _bytes({"stopped": why, "fault": fault})
 
 
-def read_run(line: str) -> Step | Spent | Question | Stopped:
+def read_run(line: str) -> Step | ModelUsage | Question | Stopped:
     """Parse a message of a run's process. Raises :class:`MalformedLine`."""
     match _table(line):
         case {"step": str(text)}:
@@ -179,7 +179,7 @@ def read_run(line: str) -> Step | Spent | Question | Stopped:
                 raise MalformedLine(f"the crew's process wrote what is no step: {error}") from None
         case {"book": dict(table)}:
             try:
-                return noun_of(Spent, json.dumps(table))
+                return noun_of(ModelUsage, json.dumps(table))
             except MalformedJson as error:
                 raise MalformedLine(f"the crew's process wrote what is no cost: {error}") from None
         case {"ask": dict(table)}:

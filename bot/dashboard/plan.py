@@ -163,7 +163,7 @@ class Plan:
             "failed": [
                 {
                     "name": (run.name and self.audience.words(run.name)) or "workflow",
-                    "url": f"{self.audience.pages}/{home.name}/{run.page}",
+                    "url": f"{self.audience.pages}/{home.name}/{run.page_path}",
                 }
                 for run in list_latest_failed_runs(state, pull)
             ],

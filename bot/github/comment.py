@@ -4,7 +4,7 @@ from bot.frozen import dataclass
 from bot.github.objects import Comment, Shape, instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import if_present, repository_path
-from bot.record.comment import CommentKind, comment_of
+from bot.record.comment import CommentKind, split_comment_id
 from bot.record.link import Origin
 from bot.vocabulary import InstallationId, Instant, RepoName
 
@@ -17,7 +17,7 @@ class _Text(Shape):
 
 def comment_path(repo: RepoName, at: Origin) -> str:
     """https://docs.github.com/rest/issues/comments and https://docs.github.com/rest/pulls."""
-    kind, number = comment_of(at.comment)
+    kind, number = split_comment_id(at.comment)
     below = {
         CommentKind.COMMENT: f"issues/comments/{number}",
         CommentKind.REVIEW: f"pulls/{at.item.number}/reviews/{number}",

@@ -14,7 +14,7 @@ from bot.github import reader
 from bot.github.objects import GHOST, Branch, Comment, ItemRead, Pull, Shape, actor, instant, parse
 from bot.github.port import Call, Outcome
 from bot.github.reader import Issue, repository_path
-from bot.record.comment import CommentKind, comment_id
+from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
 from bot.record.snapshots import Branches
 from bot.vocabulary import CommentId, InstallationId, Instant, IssueRef, ItemKind, RepoName
@@ -179,7 +179,7 @@ def _page(outcome: Outcome, shape: type[list[T]], what: str) -> list[T]:
 
 def _comment(comment: Comment, kind: CommentKind, item_url: str) -> CommentRead:
     return CommentRead(
-        id=comment_id(kind, comment.id),
+        id=make_comment_id(kind, comment.id),
         number=reader.number_at(item_url),
         author=actor(comment.user, GHOST),
         body=comment.body or None,

@@ -11,9 +11,9 @@ import msgspec
 
 from bot.errors import Outage
 from bot.frozen import dataclass
-from bot.record.comment import LARGEST
-from bot.record.listed import Relatives
-from bot.record.policy import Candidate
+from bot.record.comment import MAX_COMMENT_NUMBER
+from bot.record.listed import RelationSummary
+from bot.record.policy import RepositoryCandidate
 from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, Verdict
 from bot.text.pull_names import read_branch_number
 from bot.text.section import without_sections
@@ -33,7 +33,7 @@ from bot.vocabulary import (
 T = TypeVar("T")
 _ID = msgspec.Meta(ge=1, le=2**63 - 1)
 Id = Annotated[int, _ID]
-CommentNumber = Annotated[int, msgspec.Meta(ge=1, le=LARGEST)]
+CommentNumber = Annotated[int, msgspec.Meta(ge=1, le=MAX_COMMENT_NUMBER)]
 Sha = Annotated[str, msgspec.Meta(pattern="^[0-9a-f]{40,64}$")]
 
 NOBODY = Actor(UserId(0), "")
@@ -104,9 +104,9 @@ class Repository(Shape):
     description: str | None = None
     has_issues: object = None
 
-    def candidate(self) -> Candidate:
+    def candidate(self) -> RepositoryCandidate:
         name = RepoName(self.owner.login, self.name)
-        return Candidate(name, bool(self.fork), bool(self.archived), self.topics or ())
+        return RepositoryCandidate(name, bool(self.fork), bool(self.archived), self.topics or ())
 
     def snapshot(self, enterprise: Named | None = None) -> RepositorySnapshot:
         """Only a webhook names the ``enterprise``."""
@@ -144,7 +144,7 @@ class ItemRead:
     created_at: Instant
     updated_at: Instant
     closed_at: Instant | None = None
-    relatives: Relatives = Relatives(0)
+    relatives: RelationSummary = RelationSummary(0)
     marks: Marks = Marks()
     labels: tuple[str, ...] = ()
     draft: bool = False
@@ -250,7 +250,7 @@ class Pull(Item):
         home = home or (base.repo if base else None)
         if not (base and base.ref and head and home and home.default_branch):
             return None
-        return Branches.named(
+        return Branches.from_names(
             None if base.ref == home.default_branch else base.ref,
             head.ref if head.repo and head.repo.id == home.id else None,
             instant(self.merged_at) if self.merged_at else Instant(0),

@@ -35,7 +35,7 @@ async def branches_of(send: Send, installation: InstallationId, ref: IssueRef) -
         closed = parsed(await send(Call(installation, "GET", path, query)), list[Pull], what)
         merges = [(merge, p.base.ref) for p in closed if p.base and (merge := p.branches())]
         for merge, base in sorted(merges, key=lambda pair: pair[0].merged_at):
-            if (carried := branches.carried_by(merge)) is not None:
+            if (carried := branches.apply_later_merge(merge)) is not None:
                 branches = carried
                 ahead.append(base)
     return branches

@@ -30,8 +30,8 @@ from bot.github.objects import (
 from bot.github.port import REFUSED, Answer, Call, NoToken, Outcome
 from bot.github.sunset import ENDED, ended
 from bot.record.inbound import Actor, RepositorySnapshot
-from bot.record.listed import Relatives
-from bot.record.policy import Selection, selects
+from bot.record.listed import RelationSummary
+from bot.record.policy import RepositorySelection, is_selected
 from bot.vocabulary import (
     ROLES,
     InstallationId,
@@ -147,7 +147,7 @@ def item_from(issue: Issue) -> ItemRead:
         closed_at=instant(issue.closed_at) if issue.closed_at else None,
         marks=issue.marks(),
         labels=label_names(issue.labels),
-        relatives=Relatives(
+        relatives=RelationSummary(
             issue.number,
             _item_at(issue.parent_issue_url) if issue.parent_issue_url else None,
             parts.total if parts else None,
@@ -177,10 +177,10 @@ def read_repository(outcome: Outcome) -> RepositorySnapshot | None:
     return None if repository is None else repository.snapshot()
 
 
-def read_selected(outcome: Outcome, selection: Selection) -> bool:
+def read_selected(outcome: Outcome, selection: RepositorySelection) -> bool:
     """Whether GitHub shows a repository that ``selection`` has."""
     repository = if_present(outcome, Repository, "a repository")
-    return repository is not None and selects(selection, repository.candidate())
+    return repository is not None and is_selected(selection, repository.candidate())
 
 
 def app_call() -> Call:
@@ -222,11 +222,11 @@ def installation_repositories_call(installation: InstallationId) -> Call:
 
 
 def read_repositories(
-    outcome: Outcome, selection: Selection | None = None
+    outcome: Outcome, selection: RepositorySelection | None = None
 ) -> tuple[RepositorySnapshot, ...]:
     """Those of one page that ``selection`` has; see :func:`next_page`."""
     page = parsed(outcome, _Repositories, "repositories")
-    return tuple(r.snapshot() for r in page.repositories if selects(selection, r.candidate()))
+    return tuple(r.snapshot() for r in page.repositories if is_selected(selection, r.candidate()))
 
 
 def read_whole_repositories(outcome: Outcome) -> list[Repository]:

@@ -9,7 +9,7 @@ from bot.frozen import dataclass
 from bot.github.objects import GHOST, Account, Named, actor, instant
 from bot.github.port import Call, Outcome
 from bot.github.reader import parsed, repository_path
-from bot.record.comment import CommentKind, comment_of
+from bot.record.comment import CommentKind, split_comment_id
 from bot.record.inbound import Actor
 from bot.record.link import Origin
 from bot.vocabulary import CommentId, InstallationId, Instant, RepoName
@@ -43,7 +43,7 @@ def reactions_call(installation: InstallationId, repo: RepoName, text: Origin) -
     """The first page of all reactions to a description or a comment; ``None`` for a review, which has none."""
     place = f"issues/{text.item.number}"
     if text.comment:
-        kind, number = comment_of(text.comment)
+        kind, number = split_comment_id(text.comment)
         if kind is CommentKind.REVIEW:
             return None
         place = f"{'issues' if kind is CommentKind.COMMENT else 'pulls'}/comments/{number}"

@@ -15,7 +15,7 @@ from bot.github.listing import whole
 from bot.github.own.attribution import ACCOUNT, SLUG
 from bot.github.port import REFUSED, Answer, Call, GitHub, NoAnswer, Outcome
 from bot.github.reader import NotOffered, installation_repositories_call, read_repositories, segment
-from bot.record.observed import STAND_IN
+from bot.record.observed import STAND_IN_USER_ID
 from bot.record.policy import is_left_out_by_name
 from bot.state.imports import make_token_installation_id
 from bot.state.model import State
@@ -53,7 +53,7 @@ class AsUser:
 
     async def send(self, call: Call) -> Outcome:
         if call.path == "/app":
-            return Answer(200, body={"id": STAND_IN, "slug": SLUG})
+            return Answer(200, body={"id": STAND_IN_USER_ID, "slug": SLUG})
         if call.path == f"/users/{segment(f'{SLUG}[bot]')}":
             return Answer(200, body=ACCOUNT)
         if call.path == "/app/installations":

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from bot.log.outcome import Refused
 from bot.log.port import PROTOCOL_KINDS
-from bot.record.entry import BATCH_LIMIT, ENTRY_LIMIT, Proposal
+from bot.record.entry import MAX_BATCH_BYTES, MAX_ENTRY_BYTES, Proposal
 from bot.vocabulary import Term
 
 WAITING_LIMIT = 10_000
@@ -18,8 +18,8 @@ def admit(batch: Sequence[Proposal]) -> int:
     payloads = 0
     texts = 0
     for proposal in batch:
-        if len(proposal.payload) > ENTRY_LIMIT:
-            raise Refused(f"an entry has {len(proposal.payload)} bytes, {ENTRY_LIMIT} at most")
+        if len(proposal.payload) > MAX_ENTRY_BYTES:
+            raise Refused(f"an entry has {len(proposal.payload)} bytes, {MAX_ENTRY_BYTES} at most")
         if proposal.kind in PROTOCOL_KINDS:
             raise Refused(f"{proposal.kind} is written by the agreement alone")
         if not (_storable(proposal.kind) and _storable(proposal.key)):
@@ -27,8 +27,8 @@ def admit(batch: Sequence[Proposal]) -> int:
         payloads += len(proposal.payload)
         for text in proposal.texts:
             texts += len(text.content)
-    if payloads > BATCH_LIMIT:
-        raise Refused(f"a batch has {payloads} bytes, {BATCH_LIMIT} at most")
+    if payloads > MAX_BATCH_BYTES:
+        raise Refused(f"a batch has {payloads} bytes, {MAX_BATCH_BYTES} at most")
     return payloads + texts
 
 

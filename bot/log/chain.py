@@ -8,7 +8,7 @@ from hashlib import sha256
 from struct import Struct
 
 from bot.log.history import RETENTION, Head, LogCheck, Slot
-from bot.record.entry import Committed, Entry
+from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant
 
 _FIXED = Struct(">QQqBIII")
@@ -16,7 +16,7 @@ _SHA256 = sha256()
 """Copied for each entry, since OpenSSL sets up a new one more slowly."""
 
 
-def link(previous: bytes, committed: Committed) -> bytes:
+def link(previous: bytes, committed: CommittedEntry) -> bytes:
     """Hash of one entry, given its predecessor's (32 zero bytes before the first).
 
     ``sha256(previous ‖ index u64 ‖ term u64 ‖ recorded_at i64 ‖ first u8 ‖ len(kind) u32 ‖
@@ -44,7 +44,7 @@ def settle(
     slots: Sequence[Slot],
     known: Mapping[tuple[str, str], Instant],
     once_kinds: frozenset[str],
-) -> list[tuple[Committed, bytes]]:
+) -> list[tuple[CommittedEntry, bytes]]:
     """Commit ``slots`` after ``head``: set the recorded time, ``first`` and hash of each.
 
     ``known`` maps (kind, key) to the time when its last ``first`` entry was recorded. It needs only
@@ -71,13 +71,13 @@ def settle(
             payload=slot.payload,
             recorded_at=time,
         )
-        committed = Committed(entry, first)
+        committed = CommittedEntry(entry, first)
         digest = link(digest, committed)
         settled.append((committed, digest))
     return settled
 
 
-def audit(rows: Iterable[tuple[Committed, bytes]]) -> LogCheck:
+def audit(rows: Iterable[tuple[CommittedEntry, bytes]]) -> LogCheck:
     """Check a whole log from its first entry: order, times, hashes."""
     digest = bytes(32)
     time = None

@@ -10,11 +10,11 @@ from collections.abc import Iterable, Iterator
 
 from bot.log.chain import audit
 from bot.log.history import LogCheck
-from bot.record.entry import Committed, Entry
+from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant, Term
 
 
-def line(committed: Committed, digest: bytes) -> bytes:
+def line(committed: CommittedEntry, digest: bytes) -> bytes:
     """One entry as one line: ASCII, keys in this order, payload in base64, hash in hex."""
     entry = committed.entry
     fields = {
@@ -30,7 +30,7 @@ def line(committed: Committed, digest: bytes) -> bytes:
     return json.dumps(fields, separators=(",", ":")).encode("ascii") + b"\n"
 
 
-def parse(text: bytes) -> tuple[Committed, bytes]:
+def parse(text: bytes) -> tuple[CommittedEntry, bytes]:
     """The inverse of :func:`line`. Raises ``ValueError`` for anything else."""
     try:
         fields = json.loads(text)
@@ -42,7 +42,7 @@ def parse(text: bytes) -> tuple[Committed, bytes]:
             payload=b64decode(fields["payload"], validate=True),
             recorded_at=Instant(int(fields["recorded_at"])),
         )
-        return Committed(entry, bool(fields["first"])), bytes.fromhex(fields["hash"])
+        return CommittedEntry(entry, bool(fields["first"])), bytes.fromhex(fields["hash"])
     except (KeyError, TypeError, Base64Error) as error:
         raise ValueError(f"not a line of an exported log: {text[:80]!r}") from error
 
@@ -52,7 +52,7 @@ def verify_export(lines: Iterable[bytes]) -> LogCheck:
     read = 0
     unreadable: str | None = None
 
-    def rows() -> Iterator[tuple[Committed, bytes]]:
+    def rows() -> Iterator[tuple[CommittedEntry, bytes]]:
         nonlocal read, unreadable
         for text in lines:
             try:

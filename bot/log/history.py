@@ -8,7 +8,7 @@ from typing import Protocol
 
 from bot.errors import BrokenInvariant
 from bot.frozen import dataclass
-from bot.record.entry import Committed, Entry, EntryRow
+from bot.record.entry import CommittedEntry, Entry, EntryRow
 from bot.record.text import Place, Text
 from bot.vocabulary import CommentId, Index, Instant, IssueId, ReplicaId, StateHash, Term, TextId
 
@@ -131,21 +131,21 @@ class Reading(Protocol):
 
     def head(self) -> Head: ...
 
-    def page(self, after: Index, limit: int = PAGE) -> tuple[Committed, ...]:
+    def page(self, after: Index, limit: int = PAGE) -> tuple[CommittedEntry, ...]:
         """The next committed entries after ``after``; empty at the head.
 
         At most ``limit``, and about a megabyte of payloads.
         """
 
-    def read(self, after: Index = START, limit: int | None = None) -> Iterator[Committed]:
+    def read(self, after: Index = START, limit: int | None = None) -> Iterator[CommittedEntry]:
         """All committed entries after ``after``, page by page."""
 
     def rows(self, after: Index = START, limit: int | None = None) -> Iterator[EntryRow]:
         """The same as :meth:`read`, as tuples."""
 
-    def entry(self, index: Index) -> Committed | None: ...
+    def entry(self, index: Index) -> CommittedEntry | None: ...
 
-    def by_key(self, key: str) -> tuple[Committed, ...]:
+    def by_key(self, key: str) -> tuple[CommittedEntry, ...]:
         """Every committed entry with this key, of any kind, in order: the history of one cause."""
 
     def at(self, instant: Instant) -> Index:
@@ -198,7 +198,7 @@ class History(Reading, Protocol):
     def records(self, kind: str, after: int, limit: int) -> Sequence[tuple[int, bytes]]:
         """The records of ``kind`` with a number above ``after``, in order."""
 
-    def write(self, change: Change) -> tuple[Committed, ...]:
+    def write(self, change: Change) -> tuple[CommittedEntry, ...]:
         """Make ``change`` durable, all of it or nothing; returns what it committed, in order.
 
         Texts that a committed entry erases are deleted permanently, with their salts; the hash chain stays valid.

@@ -35,7 +35,7 @@ from bot.log.outcome import NotCommitted, OutcomeUnknown, Stopped
 from bot.log.port import MEMBERSHIP_CHANGED
 from bot.log.reader import LedgerReader
 from bot.log.schema import WriterLock, close, damage, open_checkpointer, open_writer
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.vocabulary import Index, TextId
 
 _UNUSABLE = (apsw.Error, LedgerLost, OSError)
@@ -132,7 +132,7 @@ class Ledger(LedgerReader):
         with self._reading:
             return tables.read_records(self._reader, kind, after, limit)
 
-    def write(self, change: Change) -> tuple[Committed, ...]:
+    def write(self, change: Change) -> tuple[CommittedEntry, ...]:
         with self._writing:
             self._refuse_when_stopped()
             check(change, self._head, self._tip, self._vote)

@@ -24,8 +24,8 @@ from bot.log.history import (
     check,
     erases_nothing,
 )
-from bot.record.entry import Committed, EntryRow
-from bot.record.text import CREW, Place, Text, text_id
+from bot.record.entry import CommittedEntry, EntryRow
+from bot.record.text import CREW_COMMENT_ID, Place, Text, compute_text_id
 from bot.vocabulary import CommentId, Index, Instant, IssueId, TextId
 
 
@@ -38,7 +38,7 @@ class Memory:
         self._once_kinds = frozenset(once_kinds)
         self._erases = erases
         self._slots: list[Slot] = []
-        self._settled: list[tuple[Committed, bytes]] = []
+        self._settled: list[tuple[CommittedEntry, bytes]] = []
         self._places: dict[str, set[Index]] = {}
         self._known: dict[tuple[str, str], Instant] = {}
         self._texts: dict[TextId, tuple[Text, Index]] = {}
@@ -58,7 +58,7 @@ class Memory:
         committed, digest = self._settled[-1]
         return Head(committed.entry.index, digest, committed.entry.recorded_at)
 
-    def write(self, change: Change) -> tuple[Committed, ...]:
+    def write(self, change: Change) -> tuple[CommittedEntry, ...]:
         head = self.head()
         check(change, head, self.tip(), self._vote)
         self._vote = change.vote or self._vote
@@ -106,20 +106,20 @@ class Memory:
         brought = tuple(text for text in here if self._texts[text.id][1] == slot.index)
         return replace(slot, texts=brought)
 
-    def page(self, after: Index, limit: int = PAGE) -> tuple[Committed, ...]:
+    def page(self, after: Index, limit: int = PAGE) -> tuple[CommittedEntry, ...]:
         return tuple(committed for committed, _ in self._settled[after : after + limit])
 
-    def read(self, after: Index = START, limit: int | None = None) -> Iterator[Committed]:
+    def read(self, after: Index = START, limit: int | None = None) -> Iterator[CommittedEntry]:
         end = len(self._settled) if limit is None else after + limit
         yield from (committed for committed, _ in self._settled[after:end])
 
     def rows(self, after: Index = START, limit: int | None = None) -> Iterator[EntryRow]:
-        return map(Committed.row, self.read(after, limit))
+        return map(CommittedEntry.to_row, self.read(after, limit))
 
-    def entry(self, index: Index) -> Committed | None:
+    def entry(self, index: Index) -> CommittedEntry | None:
         return self._settled[index - 1][0] if 1 <= index <= len(self._settled) else None
 
-    def by_key(self, key: str) -> tuple[Committed, ...]:
+    def by_key(self, key: str) -> tuple[CommittedEntry, ...]:
         found = map(self.entry, sorted(self._places.get(key, ())))
         return tuple(one for one in found if one is not None and one.entry.key == key)
 
@@ -136,14 +136,17 @@ class Memory:
         found = (
             name
             for name, (text, index) in self._texts.items()
-            if index <= upto and text.place is not None and place.holds(text.place)
+            if index <= upto and text.place is not None and place.contains(text.place)
         )
         return tuple(islice(found, limit))
 
     def comments_at(self, item: IssueId) -> frozenset[CommentId]:
         here = Place(item.repo, item.number)
         places = (one.place for one, _ in self._texts.values())
-        return frozenset(one.comment for one in places if one and here.holds(one)) - {0, CREW}
+        return frozenset(one.comment for one in places if one and here.contains(one)) - {
+            0,
+            CREW_COMMENT_ID,
+        }
 
     def texts_with(
         self, words: Sequence[str], after: Index, upto: Index
@@ -167,7 +170,7 @@ class Memory:
     def verify(self) -> LogCheck:
         for text, index in self._texts.values():
             content = text.content.encode("utf-8", "surrogatepass")
-            if text_id(text.salt, content) != text.id:
+            if compute_text_id(text.salt, content) != text.id:
                 return LogCheck(0, index, f"text {text.id} does not match its digest")
         return audit(self._settled)
 

@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import Protocol
 
 from bot.frozen import dataclass
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 TERM_STARTED = "term-started"
@@ -82,7 +82,7 @@ class Log(Protocol):
         not in the log) or ``OutcomeUnknown``. If the call is cancelled, the outcome is unknown too.
         """
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         """All committed entries after ``after``, in order, in non-empty runs; waits for more.
 
         Ends when the log is closed; raises ``Stopped`` when it has failed.

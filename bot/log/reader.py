@@ -21,8 +21,8 @@ from bot.log.exchange import line
 from bot.log.history import PAGE, START, Head, LogCheck, Snapshot, Tip
 from bot.log.schema import close, open_reader
 from bot.log.tables import Row
-from bot.record.entry import BATCH_LIMIT, Committed, Entry, EntryRow
-from bot.record.text import CREW, Place, text_id
+from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry, Entry, EntryRow
+from bot.record.text import CREW_COMMENT_ID, Place, compute_text_id
 from bot.vocabulary import CommentId, Index, Instant, IssueId, StateHash, TextId
 
 _COMMITTED = """SELECT idx, term, kind, key, payload, recorded_at, first FROM entries
@@ -85,13 +85,13 @@ class LedgerReader:
         row = self._one("SELECT value FROM meta WHERE name = ?", (name,))
         return row[0] if row else None
 
-    def page(self, after: Index, limit: int = PAGE) -> tuple[Committed, ...]:
-        page: list[Committed] = []
+    def page(self, after: Index, limit: int = PAGE) -> tuple[CommittedEntry, ...]:
+        page: list[CommittedEntry] = []
         size = 0
         with self._reading, closing(self._reader.execute(_PAGE, (after,))) as rows:
             for index, term, kind, key, payload, recorded_at, first in islice(rows, limit):
                 page.append(
-                    Committed(
+                    CommittedEntry(
                         Entry(
                             index=index,
                             term=term,
@@ -104,11 +104,11 @@ class LedgerReader:
                     )
                 )
                 size += len(payload)
-                if size >= BATCH_LIMIT:
+                if size >= MAX_BATCH_BYTES:
                     break
         return tuple(page)
 
-    def read(self, after: Index = START, limit: int | None = None) -> Iterator[Committed]:
+    def read(self, after: Index = START, limit: int | None = None) -> Iterator[CommittedEntry]:
         return map(_committed, self.rows(after, limit))
 
     def rows(self, after: Index = START, limit: int | None = None) -> Iterator[EntryRow]:
@@ -121,11 +121,11 @@ class LedgerReader:
             yield rows
             after = rows[-1][0]
 
-    def entry(self, index: Index) -> Committed | None:
+    def entry(self, index: Index) -> CommittedEntry | None:
         row = self._one(_ENTRY, (index,))
         return _committed(row) if row else None
 
-    def by_key(self, key: str) -> tuple[Committed, ...]:
+    def by_key(self, key: str) -> tuple[CommittedEntry, ...]:
         return tuple(_committed(row) for row in self._all(_BY_KEY, (key,)))
 
     def at(self, instant: Instant) -> Index:
@@ -167,7 +167,7 @@ class LedgerReader:
 
     def comments_at(self, item: IssueId) -> frozenset[CommentId]:
         rows = self._all(_COMMENTS, (item.repo, item.number))
-        return frozenset(CommentId(one) for (one,) in rows if one not in (0, CREW))
+        return frozenset(CommentId(one) for (one,) in rows if one not in (0, CREW_COMMENT_ID))
 
     def texts_with(
         self, words: Sequence[str], after: Index, upto: Index
@@ -193,14 +193,14 @@ class LedgerReader:
         row = self._one("SELECT max(fold_version) FROM snapshots", ())
         return (row[0] or 0) if row else 0
 
-    def newest(self, kind: str) -> Committed | None:
+    def newest(self, kind: str) -> CommittedEntry | None:
         row = self._one(_NEWEST, (kind,))
         return _committed(row) if row else None
 
     def verify(self) -> LogCheck:
         checked = 0
 
-        def counted() -> Iterator[tuple[Committed, bytes]]:
+        def counted() -> Iterator[tuple[CommittedEntry, bytes]]:
             nonlocal checked
             for row in self._everything():
                 yield row
@@ -236,13 +236,13 @@ class LedgerReader:
         after = 0
         while rows := self._all(_TEXTS_FROM, (after, PAGE)):
             for _, name, salt, content, index in rows:
-                if text_id(salt, content) != name:
+                if compute_text_id(salt, content) != name:
                     reason = f"text {name} does not match its digest"
                     return LogCheck(log.checked, Index(index), reason)
             after = rows[-1][0]
         return log
 
-    def _everything(self) -> Iterator[tuple[Committed, bytes]]:
+    def _everything(self) -> Iterator[tuple[CommittedEntry, bytes]]:
         after = Index(0)
         while page := self.page(after):
             hashes = self._all(_HASHES, (after, len(page)))
@@ -264,9 +264,9 @@ def _like(word: str) -> str:
     return f"%{literal}%"
 
 
-def _committed(row: EntryRow) -> Committed:
+def _committed(row: EntryRow) -> CommittedEntry:
     index, term, kind, key, payload, recorded_at, first = row
-    return Committed(
+    return CommittedEntry(
         Entry(index=index, term=term, kind=kind, key=key, payload=payload, recorded_at=recorded_at),
         first == 1,
     )

@@ -3,10 +3,10 @@
 import os
 from struct import Struct
 
-from bot.record.text import LEAD_BYTES, SALT_BYTES, fresh_salt
+from bot.record.text import SALT_BYTES, TIME_PREFIX_BYTES, make_salt
 from bot.system.clock import wall_clock
 
-_BLOCK = Struct(f"{SALT_BYTES - LEAD_BYTES}s" * 256)
+_BLOCK = Struct(f"{SALT_BYTES - TIME_PREFIX_BYTES}s" * 256)
 """Random bytes are fetched for many salts at once, since a webhook needs up to four and each fetch is a system call."""
 
 _unused: list[bytes] = []
@@ -22,4 +22,4 @@ def salt() -> bytes:
         except IndexError:
             _unused.extend(_BLOCK.unpack(os.urandom(_BLOCK.size)))
         else:
-            return fresh_salt(wall_clock(), random)
+            return make_salt(wall_clock(), random)

@@ -12,7 +12,7 @@ from bot.log.outcome import NotCommitted, Overloaded, Stopped
 from bot.log.port import TERM_STARTED, Fence, Guarantees, Receipt, Role, Status
 from bot.log.tail import Tail
 from bot.log.writer import Asked, Listener, Writer
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
 
 
@@ -53,7 +53,7 @@ class Solo:
             raise Overloaded(f"{self._waiting} proposals wait for the disk; ask again")
         return await self._ask(writer, tuple(batch), size)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
 
     async def barrier(self) -> Index:
@@ -105,7 +105,7 @@ class Solo:
         writer.ask(Asked(proposals, size, answer, claims))
         return answer
 
-    def _answered(self, group: Sequence[Asked], committed: tuple[Committed, ...]) -> None:
+    def _answered(self, group: Sequence[Asked], committed: tuple[CommittedEntry, ...]) -> None:
         """Called once for each group: gives the callers their receipts, and the entries to those who follow the log."""
         self._tail.add(committed)
         own = committed[-sum([len(asked.proposals) for asked in group]) :]

@@ -11,7 +11,7 @@ import apsw
 
 from bot.frozen import replace
 from bot.log.history import Slot
-from bot.record.entry import BATCH_LIMIT, Committed
+from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry
 from bot.record.text import Place, Text
 from bot.vocabulary import CommentId, Index, Instant, RepoId, Term, TextId
 
@@ -49,7 +49,7 @@ def text_of(row: Row) -> Text:
     return Text(TextId(name), salt, content.decode("utf-8", "surrogatepass"), place)
 
 
-Settled = Sequence[tuple[Committed, bytes]]
+Settled = Sequence[tuple[CommittedEntry, bytes]]
 """Committed entries, each with its hash."""
 
 _ROWS = 64
@@ -88,7 +88,7 @@ def read_slots(db: apsw.Connection, after: Index, limit: int) -> tuple[Slot, ...
         for row in rows:
             slots[row[0]] = slot_of(row[:-1])
             size += len(row[4]) + (row[-1] or 0)
-            if size > BATCH_LIMIT:
+            if size > MAX_BATCH_BYTES:
                 break
         texts = db.execute(_TEXTS, (after, after + len(slots))).fetchall()
     for index, some in groupby(texts, itemgetter(0)):

@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator
 
 from bot.log.history import Reading
 from bot.log.outcome import Stopped
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.vocabulary import Index, Instant
 
 KEPT_BYTES = 4 * 1024 * 1024
@@ -22,10 +22,10 @@ class Recent:
 
     def __init__(self, head: Index) -> None:
         self.head = head
-        self._runs: deque[tuple[int, tuple[Committed, ...]]] = deque()
+        self._runs: deque[tuple[int, tuple[CommittedEntry, ...]]] = deque()
         self._bytes = 0
 
-    def add(self, run: tuple[Committed, ...]) -> None:
+    def add(self, run: tuple[CommittedEntry, ...]) -> None:
         """Keep ``run``, which begins right after ``head`` and is not empty."""
         size = sum([len(one.entry.payload) for one in run]) + _ENTRY_BYTES * len(run)
         self._runs.append((size, run))
@@ -39,7 +39,7 @@ class Recent:
         while self._runs and self._runs[0][1][-1].entry.index <= upto:
             self._bytes -= self._runs.popleft()[0]
 
-    def after(self, position: Index) -> tuple[Committed, ...] | None:
+    def after(self, position: Index) -> tuple[CommittedEntry, ...] | None:
         """The entries right after ``position``, up to the end of their run; None if they are not in memory."""
         for _, run in reversed(self._runs):
             first = run[0].entry.index
@@ -66,7 +66,7 @@ class Tail:
     def head(self) -> Index:
         return self._recent.head
 
-    def add(self, run: tuple[Committed, ...]) -> None:
+    def add(self, run: tuple[CommittedEntry, ...]) -> None:
         self._recent.add(run)
         self.last_recorded_at = run[-1].entry.recorded_at
         self._wake()
@@ -76,7 +76,7 @@ class Tail:
         self.ended.set()
         self._wake()
 
-    async def follow(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    async def follow(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         """See ``Agreement.tail``."""
         follower = object()
         position = after

@@ -13,7 +13,7 @@ from queue import SimpleQueue
 from bot.frozen import dataclass
 from bot.log.history import Change, History, Slot
 from bot.log.port import Receipt
-from bot.record.entry import BATCH_LIMIT, Committed, Proposal
+from bot.record.entry import MAX_BATCH_BYTES, CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 GROUP_LIMIT = 512
@@ -42,7 +42,7 @@ class Asked:
 class Listener:
     """Callbacks that run in the loop. ``ended`` is called once, last, with the group being written and the error."""
 
-    answered: Callable[[Sequence[Asked], tuple[Committed, ...]], None]
+    answered: Callable[[Sequence[Asked], tuple[CommittedEntry, ...]], None]
     ended: Callable[[Sequence[Asked], Exception | None], None]
 
 
@@ -124,7 +124,7 @@ class Writer:
             asked = self._waiting[0]
             size += asked.size
             count += len(asked.proposals)
-            if group and (size > BATCH_LIMIT or count > GROUP_LIMIT or asked.claims):
+            if group and (size > MAX_BATCH_BYTES or count > GROUP_LIMIT or asked.claims):
                 break
             group.append(self._waiting.popleft())
             if asked.claims:
@@ -140,7 +140,7 @@ class Writer:
             else:
                 self._waiting += handed
 
-    def _write(self, group: Sequence[Asked]) -> tuple[Committed, ...]:
+    def _write(self, group: Sequence[Asked]) -> tuple[CommittedEntry, ...]:
         stamp = self._now()
         vote = self._history.vote()
         claims = group[0].claims

@@ -25,7 +25,7 @@ from bot.orchestrator.say.reversal import REVERSALS, Reversal
 from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
 from bot.orchestrator.sync.follow_up import FOLLOW_UPS, FollowUp
 from bot.orchestrator.why.descriptions import SENTENCES
-from bot.record.kind import ALL_KINDS, NOUNS
+from bot.record.kind import ALL_KINDS, CLASS_BY_KIND
 from bot.state.events import EVENT_SOURCES, EventSource
 from bot.state.feature_tables.silence import SILENCE_TABLES
 from bot.state.fold.facts import FOLDS, Fold
@@ -89,7 +89,7 @@ class Feature:
 
 def register(features: Sequence[Feature]) -> None:
     """Give the core the rows of ``features``, in place of those that it has."""
-    ALL_KINDS.fill(NOUNS)
+    ALL_KINDS.fill(CLASS_BY_KIND)
     FEATURE_TABLE_NAMES.fill(table.name for feature in features for table in feature.tables)
     ROWS.fill(row for feature in features for row in feature.rows)
     MEANINGS.fill(row for feature in features for row in feature.meanings)

@@ -11,7 +11,7 @@ import structlog
 from bot.log.port import Fence
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.recovery import last_active
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.record.fact import OperatorAnswered
 from bot.record.message import Message
 from bot.record.payload import Decided, Payload
@@ -120,7 +120,7 @@ class Shell:
             self._context.recorded()
             self._take_lead()
 
-    def _record(self, committed: Committed) -> None:
+    def _record(self, committed: CommittedEntry) -> None:
         payload = self._context.record(committed)
         if self._answers and isinstance(payload, Decided):
             self._tell(payload)

@@ -29,7 +29,7 @@ from bot.orchestrator.runtime.failures import broken
 from bot.orchestrator.runtime.recovery import recorded_at
 from bot.orchestrator.sync.survey_worker import is_undecided_survey
 from bot.record import codec
-from bot.record.entry import ENTRY_LIMIT, Proposal
+from bot.record.entry import MAX_ENTRY_BYTES, Proposal
 from bot.record.inbound import InstallationChanged
 from bot.record.payload import Decided, Parked
 from bot.record.text import SALT_BYTES
@@ -132,7 +132,7 @@ class Recheck:
                 own = codec.encode(decided, cause, gathered.texts)
             except Exception as error:  # noqa: BLE001 as in DecisionWorker
                 return codec.encode(Parked(cause, broken(error, DECIDING)), cause)
-            if len(own.payload) <= ENTRY_LIMIT:
+            if len(own.payload) <= MAX_ENTRY_BYTES:
                 return own
             targets = fewer_targets(inbound, targets, gathered, len(own.payload))
         return codec.encode(Parked(cause, TOO_LARGE), cause)

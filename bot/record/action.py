@@ -1,7 +1,7 @@
-"""Actions: things to do on GitHub. A decision asks for them, and each is done once, for its cause.
+"""Defines actions: things to do on GitHub. A decision asks for them, and each is done once for its cause.
 
-A ``Desired`` action names a state to reach, not what to write: that is found out when it is done. A newer one replaces
-an older one that still waits.
+A ``DesiredAction`` names a state to reach. What to write is worked out only when the action is performed. A
+newer one replaces an older one that still waits.
 """
 
 from collections.abc import Iterator
@@ -17,7 +17,7 @@ ActionId = NewType("ActionId", str)
 
 
 class Reaction(StrEnum):
-    """See https://docs.github.com/rest/reactions/reactions#about-reactions."""
+    """The emoji reactions that ecos gives. See https://docs.github.com/rest/reactions/reactions#about-reactions."""
 
     EYES = "eyes"
     ROCKET = "rocket"
@@ -25,12 +25,15 @@ class Reaction(StrEnum):
 
 
 Aspect = NewType("Aspect", str)
-"""Something that ecos keeps up to date on an item, by its name in the log. Each aspect has a row of ``Kept``."""
+"""The name in the log of something that ecos keeps up to date on an item, such as a label. Each has a ``Kept`` row."""
 BLOCKED_LABEL = Aspect("blocked-label")
 
 
 class Action:
-    """Something to do on GitHub at ``item``. Each class, and each aspect, has a row of ``WriteKind``."""
+    """The base class of everything that ecos does on GitHub, at the issue or pull request ``item``.
+
+    Each subclass, and each aspect, has a ``WriteKind`` that says how it is performed.
+    """
 
     __slots__ = ()
 
@@ -51,61 +54,65 @@ class Action:
 
 
 class Actions:
-    """Actions inside a fact or a table. Not a tuple, so that msgspec asks the codec to write their kinds."""
+    """A sequence of actions that is stored inside a fact or a table.
+
+    It is not a tuple, so that msgspec asks the codec to write the kind of each action.
+    """
 
     __slots__ = ("_actions",)
 
     def __init__(self, *actions: Action) -> None:
-        self._all = actions
+        self._actions = actions
 
     def __iter__(self) -> Iterator[Action]:
-        return iter(self._all)
+        return iter(self._actions)
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Actions) and self._all == other._all
+        return isinstance(other, Actions) and self._actions == other._actions
 
     __hash__ = None  # type: ignore[assignment] # never used as a key
 
     def __repr__(self) -> str:
-        return f"Actions{self._all!r}"
+        return f"Actions{self._actions!r}"
 
 
-class Desired(Action):
-    """An action that brings ``what`` of ``item`` in line with the state."""
+class DesiredAction(Action):
+    """An action that makes one property of an item on GitHub, such as a label, match ecos's state."""
 
     __slots__ = ()
 
     @property
-    def what(self) -> str:
-        """The key of this desired state, unique within one item."""
+    def desired_key(self) -> str:
+        """The key of the property that this action updates, unique within one item."""
         raise NotImplementedError
 
 
 @kind("reply")
 class Reply(Action):
-    """One comment in the thread of ``item`` that answers all commands of one text.
-
-    ``mistaken``: digests of the commands, if the reply does nothing but explain their mistakes. Once all are corrected,
-    it is withdrawn. ``folds``: earlier replies to the same questions are folded; false in older logs.
-    ``was_posted``: the text had its answer before a restore, so the comment is only looked for. ``counted``: if the
-    text gets 😕, the digests of its commands that a restored ledger has to run all the same.
-    """
+    """The action that posts one comment in the thread of ``item``, which answers all commands of one text."""
 
     item: IssueId
     messages: tuple[Message, ...]
     mistaken: tuple[str, ...] = ()
+    """The digests of the commands, if the reply only explains their mistakes. It is withdrawn once all are
+    corrected.
+    """
     folds: bool = False
+    """Whether earlier replies to the same questions are collapsed. It is false in older logs."""
     was_posted: bool = False
+    """Whether the text was answered before a backup was restored, so that the comment is only looked for."""
     counted: tuple[str, ...] = ()
+    """If the text gets 😕, the digests of those of its commands that a restored ledger must run anyway."""
 
     @property
-    def tells_of_failure(self) -> bool:
+    def reports_failure(self) -> bool:
+        """Whether the reply says that a command was mistaken or did nothing."""
         return bool(self.mistaken) or any(message.failed for message in self.messages)
 
 
 @kind("react")
 class React(Action):
-    """A reaction to a comment, or to the item itself if there is none."""
+    """The action that adds a reaction to ``comment``, or to the item itself if ``comment`` is ``None``."""
 
     item: IssueId
     comment: CommentId | None
@@ -114,7 +121,7 @@ class React(Action):
 
 @kind("unreact")
 class Unreact(Action):
-    """Take back a reaction by ecos, given as in :class:`React`."""
+    """The action that removes one of ecos's reactions. Its fields are those of :class:`React`."""
 
     item: IssueId
     comment: CommentId | None
@@ -122,65 +129,76 @@ class Unreact(Action):
 
 
 @kind("refresh")
-class Refresh(Desired):
+class Refresh(DesiredAction):
+    """The action that brings one ``aspect`` of ``item``, such as its roll-up or a label, up to date."""
+
     item: IssueId
     aspect: Aspect
 
     @property
-    def what(self) -> str:
+    def desired_key(self) -> str:
         return self.aspect
 
 
 @kind("withdraw")
 class Withdraw(Action):
-    """Delete ``comment``, written by ecos: it names something that may not be named there any more, or explains a
-    mistake that was corrected.
+    """The action that deletes a ``comment`` that ecos wrote.
 
-    With ``until``, delete all replies up to that time instead: they came with a transfer, which changes their ids.
+    The comment names something that may not be named there any more, or explains a mistake that was
+    corrected.
     """
 
     item: IssueId
     comment: CommentId
     until: Instant | None = None
+    """If set, all replies up to this time are deleted instead: they came with a transfer, which changes their ids."""
 
 
 @kind("clean-up")
 class CleanUp(Action):
-    """``item`` was transferred here: remove the old roll-up by ecos, and its section in the body.
-
-    ``replies``: remove all other comments by ecos too, since nobody knows which of them may be read here. ``until``:
-    GitHub's time of the transfer; younger comments were written here.
+    """The action that removes ecos's old roll-up, and its section in the body, from an ``item`` that was
+    transferred.
     """
 
     item: IssueId
     until: Instant
+    """GitHub's time of the transfer. Later comments were written in the new repository."""
     replies: bool
+    """Whether to remove all other comments by ecos too, since it is unknown which may be read in the new repository."""
 
 
 @kind("restore")
 class Restore(Action):
-    """Restore an edit of a body that a write by ecos overwrote: ``text`` replaces ``over``.
+    """The action that restores a person's edit of a body, which a write by ecos overwrote.
 
-    Both are people's texts, without sections by ecos; ``None`` is empty. ``crossed``: ``over`` was itself restored, so
-    its writer must be notified. ``doubted``: the webhook of ecos's write names another text as replaced, so the body is
-    left alone and the thread is notified.
+    ``text`` and ``over`` are people's texts, without sections by ecos. ``None`` stands for an empty text.
     """
 
     item: IssueId
     text: TextId | None
+    """The overwritten text, which is put back."""
     over: TextId | None
+    """The text that ``text`` replaces."""
     crossed: bool = False
+    """Whether ``over`` was itself restored, so that its writer must be notified."""
     doubted: bool = False
+    """Whether the webhook of ecos's write names another text as replaced. Then the body is left alone, and
+    the thread is notified.
+    """
 
 
-Kind = tuple[type[Action], Aspect | None]
+ActionKind = tuple[type[Action], Aspect | None]
+"""The class of an action and, for a refresh, its aspect."""
 
 
-def kind_of(action: Action) -> Kind:
-    """Actions of one kind are done in the same way: those of one class and one aspect."""
+def get_action_kind(action: Action) -> ActionKind:
+    """Return the class and the aspect of ``action``. Actions of the same kind are performed in the same way."""
     return type(action), action.aspect if isinstance(action, Refresh) else None
 
 
-def action_id(cause: str, ordinal: int) -> ActionId:
-    """The name of the ``ordinal``-th action of a cause. It reveals nothing: nobody can guess the GUID of a delivery."""
+def make_action_id(cause: str, ordinal: int) -> ActionId:
+    """Return the id of the action at position ``ordinal`` in the decision on ``cause``.
+
+    The id is a hash and reveals nothing, since nobody can guess the GUID of a delivery.
+    """
     return ActionId(sha256(f"{cause}/{ordinal}".encode()).hexdigest()[:20])

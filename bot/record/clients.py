@@ -1,4 +1,8 @@
-"""What the log says about readers, workers and agents. It is not part of the state: see ``bot/messaging/``."""
+"""Defines the log entries about API clients (readers, workers and agents), and the ways in which an agent's
+attempt ends.
+
+These entries are not part of the state: see ``bot/messaging/``.
+"""
 
 from enum import StrEnum
 
@@ -10,26 +14,35 @@ from bot.vocabulary import Index, IssueId, RepoId
 
 @dataclass(frozen=True, slots=True)
 class Grant:
-    """What a token allows: to read ``everything``, what a ``user`` sees or what a ``repository`` may name; or to take
-    the jobs of ``queues``. ``stream``: its events are also published as a topic of their own. ``agent``: it has the
-    rights of the agent with this name. ``instance``: the one that a request of an agent names; no token has one.
-    ``only``: the issue of an agent that a runner started. The log has that token with its attempt.
-    """
+    """The permissions that an API token gives its holder."""
 
     name: str
     everything: bool = False
+    """Whether the holder may read everything."""
     user: Actor | None = None
+    """The holder may read what this user sees."""
     repository: RepoId | None = None
+    """The holder may read what may be named in this repository."""
     queues: tuple[str, ...] = ()
+    """The queues whose jobs the holder may take."""
     stream: bool = False
+    """Whether the holder's events are also published as a topic of their own."""
     agent: bool = False
+    """Whether the holder has the rights of the agent called ``name``."""
     instance: str = ""
+    """The instance that an agent names in its request. No token has one."""
     only: IssueId | None = None
+    """For an agent that a runner started, the issue that it is limited to. The log stores that token with its
+    attempt.
+    """
 
 
 @kind("token-changed")
 class TokenChanged:
-    """The token with this SHA-256 is added, unless its name is taken. Without a ``grant`` it is revoked for good."""
+    """The log entry that adds or revokes the API token whose SHA-256 is ``digest``.
+
+    The token is not added if its name is taken. Without a ``grant``, it is revoked permanently.
+    """
 
     digest: str
     grant: Grant | None
@@ -37,18 +50,18 @@ class TokenChanged:
 
 @kind("inbox-read")
 class InboxRead:
-    """``holder`` has read its inbox up to the ``nth`` event of the entry at ``index``."""
+    """The log entry that says that ``holder`` has read its inbox up to the ``nth`` event of the entry at ``index``."""
 
     holder: str
     index: Index
     nth: int
 
 
-class Ending(StrEnum):
+class AttemptEnding(StrEnum):
     """How an attempt of ``ecos run`` ends."""
 
     PULL_REQUEST = "pull-request"
-    """It was opened or updated."""
+    """A pull request was opened or updated."""
     NO_CHANGE = "no-change"
     TESTS_FAILED = "tests-failed"
     REFUSED = "refused"
@@ -57,14 +70,14 @@ class Ending(StrEnum):
     SILENT = "silent"
     LIMIT = "limit"
     VANISHED = "vanished"
-    """Its runner was not heard of again."""
+    """The attempt's runner stopped reporting to ecos."""
 
     WORKFLOW_FILES = "workflow-files"
     FOREIGN_COMMITS = "foreign-commits"
     """A person's commits on the branch could not be merged."""
 
     STOPPED = "stopped"
-    """By a person or a pause, or the issue was closed or its claim lost."""
+    """A person or a pause stopped the attempt, or the issue was closed, or its claim was lost."""
     ASKED = "asked"
     BLOCKED = "blocked"
 
@@ -80,16 +93,25 @@ class Ending(StrEnum):
     BASE_FAILED = "base-failed"
     """The tests fail in the same way without the agent's changes."""
     PUSH_FAILED = "push-failed"
-    """Or the pull request could not be opened."""
+    """The push failed, or the pull request could not be opened."""
 
 
-BASE_FAULTS = frozenset({Ending.SETUP_FAILED, Ending.BASE_FAILED})
-"""These show without an agent, on the branch that the work builds on."""
-MACHINE_FAULTS = BASE_FAULTS | {Ending.NO_PROGRAM, Ending.CLONE_FAILED, Ending.PUSH_FAILED}
-"""These make one runner wait, in one repository or in all."""
-PROFILE_FAULTS = frozenset({Ending.AGENT_FAILED, Ending.SIGN_IN, Ending.QUOTA, Ending.SIGNING})
-"""These pause the profile."""
-NOT_STARTED = MACHINE_FAULTS | PROFILE_FAULTS
-"""These use no attempt of the issue, and only ``AGENT_FAILED`` uses one of the day."""
-INTERRUPTIONS = frozenset({Ending.STOPPED, Ending.ASKED, Ending.BLOCKED})
-"""These use no attempt of the issue."""
+BASE_FAULTS = frozenset({AttemptEnding.SETUP_FAILED, AttemptEnding.BASE_FAILED})
+"""The failures that occur even without an agent, on the branch that the work builds on."""
+MACHINE_FAULTS = BASE_FAULTS | {
+    AttemptEnding.NO_PROGRAM,
+    AttemptEnding.CLONE_FAILED,
+    AttemptEnding.PUSH_FAILED,
+}
+"""The failures that make one runner wait, in one repository or in all."""
+PROFILE_FAULTS = frozenset(
+    {AttemptEnding.AGENT_FAILED, AttemptEnding.SIGN_IN, AttemptEnding.QUOTA, AttemptEnding.SIGNING}
+)
+"""The failures that pause the agent's profile."""
+NOT_STARTED_ENDINGS = MACHINE_FAULTS | PROFILE_FAULTS
+"""The endings in which the work could not start, so that they do not count against the issue's attempts.
+
+Only ``AGENT_FAILED`` counts against the attempts of the day.
+"""
+INTERRUPTIONS = frozenset({AttemptEnding.STOPPED, AttemptEnding.ASKED, AttemptEnding.BLOCKED})
+"""The endings in which the work was interrupted. They do not count against the issue's attempts."""

@@ -1,8 +1,8 @@
-"""Encodes payloads as bytes and decodes them. It defines the format of the log.
+"""Encodes the payloads of log entries as bytes, and decodes them. This module defines the format of the log.
 
-Every value of a union is written as ``{"kind": …, "data": …}`` (and ``"version"`` past 1), everything else as plain
-JSON with named fields; an entry's own document begins with its ``"version"`` past 1. Equal values give equal bytes on
-every machine. Nothing here decides or checks rules.
+Every value of a union is written as ``{"kind": …, "data": …}``, with a ``"version"`` if that is above 1.
+Everything else is plain JSON with named fields. An entry's own document begins with its ``"version"`` if that
+is above 1. Equal values give equal bytes on every machine. Nothing here decides or checks rules.
 """
 
 from collections.abc import Callable, Iterable
@@ -17,7 +17,7 @@ from bot.record.action import Actions, Reply
 from bot.record.detail import Details
 from bot.record.entry import Entry, Proposal
 from bot.record.fact import OperatorAnswered
-from bot.record.kind import ALL_KINDS, KINDS, NOUNS
+from bot.record.kind import ALL_KINDS, CLASS_BY_KIND, KIND_BY_CLASS
 from bot.record.observed import Observed
 from bot.record.payload import (
     Decided,
@@ -31,20 +31,22 @@ from bot.record.text import Text
 from bot.registry import derived
 from bot.vocabulary import IssueId, ReplicaId, TextId
 
-Shape = TypeVar("Shape")
-One = TypeVar("One")
-"""A value of a union in a document: :class:`Tagged`, or decoded together with the document."""
+DocumentT = TypeVar("DocumentT")
+TaggedT = TypeVar("TaggedT")
+"""The type of a union's value in a document: :class:`Tagged`, or a struct that is decoded with the document."""
 
 
 class Tagged(msgspec.Struct, omit_defaults=True):
-    """One value of a union, as it is written."""
+    """A value of a union as it is stored: its kind, its JSON that is not decoded yet, and its version."""
 
     kind: str
     data: msgspec.Raw
     version: int = 1
 
 
-class WrittenReply(msgspec.Struct, omit_defaults=True):
+class ReplyWire(msgspec.Struct, omit_defaults=True):
+    """The stored format of a ``Reply``."""
+
     item: IssueId
     messages: tuple[Tagged, ...]
     mistaken: tuple[str, ...] = ()
@@ -53,43 +55,57 @@ class WrittenReply(msgspec.Struct, omit_defaults=True):
     counted: tuple[str, ...] = ()
 
 
-class WrittenAnswer(msgspec.Struct):
+class OperatorAnsweredWire(msgspec.Struct):
+    """The stored format of an ``OperatorAnswered``."""
+
     messages: tuple[Tagged, ...]
 
 
-class WrittenReceived(msgspec.Struct, Generic[One]):
-    inbound: One
+class ReceivedWire(msgspec.Struct, Generic[TaggedT]):
+    """The stored format of a ``Received``."""
+
+    inbound: TaggedT
 
 
-class WrittenDecided(msgspec.Struct, Generic[One], gc=False):
+class DecidedWire(msgspec.Struct, Generic[TaggedT], gc=False):
+    """The stored format of a ``Decided``."""
+
     cause: str
     based_on: tuple[Read, ...]
     observed: Observed
     policy: str
     rules: int
-    facts: tuple[One, ...]
-    actions: tuple[One, ...]
+    facts: tuple[TaggedT, ...]
+    actions: tuple[TaggedT, ...]
 
 
-_VERSION = b'{"version":'
-"""How the document of an entry past version 1 begins; no type has a field of that name."""
+_VERSION_PREFIX = b'{"version":'
+"""The first bytes of an entry whose version is above 1. No type has a field called ``version``."""
 
 
-_TERM_STARTED = KINDS[TermStarted]
-_ERASED = KINDS[Erased]
-_DECIDED = KINDS[Decided]
-CURRENT_DECISION = b"%s%d," % (_VERSION, upcasters.current(_DECIDED))
-"""How nearly half of all entries begin. A replay does not parse their version."""
+_TERM_STARTED_KIND = KIND_BY_CLASS[TermStarted]
+_ERASED_KIND = KIND_BY_CLASS[Erased]
+_DECIDED_KIND = KIND_BY_CLASS[Decided]
+CURRENT_DECISION_PREFIX = b"%s%d," % (_VERSION_PREFIX, upcasters.get_current_version(_DECIDED_KIND))
+"""The first bytes of a decision of the current version.
+
+Nearly half of all entries begin with them, so a replay compares these bytes instead of parsing the version.
+"""
 _NO_DETAILS = Details()
 
 
 def _encode_collection(value: Any) -> tuple[Tagged, ...]:
-    """The encoding hook of msgspec, for types that it does not know."""
+    """Encode ``Details`` or ``Actions`` as tagged values. This is msgspec's hook for the types that it does
+    not know.
+    """
     assert isinstance(value, Details | Actions), f"no noun holds a {type(value).__name__}"
     return _tag_all(value) if value else ()
 
 
 def _decode_collection(shape: type, value: Any) -> Details | Actions:
+    """Decode tagged values as ``Details`` or ``Actions``. This is msgspec's hook for the types that it does
+    not know.
+    """
     if shape is Actions:
         return Actions(*_untag_all(_decode_tagged(_encoder.encode(value))))
     assert shape is Details, f"no noun holds a {shape.__name__}"
@@ -97,200 +113,229 @@ def _decode_collection(shape: type, value: Any) -> Details | Actions:
 
 
 _encoder = msgspec.json.Encoder(order="deterministic", enc_hook=_encode_collection)
-_decode_reply = msgspec.json.Decoder(WrittenReply).decode
-_decode_answered = msgspec.json.Decoder(WrittenAnswer).decode
+_decode_reply = msgspec.json.Decoder(ReplyWire).decode
+_decode_answered = msgspec.json.Decoder(OperatorAnsweredWire).decode
 _decode_tagged = msgspec.json.Decoder(tuple[Tagged, ...]).decode
 _decode_any = msgspec.json.Decoder().decode
 
 
-def kind_of(noun: type) -> str:
-    """The name of a class in the log: ``item-observed`` for ``ItemObserved``."""
-    return KINDS[noun]
+def get_kind_name(record_type: type) -> str:
+    """Return the name that a class has in the log, such as ``item-observed`` for ``ItemObserved``."""
+    return KIND_BY_CLASS[record_type]
 
 
 def encode(payload: Payload, key: str, texts: tuple[Text, ...] = ()) -> Proposal:
-    """The proposal that writes ``payload`` under ``key``, with the texts that it refers to."""
-    return Proposal(kind_of(type(payload)), key, to_bytes(payload), texts)
+    """Encode ``payload`` as a proposal for the log, under ``key`` and with the texts that it refers to."""
+    return Proposal(get_kind_name(type(payload)), key, to_bytes(payload), texts)
 
 
 def decode(entry: Entry) -> Payload:
-    """Decode an entry. Raises BrokenInvariant if this version of ecos cannot read it.
+    """Decode the payload of a log entry. Raises BrokenInvariant if this version of ecos cannot read it.
 
-    The consensus engine writes ``term-started`` itself, with all data in its term and key.
+    The consensus engine writes ``term-started`` itself, with all data in the entry's term and key.
     """
     kind = entry.kind
     data = entry.payload
-    if kind == _TERM_STARTED:
+    if kind == _TERM_STARTED_KIND:
         return TermStarted(entry.term, ReplicaId(entry.key))
     try:
-        usual = kind == _DECIDED and data.startswith(CURRENT_DECISION)
-        payload: Payload = _reader(kind)(data) if usual else from_bytes(kind, data)
+        is_current_decision = kind == _DECIDED_KIND and data.startswith(CURRENT_DECISION_PREFIX)
+        payload: Payload = (
+            _get_decoder(kind)(data) if is_current_decision else from_bytes(kind, data)
+        )
     except (msgspec.MsgspecError, ValueError) as error:
         raise BrokenInvariant(f"entry {entry.index} is no {entry.kind}: {error}") from error
     return payload
 
 
-def erased_by(entry: Entry) -> tuple[TextId, ...]:
-    """The texts that are erased once ``entry`` is committed, for the code that keeps the side table."""
-    if entry.kind != _ERASED:
+def list_erased_texts(entry: Entry) -> tuple[TextId, ...]:
+    """Return the ids of the texts that are erased once ``entry`` is committed. The code that keeps the side
+    table uses this.
+    """
+    if entry.kind != _ERASED_KIND:
         return ()
     payload = decode(entry)
     assert isinstance(payload, Erased)
     return payload.texts
 
 
-def to_bytes(noun: Any) -> bytes:
-    """The canonical bytes of a value: equal values, equal bytes."""
-    version = upcasters.current(kind_of(type(noun)))
-    opening = b"{" if version == 1 else b"%s%d," % (_VERSION, version)
-    return opening + _encoder.encode(_wire(noun))[1:]
+def to_bytes(record: Any) -> bytes:
+    """Encode ``record`` as canonical JSON, so that equal values give equal bytes."""
+    version = upcasters.get_current_version(get_kind_name(type(record)))
+    opening = b"{" if version == 1 else b"%s%d," % (_VERSION_PREFIX, version)
+    return opening + _encoder.encode(_to_wire(record))[1:]
 
 
 def from_bytes(kind: str, data: bytes) -> Any:
-    """The value of ``kind`` that :func:`to_bytes` encoded as ``data``."""
-    version = int(data[len(_VERSION) : data.index(b",")]) if data.startswith(_VERSION) else 1
-    return _read(kind, data, version)
+    """Decode the value of ``kind`` that :func:`to_bytes` encoded as ``data``."""
+    version = (
+        int(data[len(_VERSION_PREFIX) : data.index(b",")])
+        if data.startswith(_VERSION_PREFIX)
+        else 1
+    )
+    return _decode_versioned(kind, data, version)
 
 
-def tag(noun: Any) -> Tagged:
-    """A value of a union as part of a document, with its kind."""
-    kind = kind_of(type(noun))
-    return Tagged(kind, msgspec.Raw(_encoder.encode(_wire(noun))), upcasters.current(kind))
+def tag_record(record: Any) -> Tagged:
+    """Encode ``record`` together with its kind and version, so that it can be part of another document."""
+    kind = get_kind_name(type(record))
+    return Tagged(
+        kind, msgspec.Raw(_encoder.encode(_to_wire(record))), upcasters.get_current_version(kind)
+    )
 
 
-def untag(tagged: Tagged) -> Any:
-    return _read(tagged.kind, tagged.data, tagged.version)
+def untag_record(tagged: Tagged) -> Any:
+    """Decode the record that :func:`tag_record` encoded, and convert it to the current version."""
+    return _decode_versioned(tagged.kind, tagged.data, tagged.version)
 
 
-def part(kind: str, document: Any) -> Tagged:
-    """A document without a registered kind, as part of another one, labelled ``kind``."""
+def tag_document(kind: str, document: Any) -> Tagged:
+    """Encode a document that has no registered kind under the label ``kind``, so that it can be part of another one."""
     return Tagged(kind, msgspec.Raw(_encoder.encode(document)))
 
 
 def dump(document: Any) -> bytes:
-    """The canonical bytes of a document of plain values, dataclasses and :class:`Tagged` values."""
+    """Encode a document of plain values, dataclasses and :class:`Tagged` values as canonical JSON."""
     return _encoder.encode(document)
 
 
-def load(shape: type[Shape], data: bytes | msgspec.Raw) -> Shape:
-    """The document of ``shape`` that :func:`dump` or :func:`part` wrote. Raises BrokenInvariant for any other bytes."""
+def load(shape: type[DocumentT], data: bytes | msgspec.Raw) -> DocumentT:
+    """Decode a document of type ``shape`` that :func:`dump` or :func:`tag_document` wrote.
+
+    Raises BrokenInvariant for any other bytes.
+    """
     try:
         return msgspec.json.decode(data, type=shape, dec_hook=_decode_collection)
     except (msgspec.MsgspecError, UnicodeDecodeError) as error:
         raise BrokenInvariant(f"these bytes are no {shape.__name__}: {error}") from error
 
 
-def _read(kind: str, data: bytes | msgspec.Raw, version: int) -> Any:
-    reader = _reader(kind)
-    if version != upcasters.current(kind) and not upcasters.is_plain(kind, version, bytes(data)):
+def _decode_versioned(kind: str, data: bytes | msgspec.Raw, version: int) -> Any:
+    """Decode ``data`` as a record of ``kind``, after converting it if it has an older ``version``."""
+    decode_kind = _get_decoder(kind)
+    if version != upcasters.get_current_version(kind) and not upcasters.can_skip_upcast(
+        kind, version, bytes(data)
+    ):
         data = _encoder.encode(upcasters.upcast(kind, version, _decode_any(data)))
-    return reader(data)
+    return decode_kind(data)
 
 
 @derived
-def _reader(kind: str) -> Callable[[bytes | msgspec.Raw], Any]:
-    if kind not in NOUNS and kind not in ALL_KINDS.rows:
+def _get_decoder(kind: str) -> Callable[[bytes | msgspec.Raw], Any]:
+    """Return the function that decodes the current version of ``kind``. Raises NewerLedger for an unknown kind."""
+    if kind not in CLASS_BY_KIND and kind not in ALL_KINDS.rows:
         raise NewerLedger(f"the log holds a {kind!r},")
     match kind:
         case "reply":
-            return lambda data: _reply(_decode_reply(data))
+            return lambda data: _reply_from_wire(_decode_reply(data))
         case "operator-answered":
-            return lambda data: _answered(_decode_answered(data))
+            return lambda data: _operator_answered_from_wire(_decode_answered(data))
         case "received":
-            return _at_once(WrittenReceived, _received)
+            return _make_single_pass_decoder(ReceivedWire, _received_from_wire)
         case "decided":
-            return _at_once(WrittenDecided, _decided)
+            return _make_single_pass_decoder(DecidedWire, _decided_from_wire)
         case _:
-            return decoder(NOUNS[kind])
+            return make_decoder(CLASS_BY_KIND[kind])
 
 
-def decoder(shape: Any) -> Callable[[bytes | msgspec.Raw], Any]:
+def make_decoder(shape: Any) -> Callable[[bytes | msgspec.Raw], Any]:
+    """Return a function that decodes JSON as ``shape``, including any ``Details`` and ``Actions`` in it."""
     return msgspec.json.Decoder(shape, dec_hook=_decode_collection).decode
 
 
-def _at_once(
-    shape: Any, made: Callable[[Any, Callable[[Any], Any]], Any]
+def _make_single_pass_decoder(
+    shape: Any, build_payload: Callable[[Any, Callable[[Any], Any]], Any]
 ) -> Callable[[bytes | msgspec.Raw], Any]:
-    """A decoder that reads ``shape`` and its tagged values in one pass, which takes half the time. ``made`` builds the
-    payload from the result and a function that unwraps a value.
+    """Return a decoder that reads ``shape`` and its tagged values in one pass, which takes half the time.
 
-    If a value has an older or newer version, each value is decoded separately.
+    ``build_payload`` builds the payload from the result and a function that unwraps a value. If any value has
+    an older or newer version, each value is decoded separately.
     """
-    fast = decoder(shape[tagged_today()])
-    slow = decoder(shape[Tagged])
+    decode_in_one_pass = make_decoder(shape[build_tagged_union()])
+    decode_lazily = make_decoder(shape[Tagged])
 
-    def read(data: bytes | msgspec.Raw) -> Any:
+    def decode_payload(data: bytes | msgspec.Raw) -> Any:
         try:
-            return made(fast(data), bare)
+            return build_payload(decode_in_one_pass(data), unwrap_tagged)
         except msgspec.ValidationError:
-            return made(slow(data), untag)
+            return build_payload(decode_lazily(data), untag_record)
 
-    return read
+    return decode_payload
 
 
 @derived
-def tagged_today() -> Any:
-    """The type of a :class:`Tagged` value of version 1 whose ``data`` is decoded with the document."""
-    nouns = {kind: NOUNS[kind] for kind in ALL_KINDS.rows if NOUNS[kind] not in get_args(Payload)}
-    today = tuple(
-        _today(kind, record_type)
-        for kind, record_type in nouns.items()
-        if upcasters.current(kind) == 1
+def build_tagged_union() -> Any:
+    """Return a union with one struct for each nested kind that is at version 1, which msgspec decodes in one pass.
+
+    Each struct is like :class:`Tagged`, but its ``data`` is decoded together with the document.
+    """
+    record_types = {
+        kind: CLASS_BY_KIND[kind]
+        for kind in ALL_KINDS.rows
+        if CLASS_BY_KIND[kind] not in get_args(Payload)
+    }
+    structs = tuple(
+        _define_tagged_struct(kind, record_type)
+        for kind, record_type in record_types.items()
+        if upcasters.get_current_version(kind) == 1
     )
-    return Union[today]  # noqa: UP007 the union is built at run time
+    return Union[structs]  # noqa: UP007 the union is built at run time
 
 
-def _today(kind: str, noun: type) -> type:
-    """Like :class:`Tagged`, for one kind, with the value decoded already."""
+def _define_tagged_struct(kind: str, record_type: type) -> type:
+    """Define a struct that is like :class:`Tagged` for one ``kind``, but whose ``data`` is already decoded."""
     options: dict[str, Any] = {"tag_field": "kind", "tag": kind, "forbid_unknown_fields": True}
-    if noun not in _MADE:
-        return msgspec.defstruct(noun.__name__, [("data", noun)], gc=False, **options)
-    shape, made = _MADE[noun]
-    options["namespace"] = {"data": property(lambda one: made(one.wire))}
-    return msgspec.defstruct(noun.__name__, [("wire", shape)], rename={"wire": "data"}, **options)
+    if record_type not in _WIRE_FORMATS:
+        return msgspec.defstruct(record_type.__name__, [("data", record_type)], gc=False, **options)
+    shape, from_wire = _WIRE_FORMATS[record_type]
+    options["namespace"] = {"data": property(lambda struct: from_wire(struct.wire))}
+    return msgspec.defstruct(
+        record_type.__name__, [("wire", shape)], rename={"wire": "data"}, **options
+    )
 
 
-bare = attrgetter("data")
-"""Takes the value out of one of :func:`tagged_today`."""
+unwrap_tagged = attrgetter("data")
+"""Returns the record inside a struct of :func:`build_tagged_union`."""
 
 
-def _wire(noun: Any) -> Any:
-    shape = type(noun)
+def _to_wire(record: Any) -> Any:
+    """Convert ``record`` to its stored format. Most records are stored as they are."""
+    shape = type(record)
     if shape is Received:
-        return WrittenReceived(tag(noun.inbound))
+        return ReceivedWire(tag_record(record.inbound))
     if shape is Decided:
-        facts = _tag_all(noun.facts)
-        actions = _tag_all(noun.actions)
-        return WrittenDecided(
-            cause=noun.cause,
-            based_on=noun.based_on,
-            observed=noun.observed,
-            policy=noun.policy,
-            rules=noun.rules,
+        facts = _tag_all(record.facts)
+        actions = _tag_all(record.actions)
+        return DecidedWire(
+            cause=record.cause,
+            based_on=record.based_on,
+            observed=record.observed,
+            policy=record.policy,
+            rules=record.rules,
             facts=facts,
             actions=actions,
         )
     if shape is Reply:
-        return WrittenReply(
-            item=noun.item,
-            messages=_tag_all(noun.messages),
-            mistaken=noun.mistaken,
-            folds=noun.folds,
-            was_posted=noun.was_posted,
-            counted=noun.counted,
+        return ReplyWire(
+            item=record.item,
+            messages=_tag_all(record.messages),
+            mistaken=record.mistaken,
+            folds=record.folds,
+            was_posted=record.was_posted,
+            counted=record.counted,
         )
-    return WrittenAnswer(_tag_all(noun.messages)) if shape is OperatorAnswered else noun
+    return OperatorAnsweredWire(_tag_all(record.messages)) if shape is OperatorAnswered else record
 
 
-def _tag_all(nouns: Iterable[Any]) -> tuple[Tagged, ...]:
-    return tuple(map(tag, nouns))
+def _tag_all(records: Iterable[Any]) -> tuple[Tagged, ...]:
+    return tuple(map(tag_record, records))
 
 
 def _untag_all(tagged: Iterable[Tagged]) -> tuple[Any, ...]:
-    return tuple(map(untag, tagged))
+    return tuple(map(untag_record, tagged))
 
 
-def _reply(wire: WrittenReply) -> Reply:
+def _reply_from_wire(wire: ReplyWire) -> Reply:
     return Reply(
         item=wire.item,
         messages=_untag_all(wire.messages),
@@ -301,28 +346,28 @@ def _reply(wire: WrittenReply) -> Reply:
     )
 
 
-def _answered(wire: WrittenAnswer) -> OperatorAnswered:
+def _operator_answered_from_wire(wire: OperatorAnsweredWire) -> OperatorAnswered:
     return OperatorAnswered(_untag_all(wire.messages))
 
 
-_MADE: dict[type, tuple[type, Callable[[Any], Any]]] = {
-    Reply: (WrittenReply, _reply),
-    OperatorAnswered: (WrittenAnswer, _answered),
+_WIRE_FORMATS: dict[type, tuple[type, Callable[[Any], Any]]] = {
+    Reply: (ReplyWire, _reply_from_wire),
+    OperatorAnswered: (OperatorAnsweredWire, _operator_answered_from_wire),
 }
-"""Values whose format in the log differs: that format, and the function that makes the value from it."""
+"""For each nested class that is stored in another format: that format, and the function that converts it back."""
 
 
-def _received(wire: WrittenReceived[One], noun: Callable[[One], Any]) -> Received:
-    return Received(noun(wire.inbound))
+def _received_from_wire(wire: ReceivedWire[TaggedT], unwrap: Callable[[TaggedT], Any]) -> Received:
+    return Received(unwrap(wire.inbound))
 
 
-def _decided(wire: WrittenDecided[One], noun: Callable[[One], Any]) -> Decided:
+def _decided_from_wire(wire: DecidedWire[TaggedT], unwrap: Callable[[TaggedT], Any]) -> Decided:
     return Decided(
         cause=wire.cause,
         based_on=wire.based_on,
         observed=wire.observed,
         policy=wire.policy,
         rules=wire.rules,
-        facts=tuple(map(noun, wire.facts)),
-        actions=tuple(map(noun, wire.actions)) if wire.actions else (),
+        facts=tuple(map(unwrap, wire.facts)),
+        actions=tuple(map(unwrap, wire.actions)) if wire.actions else (),
     )

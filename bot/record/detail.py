@@ -1,4 +1,4 @@
-"""Details: what one feature adds to an entry of the core. All other code passes them on unread."""
+"""Defines details: data that one feature adds to a log entry of the core. All other code passes them on unread."""
 
 from collections.abc import Iterator
 from typing import TypeVar
@@ -10,69 +10,77 @@ from bot.vocabulary import RepoId
 
 @dataclass(frozen=True, slots=True)
 class Detail:
-    """What one feature observed for a decision (``Observed``). Each class has a name in the log (``kind``)."""
+    """The base class of data that one feature observed for a decision, which is stored in ``Observed``.
+
+    Each subclass gets its name in the log from the ``kind`` decorator.
+    """
 
 
 @dataclass(frozen=True, slots=True)
-class Ended(Detail):
-    """How a write of one feature ended (``Done``). For ``ecos why``, each class has a row of ``LogDescription``."""
+class WriteDetail(Detail):
+    """The base class of details that say how a feature's write ended, which are stored in its ``Done`` entry.
+
+    Each subclass has a ``LogDescription`` for ``ecos why``.
+    """
 
 
 @kind("check-kept")
-class CheckKept(Ended):
-    """``run``: the id of a check run by ecos on ``commit``. ``notes``: a digest of its annotations, if it has any.
-
-    Of a commit status: its id, and a digest of all that it says.
-
-    ``older``: the runs that it replaced, on this commit and earlier ones. ``hidden``: repositories that are hidden from
-    the readers and were already removed from these runs.
-    """
+class CheckKept(WriteDetail):
+    """The detail that records which check run or commit status ecos wrote on ``commit``."""
 
     run: int
+    """The id of the check run, or of the commit status."""
     commit: str
     notes: str = ""
+    """A digest of the check run's annotations, if it has any. For a commit status, a digest of all that it says."""
     older: tuple[int, ...] = ()
+    """The check runs that this one replaced, on this commit and on earlier ones."""
     hidden: tuple[RepoId, ...] = ()
+    """The repositories that are hidden from the readers and were already removed from the ``older`` check runs."""
 
 
-Found = TypeVar("Found", bound=Detail)
+DetailT = TypeVar("DetailT", bound=Detail)
 
 
 class Details:
-    """The details of one entry, in order. Not a tuple, so that msgspec asks the codec how to encode them."""
+    """The details of one log entry, in order. It is not a tuple, so that msgspec asks the codec how to encode them."""
 
     __slots__ = ("_details",)
 
-    def __init__(self, *found: Detail) -> None:
-        self._all = found
+    def __init__(self, *details: Detail) -> None:
+        self._details = details
 
-    def get(self, noun: type[Found]) -> Found | None:
-        """The first detail of the class ``noun``, if there is one."""
-        return next(iter(self.every(noun)), None)
+    def get(self, detail_type: type[DetailT]) -> DetailT | None:
+        """Return the first detail of the class ``detail_type``, or ``None`` if there is none."""
+        return next(iter(self.get_all(detail_type)), None)
 
-    def every(self, noun: type[Found]) -> tuple[Found, ...]:
-        return tuple(one for one in self._all if isinstance(one, noun))
+    def get_all(self, detail_type: type[DetailT]) -> tuple[DetailT, ...]:
+        """Return all details of the class ``detail_type``, in order."""
+        return tuple(detail for detail in self._details if isinstance(detail, detail_type))
 
-    def without(self, noun: type[Detail]) -> "Details":
-        return Details(*(one for one in self._all if not isinstance(one, noun)))
+    def without(self, detail_type: type[Detail]) -> "Details":
+        """Return a copy without the details of the class ``detail_type``."""
+        return Details(*(detail for detail in self._details if not isinstance(detail, detail_type)))
 
     def __or__(self, newer: "Details") -> "Details":
-        """These details, with ``newer`` ones in place of those of the same class."""
-        if not self._all:
+        """Return these details merged with ``newer``, which replace those of the same class."""
+        if not self._details:
             return newer
-        kinds = {type(one) for one in newer}
-        return Details(*(one for one in self._all if type(one) not in kinds), *newer)
+        newer_types = {type(detail) for detail in newer}
+        return Details(
+            *(detail for detail in self._details if type(detail) not in newer_types), *newer
+        )
 
     def __iter__(self) -> Iterator[Detail]:
-        return iter(self._all)
+        return iter(self._details)
 
     def __bool__(self) -> bool:
-        return bool(self._all)
+        return bool(self._details)
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Details) and self._all == other._all
+        return isinstance(other, Details) and self._details == other._details
 
     __hash__ = None  # type: ignore[assignment] # never used as a key
 
     def __repr__(self) -> str:
-        return f"Details{self._all!r}"
+        return f"Details{self._details!r}"

@@ -1,4 +1,6 @@
-"""Types for drafts: purpose, author, why a crew failed, what it used, and the result of ``ecos research``."""
+"""Defines the log's types for drafts: purpose, author, why a crew failed, its usage, and the result of ``ecos
+research``.
+"""
 
 from enum import StrEnum
 
@@ -7,11 +9,11 @@ from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.vocabulary import DAY, DraftId, Duration, IssueId, TextId
 
-EXPIRY = Duration(14 * DAY)
+PROPOSAL_EXPIRY = Duration(14 * DAY)
 """How long a proposal waits for an answer."""
 
 
-class Purpose(StrEnum):
+class DraftPurpose(StrEnum):
     """What a draft is for. Most purposes have their own section in the issue, named like their value."""
 
     LINK_THEORY = "link-theory"
@@ -30,30 +32,35 @@ class Purpose(StrEnum):
 
 
 SECTION_PURPOSES = (
-    Purpose.LINK_THEORY,
-    Purpose.FINDINGS,
-    Purpose.UPDATES,
-    Purpose.SUMMARY,
-    Purpose.CHANGELOG,
-    Purpose.BIBLIOGRAPHY,
+    DraftPurpose.LINK_THEORY,
+    DraftPurpose.FINDINGS,
+    DraftPurpose.UPDATES,
+    DraftPurpose.SUMMARY,
+    DraftPurpose.CHANGELOG,
+    DraftPurpose.BIBLIOGRAPHY,
 )
 """The purposes whose approved draft becomes a section."""
 
 
-class Engine(StrEnum):
-    """Who wrote a draft. ``PERSON``: somebody with the right to do so edited the proposal."""
+class DraftEngine(StrEnum):
+    """Who or what wrote a draft."""
 
     TEMPLATE = "template"
     CREW = "crew"
     PERSON = "person"
+    """Somebody with the right to do so edited the proposal."""
 
 
 class CrewFault(StrEnum):
-    """Why no crew wrote a draft. The value may be shown anywhere; the error text with it may quote people."""
+    """The reason why a crew did not write a draft.
+
+    The value may be shown anywhere, but the error text that comes with it may quote people.
+    """
 
     ABSENT = "absent"
     """There is no Python interpreter for crews."""
     LATE = "late"
+    """The whole crew run took too long."""
     BROKEN = "broken"
     """A process ended too early, or sent a malformed message."""
     UNPAID = "unpaid"
@@ -61,21 +68,21 @@ class CrewFault(StrEnum):
     UNANSWERED = "unanswered"
     """The model gave no usable answer, and no other value says why."""
     TIMEOUT = "timeout"
-    """Of one call; ``LATE`` is for the whole run."""
+    """One call to the model timed out. ``LATE`` is the timeout of the whole crew run."""
     UNREACHABLE = "unreachable"
     DENIED = "denied"
     NOT_FOUND = "not-found"
     NO_API = "no-api"
-    """The server's answer has not the form of the provider's API."""
+    """The server's response is not in the format of the provider's API."""
     BUSY = "busy"
-    """Too many requests, or an error of the server."""
+    """The provider reported too many requests, or a server error."""
     TOO_LONG = "too-long"
     """Not even a part of the plan fits the model's context."""
     UNAPPROVED = "unapproved"
     """An agent may not read the plan, so no crew may."""
     REFUSED = "refused"
     UNFOUNDED = "unfounded"
-    """This value and the previous one are no longer used. Old logs may contain them."""
+    """``REFUSED`` and ``UNFOUNDED`` are no longer used. Old logs may contain them."""
     EMPTY = "empty"
     """There is nothing to report, so nothing is written."""
     NO_PLAN = "no-plan"
@@ -85,34 +92,37 @@ class CrewFault(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Spent:
-    """What a language model used: calls, tokens in and out, milliseconds, and millionths of a dollar."""
+class ModelUsage:
+    """The resources that calls to a language model used."""
 
     calls: int = 0
     tokens: int = 0
+    """The input and output tokens together."""
     millis: int = 0
+    """The time in milliseconds."""
     micros: int = 0
+    """The cost in millionths of a dollar."""
 
-    def up_to(self, other: "Spent") -> "Spent":
-        """The smaller of the two values in each field."""
-        return Spent(
+    def cap_at(self, other: "ModelUsage") -> "ModelUsage":
+        """Return this usage with each field limited to its value in ``other``."""
+        return ModelUsage(
             min(self.calls, other.calls),
             min(self.tokens, other.tokens),
             min(self.millis, other.millis),
             min(self.micros, other.micros),
         )
 
-    def less(self, other: "Spent") -> "Spent":
-        """What is left when ``other`` is spent; never less than 0."""
-        return Spent(
+    def subtract(self, other: "ModelUsage") -> "ModelUsage":
+        """Return what is left when ``other`` is spent. No field falls below 0."""
+        return ModelUsage(
             max(0, self.calls - other.calls),
             max(0, self.tokens - other.tokens),
             max(0, self.millis - other.millis),
             max(0, self.micros - other.micros),
         )
 
-    def __add__(self, other: "Spent") -> "Spent":
-        return Spent(
+    def __add__(self, other: "ModelUsage") -> "ModelUsage":
+        return ModelUsage(
             self.calls + other.calls,
             self.tokens + other.tokens,
             self.millis + other.millis,
@@ -121,24 +131,28 @@ class Spent:
 
 
 class SyncOutcome(StrEnum):
-    """``WAITING``: an open proposal has the same text. ``AWAY``: a service did not answer."""
+    """The outcome of checking an issue's papers for its bibliography."""
 
     PROPOSED = "proposed"
     UNCHANGED = "unchanged"
     WAITING = "waiting"
+    """An open proposal already has the same text."""
     EMPTY = "empty"
     AWAY = "away"
+    """A service did not answer."""
     MUTED = "muted"
     PRIVATE = "private"
 
 
 @kind("papers-checked")
 class PapersChecked(FeatureInbound):
-    """``body``: the bibliography, proposed or not. ``stamp``: the issue's stamp when it was read."""
+    """The event that reports the result of ``ecos research``: the papers of ``item`` were checked."""
 
     draft: DraftId
     item: IssueId
     outcome: SyncOutcome
     body: TextId | None = None
+    """The text of the bibliography, whether or not it was proposed."""
     stamp: str = ""
+    """The stamp that the issue had when it was read."""
     complete: bool = False

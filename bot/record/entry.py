@@ -1,33 +1,34 @@
-"""One entry of the log, as bytes: ``bot/log`` stores it without knowing what it means."""
+"""Defines a log entry whose payload is still bytes. ``bot/log`` stores it without knowing what it means."""
 
 from bot.frozen import dataclass
 from bot.record.text import Text
 from bot.vocabulary import Index, Instant, Term
 
-ENTRY_LIMIT = 256 * 1024
-"""Bytes of one entry's payload, at most."""
-BATCH_LIMIT = 1024 * 1024
-"""Bytes of the payloads of one batch, at most."""
+MAX_ENTRY_BYTES = 256 * 1024
+"""The maximum size of one entry's payload."""
+MAX_BATCH_BYTES = 1024 * 1024
+"""The maximum total size of the payloads of one batch."""
 
 
 @dataclass(frozen=True, slots=True)
 class Proposal:
-    """An entry to append to the log. ``key`` names its cause, by which all entries of a cause are found.
-
-    ``term``: the term of the leader that made it. A group commits it in that term or not at all, since later it could
-    undo the next leader's work.
-    """
+    """An entry that is to be appended to the log."""
 
     kind: str
     key: str
+    """The name of the entry's cause, by which all entries of that cause are found."""
     payload: bytes
     texts: tuple[Text, ...] = ()
     term: Term | None = None
+    """The term of the leader that made the proposal.
+
+    A group commits it in that term or not at all, since later it could undo the next leader's work.
+    """
 
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """A committed entry. Invariant: ``recorded_at`` never falls from one index to the next."""
+    """A committed log entry. Invariant: ``recorded_at`` never decreases from one index to the next."""
 
     index: Index
     term: Term
@@ -38,16 +39,29 @@ class Entry:
 
 
 @dataclass(frozen=True, slots=True)
-class Committed:
-    """An entry in commit order; ``first`` is false if its (kind, key) was committed before, within the retention."""
+class CommittedEntry:
+    """A log entry as readers get it in commit order, with a flag that tells originals from duplicates."""
 
     entry: Entry
     first: bool
+    """False if an entry with the same kind and key was committed before, within the retention period."""
 
-    def row(self) -> "EntryRow":
-        one = self.entry
-        return one.index, one.term, one.kind, one.key, one.payload, one.recorded_at, self.first
+    def to_row(self) -> "EntryRow":
+        """Return the entry and ``first`` as one flat tuple."""
+        entry = self.entry
+        return (
+            entry.index,
+            entry.term,
+            entry.kind,
+            entry.key,
+            entry.payload,
+            entry.recorded_at,
+            self.first,
+        )
 
 
 EntryRow = tuple[Index, Term, str, str, bytes, Instant, int]
-"""The fields of an ``Entry``, then ``first``. A replay reads these, since two objects for each entry slow it down."""
+"""A tuple of the fields of an ``Entry``, followed by ``CommittedEntry.first``.
+
+A replay reads these tuples, since creating two objects for each entry would slow it down.
+"""

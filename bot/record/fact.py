@@ -1,4 +1,4 @@
-"""Facts: what a decision found out. ``state`` folds them."""
+"""Defines the facts of the core: what a decision found out. ``bot/state`` folds them into the state."""
 
 from bot.frozen import dataclass
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
@@ -18,18 +18,19 @@ from bot.vocabulary import (
     UserId,
 )
 
-GONE = FOREVER
-"""The time of a deleted text, so that no older webhook brings it back."""
+DELETED_TEXT_TIME = FOREVER
+"""The timestamp that a deleted text gets, so that no older webhook brings it back."""
 
 
 @kind("installation-observed")
 class InstallationObserved(Fact):
-    """``suspended``: GitHub issues no token for it, as of ``at``."""
+    """The fact that an installation exists on the given account."""
 
     installation: InstallationId
     account: UserId
     login: str
     suspended: bool = False
+    """Whether GitHub refuses to issue tokens for the installation, as of the time ``at``."""
     at: Instant = Instant(0)
 
 
@@ -40,34 +41,37 @@ class InstallationRemoved(Fact):
 
 @dataclass(frozen=True, slots=True)
 class WritingAllowed(Fact):
-    """Base of the facts that allow or forbid unprompted writes in ``installation``. They trigger a sweep there."""
+    """The base class of the facts that allow or forbid unprompted writes in ``installation``.
+
+    Such a fact triggers a sweep of the installation.
+    """
 
     installation: InstallationId
 
 
 @kind("repository-observed")
 class RepositoryObserved(Fact):
-    """``installation`` is ``None`` for a public repository that ecos can read but is not installed on.
-
-    ``former``: another name that leads to it on GitHub, if one is known.
-    """
+    """The fact that a repository exists, with its current snapshot."""
 
     repository: RepositorySnapshot
     installation: InstallationId | None
+    """The installation that serves it; ``None`` for a public repository that ecos can read but is not installed on."""
     former: RepoName | None = None
+    """Another name that redirects to the repository on GitHub, if one is known."""
 
 
 @kind("repository-removed")
 class RepositoryRemoved(Fact):
-    """``returns``: the repository is unreachable, not deleted, so data that cannot be read again is kept."""
+    """The fact that a repository was deleted, or that ecos can no longer reach it."""
 
     repo: RepoId
     returns: bool = False
+    """Whether the repository is only unreachable and may return. Then data that cannot be read again is kept."""
 
 
 @kind("reach-changed")
 class ReachChanged(Fact):
-    """The user's token does not reach ``repo`` any more, or has ``reached`` it again."""
+    """The fact that the user's token has lost access to ``repo`` or, if ``reached`` is true, has regained it."""
 
     repo: RepoId
     reached: bool
@@ -75,7 +79,7 @@ class ReachChanged(Fact):
 
 @kind("imported")
 class Imported(Fact):
-    """The import of ``repo`` that entry ``since`` began is complete."""
+    """The fact that the import of ``repo``, which the log entry ``since`` began, is complete."""
 
     repo: RepoId
     since: Index
@@ -83,15 +87,16 @@ class Imported(Fact):
 
 @kind("item-observed")
 class ItemObserved(Fact):
-    """``since``: when the item got its state, if GitHub said so; the default is the time of its last update."""
+    """The fact that an issue or pull request exists, with its current snapshot."""
 
     item: ItemSnapshot
     since: Instant | None = None
+    """When the item got its state, if GitHub said so. The default is the time of its last update."""
 
 
 @kind("idle-observed")
 class IdleObserved(Fact):
-    """After ``since`` and up to ``until``, only bots updated ``item``. Both are GitHub's times."""
+    """The fact that only bots updated ``item`` after ``since`` and up to ``until``. Both are GitHub's times."""
 
     item: IssueId
     since: Instant
@@ -100,7 +105,7 @@ class IdleObserved(Fact):
 
 @kind("head-observed")
 class HeadObserved(Fact):
-    """``commit`` was the head of the pull request ``item`` at the time ``at``."""
+    """The fact that ``commit`` was the head of the pull request ``item`` at the time ``at``."""
 
     item: IssueId
     commit: str
@@ -109,106 +114,116 @@ class HeadObserved(Fact):
 
 @kind("body-seen")
 class BodySeen(Fact):
-    """People's text in the body of ``item`` at GitHub's time ``at``. Only for bodies that ecos writes to.
+    """The fact that the body of ``item`` contained people's ``text`` at GitHub's time ``at``.
 
-    ``ours``: ecos wrote the body at that time, and ``replaced`` is the text before it, according to the webhook.
-    ``planned``: no edit yet; ecos is about to edit lines of ``replaced``, which gives ``text``.
+    It is recorded only for bodies that ecos writes to.
     """
 
     item: IssueId
     text: TextId | None
     at: Instant
     ours: bool = False
+    """Whether ecos wrote the body at that time. Then ``replaced`` is the text before, according to the webhook."""
     replaced: TextId | None = None
     planned: bool = False
+    """Whether the edit is still to come: ecos is about to edit lines of ``replaced``, which gives ``text``."""
 
 
 @kind("item-removed")
 class ItemRemoved(Fact):
-    """Deleted or transferred. ``followed``: ecos's texts about the item now count as naming the repository of
-    ``moved_to``. ``linked``: its links move there, else they are removed. ``carried``: so do its claim and similar
-    data. Older entries lack these fields, and fold as before.
+    """The fact that an item was deleted, or transferred to ``moved_to``.
+
+    Older entries lack the three flags, and are folded as they always were.
     """
 
     item: IssueId
     moved_to: IssueId | None = None
     followed: bool = False
+    """Whether ecos's texts about the item now count as naming the repository of ``moved_to``."""
     linked: bool = False
+    """Whether the item's links move to ``moved_to``. Otherwise they are removed."""
     carried: bool = False
+    """Whether the item's claim and similar data move to ``moved_to`` too."""
 
 
 @kind("evidence-stated")
 class EvidenceStated(Fact):
-    """All links that the text at ``origin`` proves. They replace those that it proved before; ``()`` for none.
+    """The fact that lists all links that the text at ``origin`` proves.
 
-    ``text`` is ``None`` if it is empty or gone. ``at`` is GitHub's time of the text; :data:`GONE` for a deleted one.
-    ``partly``: it is too long, or names too many items, to count in full. ``missing``: the items that it names and
-    that do not exist yet. ``waits``: it says that its item depends on something, whether or not that was found.
+    They replace the links that it proved before. ``evidence`` is empty if it proves none.
     """
 
     origin: Origin
     text: TextId | None
+    """The id of the text; ``None`` if it is empty or gone."""
     provenance: Provenance
     at: Instant
+    """GitHub's time of the text; :data:`DELETED_TEXT_TIME` for a deleted one."""
     evidence: tuple[Evidence, ...]
     partly: bool = False
+    """Whether the text is too long, or names too many items, to count in full."""
     missing: tuple[IssueId, ...] = ()
+    """The items that the text names and that do not exist yet."""
     waits: bool = False
+    """Whether the text says that its item depends on something, whether or not that was found."""
     blockers: tuple[StatedBlocker, ...] = ()
-    """Its references to what its item waits for. Entries of rules before version 9 have none."""
+    """The text's references to what its item waits for. Entries of rules before version 9 have none."""
 
 
 @dataclass(frozen=True, slots=True)
 class PlanEntry:
-    """An entry of a checklist, list or table, at offset ``start`` in its text.
+    """An entry of a checklist, list or table in a plan, at the offset ``start`` in its text.
 
     An entry that has no checkbox, no ``items`` and nothing ``unresolved`` is a goal, or a ``step``.
     """
 
     start: int
     ticked: bool | None = None
+    """Whether the entry's checkbox is ticked; ``None`` if it has no checkbox."""
     items: tuple[IssueId, ...] = ()
-    """The items that it stands for."""
+    """The items that the entry stands for."""
     requires: tuple[IssueId, ...] = ()
-    """The dependencies of its items."""
+    """The dependencies of the entry's items."""
     cites: tuple[IssueId, ...] = ()
-    """The other items that it names."""
+    """The other items that the entry names."""
     loose: bool = False
-    """It counts as work only in a master issue."""
+    """Whether the entry counts as work only in a master issue."""
     end: int = 0
-    """The end of its first line; 0 in older logs."""
+    """The offset of the end of the entry's first line; 0 in older logs."""
     alternatives: tuple[tuple[IssueId, ...], ...] = ()
-    """Groups within ``requires``, of each of which one item is enough."""
+    """Groups of alternatives within ``requires``. One item of each group is enough."""
     in_passing: bool = False
-    """It names its items after other words."""
+    """Whether the entry names its items only after other words."""
     citing: bool = False
-    """Ordinary issues have such entries too, so it is no sign of a plan."""
+    """Whether ordinary issues have such entries too, so that it is no sign of a plan."""
     unresolved: bool = False
-    """It stands for an item that was not found."""
+    """Whether the entry stands for an item that was not found."""
     requires_unresolved: bool = False
-    """It waits for an item that was not found."""
+    """Whether the entry waits for an item that was not found."""
     step: bool = False
-    """It has no checkbox, but counts as if it had one while the plan has no issues of its own."""
+    """Whether the entry has no checkbox, but counts as if it had one while the plan has no issues of its own."""
     finished: bool = False
-    """It is a step with a mark such as ✅."""
+    """Whether the entry is a step with a mark such as ✅."""
 
     @property
     def is_inferred(self) -> bool:
-        """Whether its items are parts only by inference, which a statement outranks."""
+        """Whether the entry's items are parts of the plan only by inference, which an explicit statement overrides."""
         return self.loose or self.in_passing
 
 
 @dataclass(frozen=True, slots=True)
 class PlanStep:
-    """Work that a plan's order is about: the positions of ``entries``, and ``items`` that it names directly."""
+    """One side of a ``PlanOrdering``: the work that comes earlier, or later."""
 
     entries: tuple[int, ...]
+    """The positions of the plan's entries that belong to the step."""
     items: tuple[IssueId, ...]
+    """The items that the step names directly."""
 
 
 @dataclass(frozen=True, slots=True)
 class PlanOrdering:
-    """The words from ``start`` to ``end`` of a plan put ``earlier`` before ``later``."""
+    """A statement in a plan, from offset ``start`` to ``end``, that the step ``earlier`` comes before ``later``."""
 
     earlier: PlanStep
     later: PlanStep
@@ -218,7 +233,10 @@ class PlanOrdering:
 
 @kind("entries-read")
 class EntriesRead(Fact):
-    """What ``text``, the description of ``item``, lists. It replaces what was known; fields as in ``Entries``."""
+    """The fact that holds the plan entries that were parsed from ``text``, the description of ``item``.
+
+    It replaces the entries that were known. Its fields are those of ``Entries``.
+    """
 
     item: IssueId
     text: TextId | None
@@ -230,27 +248,30 @@ class EntriesRead(Fact):
 
 @kind("commands-handled")
 class CommandsHandled(Fact):
-    """Digests of the commands at ``origin`` that one delivery contained and that were answered.
-
-    ``mistaken``: all commands of the current text that are mistakes, old or new. ``first``: it was the first version.
+    """The fact that records the digests of the commands at ``origin`` that one delivery contained and that
+    were answered.
     """
 
     origin: Origin
     digests: tuple[str, ...]
     mistaken: tuple[str, ...] = ()
+    """All commands of the current text that are mistakes, old or new."""
     first: bool = False
+    """Whether this was the first version of the text."""
 
 
 @kind("operator-answered")
 class OperatorAnswered(Fact):
-    """The answer to a command on the terminal, which waits for it."""
+    """The fact that holds the answer to a command that was typed on the terminal, which is waiting for it."""
 
     messages: tuple[Message, ...]
 
 
 @kind("reply-withheld")
 class ReplyWithheld(Fact):
-    """Commands were carried out or refused without a reply: the thread is muted, or reached its hourly limit."""
+    """The fact that commands were carried out or refused without a reply: the thread is muted, or at its
+    hourly limit.
+    """
 
     item: IssueId
     muted: bool = False
@@ -258,19 +279,18 @@ class ReplyWithheld(Fact):
 
 @dataclass(frozen=True, slots=True)
 class SilenceChanged(Fact):
-    """Base of the facts that change until when the thread of ``item`` is muted."""
+    """The base class of the facts that change until when the thread of ``item`` is muted."""
 
     item: IssueId
 
 
 @kind("command-ran")
 class CommandRan(Fact):
-    """A command that was written ``at`` this time set a matter at ``item``, or took it back (``undoes``).
-
-    ``matter`` is a digest.
-    """
+    """The fact that a command, written at the time ``at``, set something on ``item`` or took it back."""
 
     item: IssueId
     matter: str
+    """A digest of what the command set or took back."""
     undoes: bool
+    """Whether the command took it back."""
     at: Instant

@@ -1,4 +1,6 @@
-"""What the log says about a group of replicas. It is not part of the state: see ``bot/cluster/group/roster.py``."""
+"""Defines the log entries about a group of replicas. They are not part of the state: see
+``bot/cluster/group/roster.py``.
+"""
 
 from bot.frozen import dataclass
 from bot.record.kind import kind
@@ -7,28 +9,31 @@ from bot.vocabulary import ReplicaId
 
 @dataclass(frozen=True, slots=True)
 class Seat:
-    """One member. ``serial``: its certificate's serial number. ``repositories``: it takes their jobs first."""
+    """The place of one member in a group of replicas: its name, address and certificate."""
 
     name: str
     address: str
     serial: str
+    """The serial number of the member's certificate."""
     repositories: tuple[str, ...] = ()
+    """The repositories whose jobs the member takes first."""
 
 
 @dataclass(frozen=True, slots=True)
-class Version:
-    """What a release of ecos supports. ``kinds``: the newest version of each kind in the log, sorted."""
+class ReleaseVersion:
+    """The versions of the fold, the rules and the log's types that a release of ecos supports."""
 
     fold: int
     rules: int
     kinds: tuple[tuple[str, int], ...]
+    """The newest version of each kind in the log, sorted."""
 
-    def covers(self, other: "Version | None") -> bool:
-        """Whether this release can read all that ``other`` writes."""
+    def can_read(self, other: "ReleaseVersion | None") -> bool:
+        """Return whether this release can read everything that the release ``other`` writes."""
         if other is None or other == self:
             return True
-        known = dict(self.kinds)
-        readable = all(known.get(name, 0) >= version for name, version in other.kinds)
+        own_versions = dict(self.kinds)
+        readable = all(own_versions.get(name, 0) >= version for name, version in other.kinds)
         return readable and self.fold >= other.fold and self.rules >= other.rules
 
     def __str__(self) -> str:
@@ -37,12 +42,13 @@ class Version:
 
 @kind("group-changed")
 class GroupChanged:
-    """``joined``: certificate serials, each with the replica that now holds it. ``removed``: serials. ``agreed``: the
-    version that members may write from here on.
-    """
+    """The log entry that changes the members of a group of replicas, or the version that they agree on."""
 
     group: str
     added: tuple[Seat, ...] = ()
     joined: tuple[tuple[str, ReplicaId], ...] = ()
+    """Serial numbers of certificates, each with the replica that now holds it."""
     removed: tuple[str, ...] = ()
-    agreed: Version | None = None
+    """The serial numbers of the certificates of the removed members."""
+    agreed: ReleaseVersion | None = None
+    """The version that members may write from this entry on."""

@@ -1,8 +1,8 @@
-"""Incoming events, in ecos's own types. GitHub's JSON is translated into one of these on arrival, and not used after
-that.
+"""Defines incoming events in ecos's own types. GitHub's JSON is translated into one on arrival, and not used
+after that.
 
-Snapshots are what the webhook contained. Webhooks may arrive late, so ``updated_at`` decides whether a snapshot is
-newer than the state.
+The snapshots in an event are what the webhook contained. Webhooks may arrive late, so ``updated_at`` decides
+whether a snapshot is newer than the state.
 """
 
 from enum import StrEnum
@@ -33,12 +33,14 @@ from bot.vocabulary import (
 
 @kind("work-failed")
 class WorkFailed:
-    """A bug in background work, such as rendering a comment. It is parked at once, so that a person sees it.
+    """The event that reports a bug in background work, such as rendering a comment.
 
-    ``reason`` quotes nobody. A retry checks again what ecos keeps at ``item``, and imports ``repo`` again.
+    It is parked at once, so that a person sees it. A retry checks again what ecos keeps up to date at
+    ``item``, and imports ``repo`` again.
     """
 
     reason: str
+    """A description of the failure, which contains no text of people."""
     item: IssueId | None = None
     repo: RepoId | None = None
 
@@ -66,22 +68,27 @@ class InstallationChange(StrEnum):
 
 @kind("comment-written")
 class CommentWritten:
-    """A comment was created or edited. The sender wrote its current text.
-
-    ``imported``: it was there before and was read from a list, so its author wrote the text, and nobody is answered. It
-    says nothing about its item. ``replaced``: the text before the edit; ``None`` if GitHub did not send it.
-    ``not_planned``: as in ``Marks``; the webhook of a closing comment may come before that of the closing.
-    ``verdict``: that of a review, on ``commit``.
-    """
+    """The event that a comment was created or edited. The sender wrote its current text."""
 
     source: Source
     item: ItemSnapshot
     comment: CommentSnapshot
     edited: bool = False
     imported: bool = False
+    """Whether the comment already existed and was read from a list.
+
+    Then its author counts as the writer of the text, nobody is answered, and the event says nothing about its
+    item.
+    """
     replaced: TextId | None = None
+    """The text before the edit; ``None`` if GitHub did not send it."""
     not_planned: bool = False
+    """Whether the item was closed as not planned, or as a duplicate.
+
+    The webhook of a closing comment may arrive before the webhook of the closing itself.
+    """
     verdict: Verdict | None = None
+    """For a review, its verdict on ``commit``."""
     commit: str | None = None
 
 
@@ -102,32 +109,39 @@ class CommentDeleted:
 
 @kind("item-written")
 class ItemWritten:
-    """``rewritten``: the sender changed the body too, not only the title; only meaningful for an edit.
-
-    ``imported``: it was there before, and GitHub listed it. ``replaced``: what people had written in the body before a
-    bot edited it, possibly the empty text; not kept for other edits. ``moved_from``: the repository from which the
-    issue was transferred, if that opened it. ``head``: the newest commit of a pull request. ``since``: when it got its
-    state, if a list said so. ``marks``: of an issue. ``assignee``: whom the sender assigned or unassigned.
-    ``branches``, ``merged_by``: of a pull request, if a webhook showed them. ``label``: the digest of the label that
-    the sender added. ``relayed``: ecos edited lines of the text ``replaced``, and passes the result on as a text of the
-    sender, who wrote that one.
-    """
+    """The event that an issue or pull request was opened, edited, closed, reopened or otherwise changed."""
 
     source: Source
     item: ItemSnapshot
     change: ItemChange
     rewritten: bool = True
+    """Whether the sender changed the body, and not only the title. It is meaningful only for an edit."""
     imported: bool = False
+    """Whether the item already existed and was read from one of GitHub's lists."""
     replaced: TextId | None = None
+    """What people had written in the body before a bot edited it, possibly the empty text. Other edits do not
+    keep it.
+    """
     moved_from: RepositorySnapshot | None = None
+    """The repository from which the issue was transferred, if a transfer opened it."""
     head: str | None = None
+    """The newest commit of a pull request."""
     since: Instant | None = None
+    """When the item got its state, if a list said so."""
     marks: Marks | None = None
+    """The assignees, labels and priority of an issue."""
     assignee: str | None = None
+    """The login that the sender assigned or unassigned."""
     branches: Branches | None = None
+    """The branches of a pull request, if a webhook showed them."""
     merged_by: Actor | None = None
+    """Who merged the pull request, if a webhook showed it."""
     label: str | None = None
+    """The digest of the label that the sender added."""
     relayed: bool = False
+    """Whether ecos edited lines of the text ``replaced``, and passes the result on as a text of the sender,
+    who wrote ``replaced``.
+    """
 
 
 @kind("item-deleted")
@@ -138,7 +152,7 @@ class ItemDeleted:
 
 @kind("item-transferred")
 class ItemTransferred:
-    """``item`` is gone; it continues as ``to`` in ``repository``, if GitHub said where."""
+    """The event that ``item`` was transferred. It continues as ``to`` in ``repository``, if GitHub said where."""
 
     source: Source
     item: IssueId
@@ -148,37 +162,43 @@ class ItemTransferred:
 
 @kind("relation-changed")
 class RelationChanged:
-    """GitHub's own relation between two issues, as a link, was added (``present``) or removed. Both repositories send
-    this event.
+    """The event that one of GitHub's own relations between two issues was added or removed.
 
-    ``ends``: source and target as they were then, but without their bodies. ``other``: the repository of the end that
-    is not in the envelope's, or else the envelope's again.
+    The repositories of both issues send this event.
     """
 
     source: Source
     link: Link
+    """The relation, expressed as a link."""
     present: bool
+    """True if the relation was added, false if it was removed."""
     ends: tuple[ItemSnapshot, ItemSnapshot]
+    """The link's source and target as they were at that time, but without their bodies."""
     other: RepositorySnapshot
+    """The repository of the end that is outside the repository of ``source``. If both are inside, that one again."""
 
 
 @kind("repository-changed")
 class RepositoryChanged:
-    """Created, renamed, moved, made private or public, archived, deleted: ``source`` contains the current state.
+    """The event that a repository was created, renamed, moved, made private or public, archived or deleted.
 
-    ``former``: its name before, if that changed.
+    ``source`` contains the repository's current state.
     """
 
     source: Source
     change: RepositoryChange
     former: RepoName | None = None
+    """The repository's previous name, if that changed."""
     readers: tuple[UserId, ...] | None = None
-    """Its readers, if only they changed; empty if GitHub does not show them. Then ``source`` is no news."""
+    """The repository's readers, if only they changed; empty if GitHub does not show them.
+
+    If this is set, the snapshot in ``source`` contains nothing new.
+    """
 
 
 @kind("installation-changed")
 class InstallationChanged:
-    """``suspended`` as of ``at``, GitHub's time of the installation's last change; 0 if GitHub did not send it."""
+    """The event that an installation was created, changed or deleted, or gained or lost repositories."""
 
     source: Source
     installation: InstallationId
@@ -187,61 +207,65 @@ class InstallationChanged:
     added: tuple[RepositorySnapshot, ...] = ()
     removed: tuple[RepoId, ...] = ()
     suspended: bool = False
+    """Whether the installation is suspended, as of the time ``at``."""
     at: Instant = Instant(0)
+    """GitHub's time of the installation's last change; 0 if GitHub did not send it."""
     out_of_reach: tuple[RepoId, ...] = ()
     """The repositories that a user's token has ceased to reach. One that returns is among the ``added``."""
 
 
 @kind("check-asked")
 class CheckAsked:
-    """Somebody wants the checks by ecos on ``commit`` again, or pressed a ``button`` of one.
-
-    ``pulls``: the numbers of its pull requests, if GitHub sent them. It does not for those from forks.
-    """
+    """The event that somebody asked to re-run ecos's checks on ``commit``, or pressed a ``button`` of one of them."""
 
     source: Source
     commit: str
     pulls: tuple[int, ...] = ()
+    """The numbers of the commit's pull requests, if GitHub sent them. It does not for those from forks."""
     button: str | None = None
 
 
 @kind("merge-group-changed")
 class MergeGroupChanged:
-    """The merge queue tries out ``pull`` as ``commit``, on top of ``base``; or does not any more (not ``present``)."""
+    """The event that GitHub's merge queue started or stopped testing ``pull`` as ``commit``, on top of ``base``."""
 
     source: Source
     pull: IssueId
     commit: str
     base: str
     present: bool
+    """True if the queue is testing the commit, false if it has stopped."""
 
 
 @kind("pushed")
 class Pushed:
-    """``files``: changed files on the default branch that ecos reads. ``numbers``: those in another branch's name.
+    """The event that commits were pushed which matter to ecos.
 
-    With neither, a plan file on the default branch has changed.
+    If both ``files`` and ``numbers`` are empty, a plan file on the default branch has changed.
     """
 
     source: Source
     files: tuple[str, ...]
+    """The changed configuration files on the default branch."""
     numbers: tuple[int, ...] = ()
+    """For a push to another branch, the possible issue numbers in the branch's name."""
 
 
 @kind("workflow-ran")
 class WorkflowRan:
-    """A workflow run, check run or commit status ended. ``pulls`` as in ``CheckAsked``."""
+    """The event that a workflow run, a check run or a commit status ended."""
 
     source: Source
     run: RunSnapshot
     pulls: tuple[int, ...] = ()
+    """The numbers of the commit's pull requests, if GitHub sent them. It does not for those from forks."""
     cancelled: bool = False
-    """The run has failed only if a job ran out of time, which GitHub must be asked."""
+    """Whether the run was cancelled. Then it has failed only if a job timed out, which ecos must ask GitHub."""
 
 
 @kind("operator-spoke")
 class OperatorSpoke:
-    """A command typed on the terminal of ecos's machine. Whoever has access to it has all rights."""
+    """The event that a command was typed on the terminal of ecos's machine. Whoever has access to it has all rights."""
 
     operator: str
     words: tuple[str, ...]
@@ -249,14 +273,16 @@ class OperatorSpoke:
 
 @kind("sweep-due")
 class SweepDue:
-    """What ecos keeps up to date at ``items`` must be checked again, for example because the policy changed."""
+    """The event that asks ecos to check again what it keeps up to date at ``items``, as after a change of the
+    policy.
+    """
 
     items: tuple[IssueId, ...]
 
 
 @kind("import-ended")
 class ImportEnded:
-    """All pages of the import of ``repo`` that entry ``since`` began were received."""
+    """The event that all pages were received for the import of ``repo`` that the log entry ``since`` began."""
 
     repo: RepoId
     since: Index
@@ -264,10 +290,11 @@ class ImportEnded:
 
 @kind("text-due")
 class TextDue:
-    """``text`` may name an item that was unknown when it was read, so it is read again, without a reply.
+    """The event that asks ecos to read ``text`` again, without a reply, since it may name an item that was
+    unknown before.
 
-    ``by`` wrote it in ``written_in``, and it has been at ``origin`` since ``at``. ``for_entries``: it is read only for
-    the entries of its lists; other links that are new in it count as mere mentions.
+    ``by`` wrote the text in the repository ``written_in``, and it has been at ``origin`` since the time
+    ``at``.
     """
 
     source: Source
@@ -277,6 +304,7 @@ class TextDue:
     at: Instant
     written_in: RepositorySnapshot
     for_entries: bool = False
+    """Whether the text is read only for the entries of its lists. Other new links in it then count as mere mentions."""
 
 
 Webhook = (
@@ -298,9 +326,10 @@ Webhook = (
 
 
 class FeatureInbound:
-    """An event that a feature makes for an ``item``, such as a timer. It is decided in order with the item's others.
+    """The base class of events that a feature makes for an ``item``, such as a timer.
 
-    Each subclass defines the field ``item`` itself, and so chooses its position in the log's format.
+    Such an event is decided in order with the item's other events. Each subclass defines the field ``item``
+    itself, and so chooses its position in the log's format.
     """
 
     __slots__ = ()
@@ -309,16 +338,18 @@ class FeatureInbound:
 
 @kind("look-due")
 class LookDue(FeatureInbound):
-    """Poll GitHub for what no webhook reports: the state of an upstream ``item``, or a pull request's branches."""
+    """The event that polls GitHub for what no webhook reports: the state of an upstream item, or a pull
+    request's branches.
+    """
 
     item: IssueId
 
 
 @kind("command-submitted")
 class CommandSubmitted(FeatureInbound):
-    """A button of the dashboard. It counts as the command ``words`` of ``by`` in the thread of ``item``.
+    """The event that somebody pressed a button of the dashboard.
 
-    ``shown``: the version that the page showed, of the draft or of the wait that a release ends.
+    It counts as if ``by`` had written the command ``words`` in the thread of ``item``.
     """
 
     OMITS_DEFAULTS = True  # older members do not know ``remark``
@@ -327,20 +358,24 @@ class CommandSubmitted(FeatureInbound):
     by: Actor
     words: tuple[str, ...]
     shown: TextId | None = None
+    """The version that the page showed: that of the draft, or of the wait that a release ends."""
     remark: Span | None = None
     """What the person typed after the command. It is a text, so that it can be erased."""
 
 
 class CrewInbound(FeatureInbound):
-    """What a crew wrote about other people's texts: it is erased with them."""
+    """The base class of events that hold what a crew wrote about people's texts. Its words are erased with
+    those texts.
+    """
 
     __slots__ = ()
 
     @property
     def described_items(self) -> tuple[IssueId, ...] | None:
-        """The items whose texts the crew is given from here on; ``None``: the same as before."""
+        """The items whose texts the crew is given from this event on; ``None`` if they are the same as before."""
         return None
 
 
-Imports = PageListed | ImportEnded | TextDue
-Inbound = Webhook | Imports | OperatorSpoke | SweepDue | WorkFailed | FeatureInbound
+ImportInbound = PageListed | ImportEnded | TextDue
+"""The inbounds that an import makes."""
+Inbound = Webhook | ImportInbound | OperatorSpoke | SweepDue | WorkFailed | FeatureInbound

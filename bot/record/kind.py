@@ -1,4 +1,4 @@
-"""The names of types in the log. A class may be renamed or moved; its name here never changes."""
+"""Registers the name that each class has in the log. A class may be renamed or moved, but that name never changes."""
 
 from collections.abc import Callable, Mapping
 from typing import TypeVar, dataclass_transform
@@ -6,36 +6,41 @@ from typing import TypeVar, dataclass_transform
 from bot.frozen import dataclass, field
 from bot.registry import Registry
 
-Noun = TypeVar("Noun")
+RecordT = TypeVar("RecordT")
 
-_nouns: dict[str, type] = {}
-_kinds: dict[type, str] = {}
+_class_by_kind: dict[str, type] = {}
+_kind_by_class: dict[type, str] = {}
 
-NOUNS: Mapping[str, type] = _nouns
-"""The class of each name."""
-KINDS: Mapping[type, str] = _kinds
-"""The name of each class."""
+CLASS_BY_KIND: Mapping[str, type] = _class_by_kind
+"""The class for each name in the log."""
+KIND_BY_CLASS: Mapping[type, str] = _kind_by_class
+"""The name in the log for each class."""
 ALL_KINDS = Registry[str]()
-"""All names. ``NOUNS`` has only those of the modules that are imported so far."""
+"""All names in the log. ``CLASS_BY_KIND`` has only those of the modules that have been imported so far."""
 
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
-def kind(name: str) -> Callable[[type[Noun]], type[Noun]]:
-    """Make the class a frozen dataclass, called ``name`` in the log. Raises ValueError if one of the two is taken."""
+def kind(name: str) -> Callable[[type[RecordT]], type[RecordT]]:
+    """Return a decorator that makes a class a frozen dataclass, and registers it under ``name`` in the log.
 
-    def register(noun: type[Noun]) -> type[Noun]:
-        if name in _nouns:
-            raise ValueError(f"{name!r} is the kind of {_nouns[name].__name__} already")
-        if noun in _kinds:
-            raise ValueError(f"{noun.__name__} is of the kind {_kinds[noun]!r} already")
-        noun = dataclass(frozen=True, slots=True)(noun)
-        _nouns[name] = noun
-        _kinds[noun] = name
-        return noun
+    The decorator raises ValueError if the name or the class is already registered.
+    """
+
+    def register(record_type: type[RecordT]) -> type[RecordT]:
+        if name in _class_by_kind:
+            raise ValueError(f"{name!r} is the kind of {_class_by_kind[name].__name__} already")
+        if record_type in _kind_by_class:
+            raise ValueError(
+                f"{record_type.__name__} is of the kind {_kind_by_class[record_type]!r} already"
+            )
+        record_type = dataclass(frozen=True, slots=True)(record_type)
+        _class_by_kind[name] = record_type
+        _kind_by_class[record_type] = name
+        return record_type
 
     return register
 
 
 @dataclass(frozen=True, slots=True)
 class Fact:
-    """Something that a decision found out. The row of ``Fold`` for its class writes it into the state."""
+    """The base class of things that a decision found out. The ``Fold`` for its class applies a fact to the state."""

@@ -1,34 +1,41 @@
-"""What `ecos leave` writes to the log. Each feature ends what it has in the thread when it sees ``ThreadLeft``."""
+"""Defines what `ecos leave` writes to the log. Each feature cleans up its part of a thread when it sees
+``ThreadLeft``.
+"""
 
 from bot.record.action import Action, ActionId, Reaction
-from bot.record.detail import Ended
+from bot.record.detail import WriteDetail
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.vocabulary import CommentId, IssueId
 
-Replies = tuple[tuple[ActionId, str], ...]
-"""Each reply with the digest of the text that ecos wrote last; empty if the receipt has none."""
+ReplyDigests = tuple[tuple[ActionId, str], ...]
+"""Pairs of a reply's action id and the digest of the text that ecos wrote last, which is empty if the receipt
+has none.
+"""
 
 
 @kind("thread-left")
 class ThreadLeft(FeatureInbound):
-    """The operator makes ecos leave ``item``. ``replies`` and ``reactions`` are from the log; the state lacks them."""
+    """The event that the operator makes ecos leave the thread of ``item``.
+
+    ``replies`` and ``reactions`` are collected from the log, since the state does not have them.
+    """
 
     item: IssueId
-    replies: Replies = ()
+    replies: ReplyDigests = ()
     reactions: tuple[tuple[CommentId | None, Reaction], ...] = ()
 
 
 @kind("delete-replies")
 class DeleteReplies(Action):
-    """Delete ``replies``, except those that a person has edited."""
+    """The action that deletes ecos's ``replies``, except those that a person has edited."""
 
     item: IssueId
-    replies: Replies
+    replies: ReplyDigests
 
 
 @kind("replies-kept")
-class RepliesKept(Ended):
-    """A person has edited ``replies``."""
+class RepliesKept(WriteDetail):
+    """The detail that lists the ``replies`` that were not deleted, because a person has edited them."""
 
     replies: tuple[ActionId, ...]

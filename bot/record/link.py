@@ -1,4 +1,4 @@
-"""A link between two items, its evidence, and how GitHub itself shows it."""
+"""Defines a link between two items, the evidence for it, and how it is mirrored as one of GitHub's own relations."""
 
 from enum import StrEnum
 
@@ -10,7 +10,7 @@ from bot.vocabulary import CommentId, Instant, IssueId, Permission, Relation, Te
 
 @dataclass(frozen=True, slots=True, order=True)
 class Link:
-    """``source`` has the ``relation`` to ``target``. Invariant: source ≠ target."""
+    """A directed link: the item ``source`` has the ``relation`` to the item ``target``. Invariant: source ≠ target."""
 
     source: IssueId
     relation: Relation
@@ -19,7 +19,10 @@ class Link:
 
 @dataclass(frozen=True, slots=True, order=True)
 class Origin:
-    """The place of a text: one of the comments of ``item``, or its body (comment 0: GitHub counts from 1)."""
+    """The location of a text: one of the comments of ``item``, or its body.
+
+    The body has the comment id 0, which is free because GitHub counts from 1.
+    """
 
     item: IssueId
     comment: CommentId = CommentId(0)
@@ -27,30 +30,37 @@ class Origin:
 
 @dataclass(frozen=True, slots=True)
 class Guess:
-    """The relation that a plain mention may mean. ``inverse``: the mentioned item is the source."""
+    """The relation that a plain mention of an item may be meant to express."""
 
     relation: Relation
     inverse: bool = False
+    """Whether the mentioned item is the source of the link."""
 
-    def link(self, item: IssueId, named: IssueId) -> Link:
+    def make_link(self, item: IssueId, mentioned: IssueId) -> Link:
+        """Return the guessed link between ``item``, whose text has the mention, and the ``mentioned`` item."""
         return (
-            Link(named, self.relation, item) if self.inverse else Link(item, self.relation, named)
+            Link(mentioned, self.relation, item)
+            if self.inverse
+            else Link(item, self.relation, mentioned)
         )
 
 
 @dataclass(frozen=True, slots=True)
 class Evidence:
-    """The words that prove ``link``; they may be at either end (``Needed-By`` is said by the target).
+    """The words in a text that prove ``link``.
 
-    ``either``: of the dependencies with this number in one text, one is enough; 0 for all others. ``keyword``: whether
-    GitHub itself reads the words as closing the target; ``None`` in older entries, and for other relations.
+    They may be in a text of either end: ``Needed-By``, for example, is written in the target.
     """
 
     link: Link
     words: Span
     guess: Guess | None = None
     either: int = 0
+    """The number of a group of alternative dependencies in one text, of which one is enough; 0 for all others."""
     keyword: bool | None = None
+    """Whether GitHub itself reads the words as closing the target; ``None`` in older entries, and for other
+    relations.
+    """
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,20 +69,18 @@ class StatedBlocker:
 
     words: Span
     either: int = 0
-    """As in :class:`Evidence`."""
+    """The number of a group of alternative blockers in one text, of which one is enough; 0 for all others."""
     evidence_end: int = 0
-    """Where the words of its :class:`Evidence` end; 0 if it led to no item."""
+    """The offset at which the words of the blocker's :class:`Evidence` end; 0 if it led to no item."""
 
 
 @dataclass(frozen=True, slots=True)
 class Provenance:
-    """Who said so, and with what right; for an edited text the editor, not the author.
-
-    ``login`` is the account's name at that time, for people to read; nothing is ever looked up by it.
-    """
+    """Who stated something, and which permission they had. For an edited text this is the editor, not the author."""
 
     by: UserId
     login: str
+    """The account's name at that time, for people to read. Nothing is ever looked up by it."""
     right: Permission
 
 
@@ -81,7 +89,7 @@ class Clue(StrEnum):
 
     TITLE = "title"
     BRANCH = "branch"
-    """The name of its branch has the issue's number, and its description mentions the issue."""
+    """The name of the pull request's branch has the issue's number, and its description mentions the issue."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,7 +103,7 @@ class Inference:
 
 @kind("links-inferred")
 class LinksInferred(Fact):
-    """All links that the title and the branch of ``pull`` imply. They replace the earlier ones."""
+    """The fact that lists all links that the title and the branch of ``pull`` imply. They replace the earlier ones."""
 
     pull: IssueId
     provenance: Provenance
@@ -106,7 +114,7 @@ class LinksInferred(Fact):
 
 @kind("link-declared")
 class LinkDeclared(Fact):
-    """A person linked two items by command; this lasts until somebody unlinks them."""
+    """The fact that a person linked two items by command. The link lasts until somebody unlinks them."""
 
     link: Link
     origin: Origin | None
@@ -116,19 +124,19 @@ class LinkDeclared(Fact):
 
 @kind("link-declined")
 class LinkDeclined(Fact):
-    """A person unlinked two items: the texts that state the link do not count until they change.
-
-    ``native_stays``: a person's relation on GitHub still counts.
-    """
+    """The fact that a person unlinked two items. The texts that state the link do not count until they change."""
 
     link: Link
     provenance: Provenance
     native_stays: bool = False
+    """Whether a relation that a person made on GitHub itself still counts."""
 
 
 @kind("link-vouched")
 class LinkVouched(Fact):
-    """Somebody with triage rights confirms a mention in ``texts``. An edit of these needs a new confirmation."""
+    """The fact that somebody with triage rights confirmed a mention in ``texts``. An edit of these needs a
+    new confirmation.
+    """
 
     link: Link
     provenance: Provenance
@@ -137,21 +145,22 @@ class LinkVouched(Fact):
 
 @kind("link-restored")
 class LinkRestored(Fact):
-    """Both ends of ``link`` are known again, so the texts that had been overruled are overruled again."""
+    """The fact that both ends of ``link`` are known again, so that the texts that had been overruled are
+    overruled again.
+    """
 
     link: Link
 
 
 class MirrorEnd(StrEnum):
-    """How an attempt to mirror a link on GitHub ended. ``THEIRS``: somebody else made the relation, so it stays.
-
-    ``FULL``: an issue has as many relations as GitHub allows.
-    """
+    """The outcome of an attempt to mirror a link as one of GitHub's own relations."""
 
     MADE = "made"
     THEIRS = "theirs"
+    """Somebody else made the relation, so it stays."""
     GONE = "gone"
     OTHER_PARENT = "other-parent"
     REFUSED = "refused"
     CIRCLE = "circle"
     FULL = "full"
+    """An issue already has as many relations as GitHub allows."""

@@ -1,4 +1,4 @@
-"""Pages that an import read from GitHub's lists, one per entry, and the import's progress."""
+"""Defines the pages that an import reads from GitHub's lists, one for each log entry, and the import's progress."""
 
 from bot.frozen import dataclass
 from bot.record.kind import Fact, kind
@@ -11,7 +11,10 @@ Query = tuple[tuple[str, str], ...]
 
 @dataclass(frozen=True, slots=True)
 class ListedItem:
-    """An item that ecos did not know. Its body is not read for links yet. Fields as in ``ItemWritten``."""
+    """An item that an import listed and that ecos did not know yet.
+
+    Its body is not read for links yet. The fields are those of ``ItemWritten``.
+    """
 
     item: ItemSnapshot
     since: Instant | None = None
@@ -20,7 +23,7 @@ class ListedItem:
 
 @dataclass(frozen=True, slots=True)
 class ListedText:
-    """A body or a comment to read for links. Fields as in ``TextDue``."""
+    """A body or a comment that an import listed, to be read for links. The fields are those of ``TextDue``."""
 
     origin: Origin
     text: TextId
@@ -30,7 +33,7 @@ class ListedText:
 
 @dataclass(frozen=True, slots=True)
 class ListedRelation:
-    """One of GitHub's own relations. Fields as in ``RelationChanged``."""
+    """One of GitHub's own relations that an import listed. The fields are those of ``RelationChanged``."""
 
     link: Link
     ends: tuple[ItemSnapshot, ItemSnapshot]
@@ -43,13 +46,15 @@ class ListedPull:
 
     item: IssueId
     branches: Branches | None = None
-    """For a merged one, where its change is now. ``None`` if they were not listed."""
+    """The pull request's branches; for a merged one, where its change is now. ``None`` if they were not listed."""
 
 
 @dataclass(frozen=True, slots=True)
-class Relatives:
-    """What a list says of the relations of the issue ``number``: its parent, and how many ``parts`` and ``blockers``
-    it has. A count is ``None`` if this GitHub has no such relations.
+class RelationSummary:
+    """What GitHub's list says about the relations of the issue ``number``: its parent, and counts of parts
+    and blockers.
+
+    A count is ``None`` if this GitHub server does not support such relations.
     """
 
     number: int
@@ -58,43 +63,50 @@ class Relatives:
     blockers: int | None = None
 
     @property
-    def related(self) -> bool:
+    def has_relations(self) -> bool:
         return bool(self.parent or self.parts or self.blockers)
 
 
 @dataclass(frozen=True, slots=True)
 class ImportStep:
-    """A page of the list ``what`` was read. ``onward``: the query of the next page; ``None`` after the last.
+    """The progress of an import after it has read one page of a list.
 
-    A page of items leaves work for later: ``bodies``, the items whose text may mention others, and ``relatives``.
+    A page of items leaves work for later, in ``bodies`` and ``relatives``.
     """
 
     what: str
+    """The name of the list."""
     onward: Query | None = None
+    """The query for the next page; ``None`` after the last page."""
     bodies: tuple[int, ...] = ()
-    relatives: tuple[Relatives, ...] = ()
+    """The numbers of the items whose text may mention others."""
+    relatives: tuple[RelationSummary, ...] = ()
 
 
 @kind("page-listed")
 class PageListed:
-    """Each part is decided like an inbound of its own, and nobody is answered.
+    """The event that holds one page of what an import listed.
 
-    ``since``: the entry that began the import. ``seen``: the newest entry when the import chose the parts.
+    Each part is decided like an inbound of its own, and nobody is answered.
     """
 
     source: Source
     since: Index
+    """The index of the log entry that began the import."""
     seen: Index
+    """The index of the newest log entry when the import chose the parts."""
     items: tuple[ListedItem, ...] = ()
     texts: tuple[ListedText, ...] = ()
     relations: tuple[ListedRelation, ...] = ()
     step: ImportStep | None = None
     pulls: tuple[ListedPull, ...] = ()
-    """These are decided together, in a page without other parts."""
+    """Pull requests, which are decided together in a page without other parts."""
 
 
 @kind("import-advanced")
 class ImportAdvanced(Fact):
+    """The fact that the import of ``repo``, which the log entry ``since`` began, has made one more ``step``."""
+
     repo: RepoId
     since: Index
     step: ImportStep
@@ -102,7 +114,7 @@ class ImportAdvanced(Fact):
 
 @kind("import-begun")
 class ImportBegun(Fact):
-    """Begins a new import of ``repo``, of all changes since the time ``changed``."""
+    """The fact that begins a new import of all changes in ``repo`` since the time ``changed``."""
 
     repo: RepoId
     changed: Instant

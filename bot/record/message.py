@@ -1,4 +1,4 @@
-"""What ecos says, as values. The text is made from them, and from the state, when it is posted."""
+"""Defines the content of ecos's replies as values. The text is rendered from them and the state when it is posted."""
 
 from enum import StrEnum
 from typing import ClassVar
@@ -11,7 +11,7 @@ from bot.vocabulary import IssueId
 
 
 class MistakeKind(StrEnum):
-    """The kinds of mistakes in commands; each has one sentence in ``replies``."""
+    """The kinds of mistakes that people make in commands. ``replies`` has one sentence for each."""
 
     HIDDEN_CHARACTERS = "hidden-characters"
     UNKNOWN_COMMAND = "unknown-command"
@@ -49,84 +49,92 @@ class MistakeKind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """The content of a reply. The ``MessageRenderer`` for its class makes the text.
-
-    ``waits``: if the thread reached its hourly limit, this message is posted later; other messages are dropped.
-    ``failed``: it says why a command did nothing.
-    """
+    """The base class for the content of a reply. The ``MessageRenderer`` for its class renders the text."""
 
     waits: ClassVar[bool] = False
+    """Whether the message is posted later if the thread has reached its hourly limit. Other messages are dropped."""
     failed: ClassVar[bool] = False
+    """Whether the message says why a command did nothing."""
 
     @property
-    def question(self) -> str:
-        """The key of the question that this answers. A newer answer with the same key outdates it."""
+    def question_key(self) -> str:
+        """The key of the question that this message answers. A newer answer with the same key makes this one
+        outdated.
+        """
         return ""
 
 
 @kind("help-shown")
 class HelpShown(Message):
-    """The command list, or one command's help."""
+    """The message that shows the list of commands, or the help for the command ``topic``."""
 
     topic: str | None = None
 
 
 @kind("status-shown")
 class StatusShown(Message):
+    """The message that shows the status of ``item``."""
+
     item: IssueId
 
     @property
-    def question(self) -> str:
+    def question_key(self) -> str:
         return f"status {self.item.repo}/{self.item.number}"
 
 
 @kind("graph-shown")
 class GraphShown(Message):
+    """The message that shows the graph of links around ``item``."""
+
     item: IssueId
 
 
 @kind("why-shown")
 class WhyShown(Message):
-    """Where each link of ``item`` comes from."""
+    """The message that explains where each link of ``item`` comes from."""
 
     item: IssueId
 
     @property
-    def question(self) -> str:
+    def question_key(self) -> str:
         return f"why {self.item.repo}/{self.item.number}"
 
 
 @kind("doctor-shown")
 class DoctorShown(Message):
-    """How ecos is set up in the repository of ``item``, and in its thread. ``lacks`` is ``None`` if unknown."""
+    """The message that shows how ecos is set up in the repository of ``item``, and in its thread."""
 
     item: IssueId
     lacks: Lacks | None = None
+    """The permissions and events that the installation does not grant; ``None`` if they are unknown."""
 
 
 @kind("limit-reached")
 class LimitReached(Message):
-    """The thread reached its hourly limit of replies. This notice is posted once an hour."""
+    """The notice that the thread has reached its hourly limit of replies. It is posted once an hour."""
 
 
 @kind("mistake-noted")
 class MistakeNoted(Message):
-    """``words`` is the person's own text, by reference; ``suggestion`` is by ecos, and may be a permission."""
+    """The message that tells a person about a mistake in their command."""
 
     failed: ClassVar[bool] = True
 
     kind: MistakeKind
     words: Span | None = None
+    """A reference to the person's own words."""
     command: str | None = None
     suggestion: str | None = None
+    """What ecos suggests instead. It may be the name of a permission."""
 
 
 @kind("not-run")
 class NotRun(Message):
-    """A late ``command`` did not run. ``item``: the one that changed."""
+    """The message that says why a ``command`` that ecos read late did not run."""
 
     failed: ClassVar[bool] = True
 
     why: Hindrance
     command: str = ""
     item: IssueId | None = None
+    """The item that changed after the command was written."""

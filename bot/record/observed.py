@@ -1,4 +1,6 @@
-"""What a decision knew from outside the log. Stored with it, so that it can be repeated without GitHub."""
+"""Defines what a decision knew from outside the log. This is stored with it, so that it can be replayed
+without GitHub.
+"""
 
 from enum import StrEnum
 
@@ -20,16 +22,18 @@ from bot.vocabulary import (
     Visibility,
 )
 
-SCANNER = UserId(-1)
-"""Stands in for the App's account during ``ecos scan``, which has no account and writes nothing."""
-STAND_IN = UserId(2**53 - 1)
-"""Stands in for the App's account while ecos writes with a user's token. No account of GitHub has this id."""
-OTHER_STAND_IN = UserId(STAND_IN - 1)
-"""The same for every other ecos that writes with a user's token."""
+SCANNER_USER_ID = UserId(-1)
+"""The placeholder for the App's account during ``ecos scan``, which has no account and writes nothing."""
+STAND_IN_USER_ID = UserId(2**53 - 1)
+"""The placeholder for the App's account while ecos writes with a user's token. No account of GitHub has this id."""
+OTHER_STAND_IN_USER_ID = UserId(STAND_IN_USER_ID - 1)
+"""The placeholder account for every other instance of ecos that writes with a user's token."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class PermissionSeen:
+    """The permission that ``user`` had in ``repo`` when a decision was made."""
+
     repo: RepoId
     user: UserId
     permission: Permission
@@ -37,60 +41,74 @@ class PermissionSeen:
 
 @dataclass(frozen=True, slots=True)
 class ItemSeen:
-    """The answer to "what is ``ref``?"; both are ``None`` if GitHub shows ecos no such item.
+    """The result of looking up the reference ``ref`` for a decision.
 
-    ``not_planned``: as in ``Marks``.
+    ``item`` and ``repository`` are ``None`` if GitHub shows ecos no such item.
     """
 
     ref: IssueRef
     item: ItemSnapshot | None
     repository: RepositorySnapshot | None
     not_planned: bool = False
+    """Whether the item was closed as not planned, or as a duplicate."""
 
 
 @dataclass(frozen=True, slots=True)
 class AppSeen:
-    """The App: its name in mentions, the account that it writes as, and the host of GitHub's pages."""
+    """The identity of ecos's GitHub App: its name in mentions, the account that it writes as, and the host of
+    GitHub's pages.
+    """
 
     slug: str
     user: UserId
     host: str
 
     @property
-    def scans(self) -> bool:
-        return self.user == SCANNER
+    def is_scanning(self) -> bool:
+        """Whether ecos runs as ``ecos scan``, without an account."""
+        return self.user == SCANNER_USER_ID
 
     @property
     def as_user(self) -> bool:
         """Whether ecos writes in a person's name."""
-        return self.user == STAND_IN
+        return self.user == STAND_IN_USER_ID
 
 
 @kind("relation-seen")
 class RelationSeen(Detail):
-    """Whether GitHub shows a relation. Asked after contradictory webhooks about it within one second."""
+    """The detail that records whether GitHub shows a relation.
+
+    Ecos asks for it after contradictory webhooks about the relation within one second.
+    """
 
     present: bool
 
 
 @kind("head-seen")
 class HeadSeen(Detail):
-    """The newest commit of a pull request. Asked after webhooks of one second that name different ones."""
+    """The detail that records the newest commit of a pull request.
+
+    Ecos asks for it after webhooks of the same second that name different commits.
+    """
 
     commit: str
 
 
 @kind("visibility-seen")
 class VisibilitySeen(Detail):
-    """Who may see the repository of a webhook now. Asked if the webhook and the state disagree."""
+    """The detail that records the current visibility of a webhook's repository.
+
+    Ecos asks for it if the webhook and the state disagree.
+    """
 
     visibility: Visibility
 
 
 @kind("lacks")
 class Lacks(Detail):
-    """What the App needs and an installation does not grant: permissions, as in ``issues: write``, and events. Read
-    when somebody asks how ecos is set up.
+    """The permissions, such as ``issues: write``, and the events that the App needs and an installation does not grant.
+
+    They are read when somebody asks how ecos is set up.
     """
 
     permissions: tuple[str, ...] = ()
@@ -99,27 +117,26 @@ class Lacks(Detail):
 
 @dataclass(frozen=True, slots=True)
 class Observed:
-    """``overtaken``: a comment whose stored text wins over a webhook of the same second with another text.
-
-    ``details``: what single features asked for.
-    """
+    """Everything that one decision learned from outside the log, such as the time, permissions and fetched items."""
 
     at: Instant
     app: AppSeen
     permissions: tuple[PermissionSeen, ...] = ()
     items: tuple[ItemSeen, ...] = ()
     overtaken: CommentId | None = None
+    """A comment whose stored text wins over a webhook of the same second with another text."""
     details: Details = field(default_factory=Details)
+    """What individual features asked for."""
 
 
-LATE = Duration(5 * 60_000)
-"""A command that is read later than this runs only if what it refers to has not changed."""
-OLDEST = Duration(14 * DAY)
-"""No older command runs."""
+LATE_COMMAND_AGE = Duration(5 * 60_000)
+"""The age from which a command counts as late. A late command runs only if what it refers to has not changed."""
+MAX_COMMAND_AGE = Duration(14 * DAY)
+"""The age from which a command does not run at all."""
 
 
 class Hindrance(StrEnum):
-    """Why a late command does not run."""
+    """The reason why a command that ecos read late does not run."""
 
     TOO_OLD = "too-old"
     TIME_OVER = "time-over"
@@ -133,7 +150,7 @@ class Hindrance(StrEnum):
 
 
 class EarlierAnswer(StrEnum):
-    """What the reactions of a command show, or else its reply."""
+    """Whether and how a command was answered before, according to its reactions on GitHub or else its reply."""
 
     NONE = "none"
     RAN = "ran"
@@ -142,7 +159,7 @@ class EarlierAnswer(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """What happened to ``item`` after a command was written."""
+    """Something that happened to ``item`` after a command was written, and that may keep the command from running."""
 
     item: IssueId
     what: Hindrance
@@ -150,15 +167,18 @@ class Change:
 
 @kind("read-late")
 class ReadLate(Detail):
-    """The commands at ``origin`` are read after ``age``, in whole hours, and GitHub shows ``changes`` since.
-
-    ``earlier``: the answer of an ecos whose log is lost, as before a restore. ``lacks_reaction``: that ecos stopped
-    after its reply, so it may not have done what the reply announces. ``counted``: as in that ``Reply``.
+    """The detail that records that the commands at ``origin`` were read late, and what has happened since
+    they were written.
     """
 
     origin: Origin
     age: Duration
+    """The age of the commands, rounded down to whole hours."""
     earlier: EarlierAnswer = EarlierAnswer.NONE
+    """The answer given by an ecos whose log is lost, as before a backup was restored."""
     changes: tuple[Change, ...] = ()
+    """The changes that GitHub shows since the commands were written."""
     lacks_reaction: bool = False
+    """Whether that earlier ecos stopped after its reply, so that it may not have done what the reply announces."""
     counted: tuple[str, ...] = ()
+    """The digests of the commands that must run anyway: ``Reply.counted`` of the earlier reply."""

@@ -1,4 +1,4 @@
-"""Decodes only what a replay needs of the most frequent entries: received comments, and decisions."""
+"""Decodes only the fields that a replay needs from the most frequent log entries: received comments, and decisions."""
 
 from collections.abc import Callable
 from typing import Any, Generic, final
@@ -7,20 +7,20 @@ import msgspec
 
 from bot.frozen import dataclass
 from bot.record import codec
-from bot.record.codec import One
+from bot.record.codec import TaggedT
 from bot.record.link import Origin
 from bot.record.observed import AppSeen
 from bot.record.payload import Read
 from bot.registry import derived
 from bot.vocabulary import CommentId, Instant, IssueId, RepoId
 
-_COMMENT = b'{"inbound":{"kind":"comment-written",'
+_COMMENT_PREFIX = b'{"inbound":{"kind":"comment-written",'
 
 
 @final
 @dataclass(frozen=True, slots=True)
 class CommentPlace:
-    """Where a comment was written."""
+    """The repository, the item and the id of a received comment."""
 
     repo: RepoId | None
     origin: Origin
@@ -49,7 +49,9 @@ class _CommentWritten(msgspec.Struct, gc=False):
 
 
 class _Inbound(msgspec.Struct, gc=False, forbid_unknown_fields=True):
-    """Without a version: an entry with one may have another format."""
+    """The envelope of a received comment. It rejects a ``version`` field, since such an entry may have
+    another format.
+    """
 
     kind: str
     data: _CommentWritten
@@ -59,18 +61,19 @@ class _Received(msgspec.Struct, gc=False):
     inbound: _Inbound
 
 
-_decode = msgspec.json.Decoder(_Received).decode
+_decode_received = msgspec.json.Decoder(_Received).decode
 
 
-def place_in(payload: bytes) -> CommentPlace | None:
-    """Where a received comment was written, in a third of the time that it takes to decode it whole.
+def decode_comment_place(payload: bytes) -> CommentPlace | None:
+    """Decode only where a received comment was written, in a third of the time that decoding all of it takes.
 
-    ``None`` if something else was received, or if it has another version or damage: then decode it whole.
+    Return ``None`` if something else was received, or if the entry has another version or is damaged. The
+    caller must then decode the whole entry.
     """
-    if not payload.startswith(_COMMENT):
+    if not payload.startswith(_COMMENT_PREFIX):
         return None
     try:
-        inbound = _decode(payload).inbound.data
+        inbound = _decode_received(payload).inbound.data
     except msgspec.MsgspecError:
         return None
     repository = inbound.source.repository
@@ -82,39 +85,42 @@ class _Observed(msgspec.Struct, gc=False):
     at: Instant
     app: AppSeen
     details: tuple[()] = ()
-    """A decision with details is left to the codec, which refuses those of a newer ecos."""
+    """Only an empty list is accepted. A decision with details is left to the codec, which refuses those of a
+    newer ecos.
+    """
 
 
 @final
-class Effect(msgspec.Struct, Generic[One], gc=False):
+class DecisionEffect(msgspec.Struct, Generic[TaggedT], gc=False):
     """The fields of ``Decided`` that the fold reads."""
 
     cause: str
     based_on: tuple[Read, ...]
     observed: _Observed
-    facts: tuple[One, ...]
-    actions: tuple[One, ...]
+    facts: tuple[TaggedT, ...]
+    actions: tuple[TaggedT, ...]
 
 
-def effect_in(payload: bytes) -> Effect[Any] | None:
-    """The effect of a decision; ``None`` if it has details, another version or damage: then decode it whole.
+def decode_decision_effect(payload: bytes) -> DecisionEffect[Any] | None:
+    """Decode only the fields of a decision that the fold reads.
 
-    The fields that are skipped are not validated; the hash chain shows damage there.
+    Return ``None`` if the decision has details, has another version or is damaged. The caller must then
+    decode the whole entry. The skipped fields are not validated, since the hash chain reveals damage there.
     """
-    if not payload.startswith(codec.CURRENT_DECISION):
+    if not payload.startswith(codec.CURRENT_DECISION_PREFIX):
         return None
     try:
-        effect = _decoder()(payload)
+        effect = _get_effect_decoder()(payload)
     except (msgspec.MsgspecError, ValueError):
         return None
     if effect.facts:
-        effect.facts = (*map(codec.bare, effect.facts),)
+        effect.facts = (*map(codec.unwrap_tagged, effect.facts),)
     if effect.actions:
-        effect.actions = (*map(codec.bare, effect.actions),)
+        effect.actions = (*map(codec.unwrap_tagged, effect.actions),)
     return effect
 
 
 @derived
-def _decoder() -> Callable[[bytes], Effect[Any]]:
-    shape: Any = Effect
-    return codec.decoder(shape[codec.tagged_today()])
+def _get_effect_decoder() -> Callable[[bytes], DecisionEffect[Any]]:
+    shape: Any = DecisionEffect
+    return codec.make_decoder(shape[codec.build_tagged_union()])

@@ -1,6 +1,7 @@
-"""The kinds of entries in the log, in the order in which one delivery causes them.
+"""Defines the kinds of entries in the log, in the order in which one delivery causes them.
 
-``Received`` → ``Decided`` → (``Attempting`` → ``Done`` | ``Failed``)* → ``Settled``? ; or ``Parked``, undecided.
+``Received`` → ``Decided`` → (``Attempting`` → ``Done`` | ``Failed``)* → ``Settled``? A cause that cannot be
+decided gets ``Parked`` instead.
 """
 
 from enum import StrEnum
@@ -32,7 +33,7 @@ from bot.vocabulary import (
 
 @kind("term-started")
 class TermStarted:
-    """A replica became leader; what it writes from here on has this term."""
+    """The log entry that says that a replica became leader. Everything that it writes from here on has this term."""
 
     term: Term
     replica: ReplicaId
@@ -40,46 +41,55 @@ class TermStarted:
 
 @kind("membership-changed")
 class MembershipChanged:
-    """The members of the group change here. ``change`` describes how, in the consensus engine's terms."""
+    """The log entry at which the members of the group change. ``change`` describes how, in the consensus
+    engine's terms.
+    """
 
     change: str
 
 
 @kind("policy-adopted")
 class PolicyAdopted:
+    """The log entry that puts a new policy into effect."""
+
     hash: str
     policy: Policy
 
 
 @kind("files-read")
 class FilesRead:
-    """The configuration files of repositories that were new or changed; ``None``: the file is gone."""
+    """The log entry with the repositories' configuration files that are new or changed. A deleted file is ``None``."""
 
     files: tuple[tuple[FilePlace, ConfigFile | None], ...]
 
 
 @kind("received")
 class Received:
-    """The entry's key is the cause: app id and delivery GUID, or an id made by ecos if it is not a webhook."""
+    """The log entry that stores an incoming event, which then waits for its decision.
+
+    The entry's key is the cause: the app id and the delivery GUID, or an id made by ecos if the event is not
+    a webhook.
+    """
 
     inbound: Inbound
 
 
-def cause_of(app: int, delivery: DeliveryId) -> str:
-    """The key under which a webhook of the App is received."""
+def make_webhook_cause(app: int, delivery: DeliveryId) -> str:
+    """Return the cause of a webhook of the App, which is the key of its entries in the log."""
     return f"{app}:{delivery}"
 
 
 @kind("delivery-missed")
 class DeliveryMissed:
-    """GitHub sent a webhook that is not in the log. The entry's key is its cause, so that what arrives later follows
-    it.
+    """The log entry that notes a webhook which GitHub sent but which is not in the log.
 
-    ``attempt``: GitHub's last attempt, ``at`` that time. From here on ecos tries to get the webhook.
+    From here on ecos tries to get the webhook. The entry's key is the webhook's cause, so that whatever
+    arrives later follows it.
     """
 
     delivery: DeliveryId
     attempt: AttemptId
+    """GitHub's last attempt to deliver the webhook, which was made at the time ``at``."""
     event: str
     action: str | None
     at: Instant
@@ -87,28 +97,33 @@ class DeliveryMissed:
 
 @kind("reconciled")
 class Reconciled:
-    """All that GitHub sent before ``upto`` was received, or is noted as missed.
-
-    ``lost``: webhooks since this time cannot be redelivered, so all changes since then are imported again. ``ignored``:
-    the missed delivery in the entry's key is not needed: ecos ignores it, or has it already.
+    """The log entry that says that every webhook that GitHub sent before ``upto`` was received, or is noted
+    as missed.
     """
 
     upto: Instant
     lost: Instant | None = None
+    """If set, webhooks since this time cannot be redelivered, so all changes since then are imported again."""
     ignored: bool = False
+    """Whether the missed delivery in the entry's key is not needed, because ecos ignores it or has it already."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Read:
-    """``key`` had ``version`` (the index that last changed it, 0 for never) when the decision was made."""
+    """A key of the state that a decision read, with the version that the key had at that time."""
 
     key: str
     version: Index
+    """The index of the entry that last changed the key; 0 if none has."""
 
 
 @kind("decided")
 class Decided:
-    """Takes effect only if every key of ``based_on`` still has its version; else it changes nothing."""
+    """The log entry that stores a decision on ``cause``, with its facts and actions.
+
+    It takes effect only if every key in ``based_on`` still has the same version. Otherwise it changes
+    nothing.
+    """
 
     cause: str
     based_on: tuple[Read, ...]
@@ -121,41 +136,39 @@ class Decided:
 
 @kind("attempting")
 class Attempting:
-    """From here on the action may be on GitHub, whatever happens to the replica.
+    """The log entry that announces an attempt to perform an action.
 
-    ``names``: the repositories that its text names besides its own, in case one of them is hidden later. ``at``: by the
-    leader's clock, which may be set back, while ``recorded_at`` never falls; ``None`` in what an earlier ecos wrote.
-    ``titles``: the items whose titles a reply contains, in case one of them is transferred to where its readers cannot
-    look. ``content``: the write counts against GitHub's limit on content.
+    From here on the action may be on GitHub, whatever happens to the replica.
     """
 
     cause: str
     action: ActionId
     term: Term
     names: tuple[RepoId, ...] = ()
+    """The other repositories that the action's text names, in case one of them is hidden later."""
     at: Instant | None = None
+    """The time by the leader's clock, which may be set back, whereas ``recorded_at`` never decreases.
+
+    It is ``None`` in entries that an earlier release of ecos wrote.
+    """
     titles: tuple[IssueId, ...] = ()
+    """The items whose titles a reply contains, in case one of them is transferred to where its readers cannot look."""
     content: bool = False
+    """Whether the write counts against GitHub's limit on creating content."""
 
 
 @dataclass(frozen=True, slots=True)
 class Refused:
-    """GitHub permanently refused a write. It is retried only when ``grounds`` changes: a digest of everything that a
-    refusal with this ``status`` may depend on.
-    """
+    """The record that GitHub permanently refused a write. The write is retried only when ``grounds`` changes."""
 
     status: int
     grounds: str
+    """A digest of everything that a refusal with this ``status`` may depend on."""
 
 
 @kind("done")
 class Done:
-    """The receipt of an action. ``text`` is the hash of what was written, ``as_of`` the index it was made from.
-
-    ``settle_at``: the write was repeated after an uncertain one, so a late duplicate may still appear; check again
-    then. ``at`` as in ``Attempting``. ``refused``: GitHub refused it, and nothing else is to be done about it.
-    ``details``: what the feature of this write adds.
-    """
+    """The log entry that is the receipt of a completed action."""
 
     cause: str
     action: ActionId
@@ -163,52 +176,64 @@ class Done:
     status: int
     comment: CommentId | None = None
     text: str | None = None
+    """The hash of what was written."""
     as_of: Index | None = None
+    """The log index of the state from which the text was rendered."""
     already: bool = False
     twins_removed: int = 0
     request_id: str | None = None
     settle_at: Instant | None = None
+    """When to check again. It is set if the write was repeated after an uncertain one, so that a late
+    duplicate may appear.
+    """
     at: Instant | None = None
+    """The time by the leader's clock, as in ``Attempting``."""
     refused: Refused | None = None
+    """Set if GitHub refused the write, and nothing else is to be done about it."""
     details: Details = field(default_factory=Details)
+    """What the feature that made the write adds."""
 
 
 @kind("settled")
 class Settled:
-    """A repeated write was checked again: ``twins_removed`` late duplicates by ecos were deleted.
-
-    ``rewritten``: a late write had overwritten newer content, so ``text``, made from ``as_of``, was written again.
-    """
+    """The log entry that records the final check of a repeated write."""
 
     cause: str
     action: ActionId
     term: Term
     twins_removed: int
+    """The number of late duplicates by ecos that were deleted."""
     rewritten: bool = False
+    """Whether a late write had overwritten newer content, so that ``text``, rendered at ``as_of``, was
+    written again.
+    """
     text: str | None = None
     as_of: Index | None = None
 
 
 @kind("failed")
 class Failed:
-    """``retry_at`` is ``None`` if it was given up. ``uncertain``: it may be on GitHub all the same, so look before
-    repeating.
-
-    ``at`` as in ``Attempting``. ``refused``: GitHub's refusal, if that is why it was given up.
-    """
+    """The log entry that says that an action failed, and whether it will be retried."""
 
     cause: str
     action: ActionId
     reason: str
     retry_at: Instant | None
+    """When to try again; ``None`` if the action was given up."""
     uncertain: bool
+    """Whether the write may be on GitHub anyway, so that ecos must look for it before repeating it."""
     at: Instant | None = None
+    """The time by the leader's clock, as in ``Attempting``."""
     refused: Refused | None = None
+    """GitHub's refusal, if that is why the action was given up."""
 
 
 @kind("parked")
 class Parked:
-    """No decision was possible. Later causes proceed, and a person retries or drops this one."""
+    """The log entry that sets aside a cause which could not be decided.
+
+    Later causes proceed, and a person retries or drops this one.
+    """
 
     cause: str
     reason: str
@@ -221,6 +246,8 @@ class ParkedChoice(StrEnum):
 
 @kind("unparked")
 class Unparked:
+    """The log entry that says that a person retried or dropped a parked cause."""
+
     cause: str
     verdict: ParkedChoice
     by: str
@@ -228,15 +255,17 @@ class Unparked:
 
 @kind("erased")
 class Erased:
-    """The texts and their salts are erased on every replica. The hash chain stays valid, since it never covered them.
+    """The log entry that erases ``texts`` and their salts on every replica.
 
-    ``place``: where they were, if all of it is gone; ``rest``: more of it is still to be erased.
+    The hash chain stays valid, since it never covered them.
     """
 
     texts: tuple[TextId, ...]
     why: str
     place: Place | None = None
+    """The comment, item or repository where the texts were, if all of it is gone."""
     rest: bool = False
+    """Whether more texts of ``place`` are still to be erased."""
 
 
 Payload = (

@@ -4,15 +4,16 @@ from typing import Any, TypeVar
 
 import msgspec
 
-Shape = TypeVar("Shape")
+ValueT = TypeVar("ValueT")
 
 
 def to_plain(value: Any) -> Any:
+    """Convert a typed value to the built-in types of JSON: dicts, lists, strings and numbers."""
     return msgspec.to_builtins(value)
 
 
-def from_plain(shape: type[Shape], value: Any) -> Shape:
-    """Raises ValueError, which says what does not fit."""
+def from_plain(shape: type[ValueT], value: Any) -> ValueT:
+    """Convert JSON's built-in types to a value of type ``shape``. Raises ValueError, which says what does not fit."""
     try:
         return msgspec.convert(value, shape)
     except msgspec.MsgspecError as error:

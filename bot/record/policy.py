@@ -1,4 +1,7 @@
-"""The policy as it is in the log; decisions contain the hash of the one that they followed."""
+"""Defines the policy and the configuration files as the log stores them.
+
+Each decision contains the hash of the policy that it followed.
+"""
 
 import re
 from enum import StrEnum
@@ -10,7 +13,7 @@ from bot.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoId, Rep
 
 @dataclass(frozen=True, slots=True, order=True)
 class Alias:
-    """A short name for a repository; compared without case."""
+    """A short name for a repository. It is compared case-insensitively."""
 
     alias: str
     repo: RepoName
@@ -18,80 +21,90 @@ class Alias:
 
 @dataclass(frozen=True, slots=True, order=True)
 class RelationWords:
-    """A relation word that the policy adds to the built-in table; ``inverse`` if the other end says it."""
+    """A phrase for a relation, which the policy adds to the built-in table."""
 
     words: str
     relation: Relation
     inverse: bool = False
+    """Whether the phrase is written in the link's target instead of its source."""
 
 
 @dataclass(frozen=True, slots=True)
 class Levels:
-    """The level of the dependency check in each repository; ``default`` where ``named`` has none."""
+    """The level of the dependency check in each repository. ``default`` applies to those that are not in ``named``."""
 
     default: CheckLevel | None = None
     named: tuple[tuple[RepoName, CheckLevel], ...] = ()
 
 
-AGENT_NAME = re.compile(r"(?!(?:terminal|stop)$)[a-z][a-z0-9-]{0,38}")
-"""Excludes ``terminal``, the holder of the terminal's claims, and ``stop``, a keyword of ``/ecos agent``."""
-LOGIN = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,38}(?:\[bot\])?")
+AGENT_NAME_PATTERN = re.compile(r"(?!(?:terminal|stop)$)[a-z][a-z0-9-]{0,38}")
+"""Matches a valid name of an agent.
+
+It excludes ``terminal``, the holder of the terminal's claims, and ``stop``, a keyword of ``/ecos agent``.
+"""
+LOGIN_PATTERN = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,38}(?:\[bot\])?")
 
 
 @dataclass(frozen=True, slots=True)
 class Agent:
-    """A program that takes work in ``repositories``; without any, wherever its ``user`` may.
+    """A program that takes work in ``repositories`` or, if none are listed, wherever its ``user`` may.
 
-    ``user``: the login whose rights it has, once that person has confirmed it. ``bot``: its own account on GitHub.
-    Invariant: it has not both a ``user`` and a ``bot``. Only an agent that ``ecos run`` adds has neither a ``user`` nor
-    ``repositories``; it works in all.
+    Invariant: an agent does not have both a ``user`` and a ``bot``. Only an agent that ``ecos run`` adds has
+    neither a ``user`` nor ``repositories``; it works in all repositories.
     """
 
     name: str
     repositories: tuple[RepoName, ...] = ()
     user: str | None = None
+    """The login whose rights the agent has, once that person has confirmed it."""
     bot: str | None = None
+    """The agent's own account on GitHub."""
 
 
-TOP_LEVEL = 5
-MOST_CAPACITY = 20
+MAX_SKILL_LEVEL = 5
+MAX_CAPACITY = 20
 
 
 @dataclass(frozen=True, slots=True)
 class Profile:
-    """``name``: an agent's name, or ``@login`` in lower case. ``skills``, sorted: each with a level from 1 on.
+    """The skills and the capacity of a person or an agent on the roster.
 
     It is separate from :class:`Agent`, since any change of an ``Agent`` needs a new consent.
     """
 
     name: str
+    """An agent's name, or ``@login`` in lower case."""
     skills: tuple[tuple[str, int], ...] = ()
+    """The skills, sorted, each with a level from 1 upwards."""
     capacity: int = 1
 
 
 @dataclass(frozen=True, slots=True)
 class AgentRules:
-    """The key ``agent_rules``. Each restriction is off by default.
-
-    ``label``: agents take only issues with it. ``skip_unreadable``: they neither take nor finish an issue whose text
-    they may not read. ``approve_filed``: what an agent filed needs a person's approval. ``obey_roster``: skills and
-    capacity limit claims, too. ``max_releases``: an issue that was given back so often waits for a person.
-    ``check_pull_request``: ``done`` refuses a pull request that closes only other issues. ``publish_done_note``:
-    the note of ``done`` is posted in public repositories, too.
-    """
+    """The restrictions on agents under the policy's key ``agent_rules``. Each is off by default."""
 
     label: str | None = None
+    """If set, agents take only issues with this label."""
     skip_unreadable: bool = False
+    """Whether agents neither take nor finish an issue whose text they may not read."""
     approve_filed: bool = False
+    """Whether an issue that an agent filed needs a person's approval."""
     obey_roster: bool = False
+    """Whether skills and capacity also limit claims."""
     max_releases: int | None = None
+    """If set, an issue that was given back this many times waits for a person."""
     check_pull_request: bool = False
+    """Whether ``done`` refuses a pull request that closes only other issues."""
     publish_done_note: bool = False
+    """Whether the note of ``done`` is also posted in public repositories."""
 
 
 @dataclass(frozen=True, slots=True)
-class Selection:
-    """The key ``select``. ``names`` and ``exclude`` are patterns with ``*`` and ``?``. All are in lower case."""
+class RepositorySelection:
+    """Which repositories ecos serves, according to the policy's key ``select``.
+
+    ``names`` and ``exclude`` are patterns with ``*`` and ``?``. All strings are in lower case.
+    """
 
     names: tuple[str, ...] = ()
     topics: tuple[str, ...] = ()
@@ -101,8 +114,8 @@ class Selection:
 
 
 @dataclass(frozen=True, slots=True)
-class Candidate:
-    """What a selection looks at in a repository."""
+class RepositoryCandidate:
+    """The properties of a repository by which a ``RepositorySelection`` accepts or rejects it."""
 
     name: RepoName
     fork: bool = False
@@ -110,45 +123,47 @@ class Candidate:
     topics: tuple[str, ...] = ()
 
 
-def selects(selection: Selection | None, repository: Candidate) -> bool:
-    """Whether ecos serves ``repository``. Scans, surveys, polling and webhooks all ask here.
+def is_selected(selection: RepositorySelection | None, repository: RepositoryCandidate) -> bool:
+    """Return whether ecos serves ``repository``. Scans, surveys, polling and webhooks all use this function.
 
-    A name without wildcards selects a fork or an archived repository too.
+    A name without wildcards also selects a fork or an archived repository.
     """
     if selection is None:
         return True
-    if any(_matches(pattern, repository.name) for pattern in selection.exclude):
+    if any(_matches_pattern(pattern, repository.name) for pattern in selection.exclude):
         return False
-    matching = [pattern for pattern in selection.names if _matches(pattern, repository.name)]
+    matching = [
+        pattern for pattern in selection.names if _matches_pattern(pattern, repository.name)
+    ]
     if any("*" not in pattern and "?" not in pattern for pattern in matching):
         return True
     if (repository.fork and not selection.forks) or (
         repository.archived and not selection.archived
     ):
         return False
-    tagged = any(topic.casefold() in selection.topics for topic in repository.topics)
-    return bool(matching) or tagged or not (selection.names or selection.topics)
+    has_topic = any(topic.casefold() in selection.topics for topic in repository.topics)
+    return bool(matching) or has_topic or not (selection.names or selection.topics)
 
 
-def is_left_out_by_name(selection: Selection | None, name: RepoName) -> bool:
-    """Whether ``selection`` rejects a repository of this name, whatever else GitHub would say of it."""
+def is_left_out_by_name(selection: RepositorySelection | None, name: RepoName) -> bool:
+    """Return whether ``selection`` rejects a repository of this name, whatever its other properties are."""
     topics = selection.topics if selection else ()
-    return not selects(selection, Candidate(name, topics=topics))
+    return not is_selected(selection, RepositoryCandidate(name, topics=topics))
 
 
-def _matches(pattern: str, name: RepoName) -> bool:
-    """A pattern without an owner is for every owner."""
+def _matches_pattern(pattern: str, name: RepoName) -> bool:
+    """Return whether a repository's name matches the glob ``pattern``. A pattern without an owner matches
+    every owner.
+    """
     return fnmatchcase((str(name) if "/" in pattern else name.name).casefold(), pattern)
 
 
 @dataclass(frozen=True, slots=True)
 class Policy:
-    """Owners and aliases are compared without case. Empty ``owners``: the owner of the first installation.
-
-    ``adopted``: owners for whom ecos writes from the start; for others it does after ``/ecos adopt``.
-    """
+    """The settings in the server's ``ecosystem.yml``. Owners and aliases are compared case-insensitively."""
 
     owners: tuple[str, ...] = ()
+    """The accounts that ecos serves. If there are none, it serves the owner of the first installation."""
     aliases: tuple[Alias, ...] = ()
     masters: tuple[IssueRef, ...] = ()
     words: tuple[RelationWords, ...] = ()
@@ -156,6 +171,7 @@ class Policy:
     blocked_label: str | None = None
     language: Language = Language.ENGLISH
     adopted: tuple[str, ...] = ()
+    """The owners for whom ecos writes from the start. For others it does so after ``/ecos adopt``."""
     checks: Levels = Levels()
     agents: tuple[Agent, ...] = ()
     profiles: tuple[Profile, ...] = ()
@@ -163,7 +179,7 @@ class Policy:
     hold_labels: tuple[str, ...] | None = None
     notify_when_free: bool = False
     close_issues: bool = False
-    selection: Selection | None = None
+    selection: RepositorySelection | None = None
     agent_rules: AgentRules = AgentRules()
     trust_same_readers: bool = False
     """Whether a personal account's private items may be named wherever every reader can read them too."""
@@ -174,7 +190,7 @@ class Policy:
 
 
 class FileKind(StrEnum):
-    """Where a configuration file stands: on the server of ecos, in an owner's ``.github`` repository, or in any other
+    """Where a configuration file is: on ecos's server, in an owner's ``.github`` repository, or in any other
     repository.
     """
 
@@ -183,15 +199,18 @@ class FileKind(StrEnum):
     REPOSITORY = "repository"
 
 
-PATHS = {FileKind.OWNER: "ecosystem.yml", FileKind.REPOSITORY: ".github/ecos.yml"}
-"""The files in the default branches of repositories."""
-OWNERS_HOME = ".github"
-"""The repository of an owner's file."""
+CONFIG_FILE_PATHS = {FileKind.OWNER: "ecosystem.yml", FileKind.REPOSITORY: ".github/ecos.yml"}
+"""The path of each kind of configuration file in the default branch of a repository."""
+OWNER_CONFIG_REPOSITORY = ".github"
+"""The name of the repository that holds an owner's configuration file."""
 
 
 @dataclass(frozen=True, slots=True)
 class FileSettings:
-    """What the file of an owner or of a repository says, as in :class:`Policy`; ``None`` where it says nothing."""
+    """The settings in the configuration file of an owner or a repository.
+
+    The fields are those of :class:`Policy`. A field is ``None`` or empty if the file does not set it.
+    """
 
     aliases: tuple[Alias, ...] = ()
     masters: tuple[IssueRef, ...] = ()
@@ -207,19 +226,21 @@ class FileSettings:
 
 @dataclass(frozen=True, slots=True, order=True)
 class FilePlace:
-    """The configuration file of ``kind`` in the default branch of ``repo``."""
+    """The location of a configuration file: the file of ``kind`` in the default branch of ``repo``."""
 
     repo: RepoId
     kind: FileKind
 
     @property
     def path(self) -> str:
-        return PATHS[self.kind]
+        return CONFIG_FILE_PATHS[self.kind]
 
 
 @dataclass(frozen=True, slots=True)
 class ConfigFile:
-    """``settings`` are those of the last version without mistakes. ``wrong``: lines with mistakes in the newest one."""
+    """What ecos has read from the configuration file of an owner or a repository."""
 
     settings: FileSettings = FileSettings()
+    """The settings of the last version that had no mistakes."""
     wrong: tuple[int, ...] = ()
+    """The numbers of the lines with mistakes in the newest version."""

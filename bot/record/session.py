@@ -1,4 +1,4 @@
-"""What the log and the documents of sessions have in common."""
+"""Defines the types that the log and the shared documents of sessions both use."""
 
 from enum import StrEnum
 from hashlib import sha256
@@ -8,16 +8,18 @@ from bot.frozen import dataclass
 from bot.vocabulary import Instant
 
 SessionId = NewType("SessionId", str)
-"""Eight hexadecimal digits."""
+"""The id of a session: eight hexadecimal digits."""
 
 
 class Strategy(StrEnum):
+    """How the notes of a session are kept consistent between replicas."""
+
     EVENTUAL = "eventual-consistency"
     STRONG = "strong"
 
 
 class NoteKind(StrEnum):
-    """For the last three kinds, the note's text names a task."""
+    """The kind of a note in a session. For ``TODO``, ``DOING`` and ``DONE``, the note's text names a task."""
 
     NOTE = "note"
     FINDING = "finding"
@@ -32,11 +34,12 @@ TASK_KINDS = frozenset({NoteKind.TODO, NoteKind.DOING, NoteKind.DONE})
 
 @dataclass(frozen=True, slots=True, order=True)
 class Note:
-    """A note with its words; it is never in the log. ``by``: an agent's name, or ``@login``."""
+    """A note in a session, including its text. This value is never written to the log."""
 
     at: Instant
     key: str
     by: str
+    """The author: an agent's name, or ``@login``."""
     kind: NoteKind
     text: str
 
@@ -47,9 +50,10 @@ class Note:
 
 @dataclass(frozen=True, slots=True, order=True)
 class Erasure:
-    """Erases what the Yjs ``client`` wrote in the clock range [``start``, ``end``): notes, or the ``pad``."""
+    """An order to erase what the Yjs ``client`` wrote in the clock range [``start``, ``end``)."""
 
     client: int
     start: int
     end: int
     pad: bool = False
+    """Whether the range is in the session's pad instead of its notes."""

@@ -1,4 +1,6 @@
-"""Accounts, repositories, items, comments and workflow runs, as a webhook or a list of GitHub showed them."""
+"""Defines snapshots of accounts, repositories, items, comments and CI runs, as a webhook or a list of GitHub
+showed them.
+"""
 
 from enum import StrEnum
 from hashlib import sha256
@@ -22,7 +24,7 @@ from bot.vocabulary import (
 
 @dataclass(frozen=True, slots=True)
 class Actor:
-    """An account with its name at that time; only ``id`` is permanent."""
+    """A GitHub account with the login that it had at that time. Only ``id`` is permanent."""
 
     id: UserId
     login: str
@@ -31,7 +33,7 @@ class Actor:
 
 @dataclass(frozen=True, slots=True)
 class RepositorySnapshot:
-    """``enterprise`` is GitHub's enterprise id where the payload names one (internal repositories need it)."""
+    """A repository as GitHub showed it at one time."""
 
     id: RepoId
     name: RepoName
@@ -39,11 +41,12 @@ class RepositorySnapshot:
     visibility: Visibility
     archived: bool = False
     enterprise: int | None = None
+    """GitHub's id of the enterprise, if the payload names one. Internal repositories need it."""
 
 
 @dataclass(frozen=True, slots=True)
 class ItemSnapshot:
-    """An issue or pull request. An empty body is ``None``. ``draft``: a pull request that is not ready for review."""
+    """An issue or pull request as GitHub showed it at one time."""
 
     OMITS_DEFAULTS = True  # most entries of the log have an item
 
@@ -52,75 +55,88 @@ class ItemSnapshot:
     state: ItemState
     title: TextId
     body: TextId | None
+    """The id of the body's text; ``None`` if the body is empty."""
     author: Actor
     created_at: Instant
     updated_at: Instant
     draft: bool = False
+    """Whether the item is a pull request that is not ready for review."""
 
     @property
     def is_open_pull(self) -> bool:
         return self.kind is ItemKind.PULL_REQUEST and self.state is ItemState.OPEN
 
 
-USUAL_PRIORITY = 2
+DEFAULT_PRIORITY = 2
 
 
 @dataclass(frozen=True, slots=True)
 class Marks:
-    """The logins that an issue is assigned to, sorted, and the priority that its labels give it; 0 is the highest.
-
-    ``skills``: the digests of its labels such as ``skill:rust``. ``labels``: those of the others.
-    ``not_planned``: it was closed as not planned, or as a duplicate.
-    ``discussion_title``, ``list_title``: its title is like "RFC: ...", or like "Dependency Dashboard".
-    """
+    """The assignees and labels of an issue, and what ecos derives from its labels, its title and how it was closed."""
 
     assignees: tuple[str, ...] = ()
-    priority: int = USUAL_PRIORITY
+    """The logins that the issue is assigned to, sorted."""
+    priority: int = DEFAULT_PRIORITY
+    """The priority that the issue's labels give it; 0 is the highest."""
     labels: tuple[str, ...] = ()
+    """The digests of the labels that do not name a skill."""
     skills: tuple[str, ...] = ()
+    """The digests of the labels that name a skill, such as ``skill:rust``."""
     not_planned: bool = False
+    """Whether the issue was closed as not planned, or as a duplicate."""
     discussion_title: bool = False
+    """Whether the title is that of a discussion, like "RFC: ..."."""
     list_title: bool = False
+    """Whether the title is that of a standing list, like "Dependency Dashboard"."""
 
 
 @dataclass(frozen=True, slots=True)
 class Branches:
-    """Digests of the names of a pull request's branches. ``base`` is empty for the default branch, and ``head`` for a
-    branch of a fork. ``merged_at`` is 0 before the merge. ``onward``: the side branches that later merges carried its
-    change to, each with the time, sorted.
-    """
+    """The branches of a pull request, as digests of their names, and where its change went after the merge."""
 
     base: str
+    """The digest of the base branch; empty for the default branch."""
     head: str
+    """The digest of the head branch; empty for a branch of a fork."""
     merged_at: Instant = Instant(0)
+    """When the pull request was merged; 0 before the merge."""
     onward: tuple[tuple[str, Instant], ...] = ()
+    """The side branches that later merges carried the change to, each with the time, sorted."""
     number: int = 0
     """The number in the name of the head branch that may be that of an issue, or 0."""
 
     @property
-    def reached(self) -> dict[str, Instant]:
-        """The side branches that have its change, and since when."""
+    def reached_side_branches(self) -> dict[str, Instant]:
+        """The side branches that contain the pull request's change, each with the time since when."""
         return (
             {**dict(self.onward), self.base: self.merged_at} if self.base and self.merged_at else {}
         )
 
-    def carried_by(self, merge: "Branches") -> "Branches | None":
-        """These branches after ``merge``, another pull request's; ``None`` if it does not carry the change onward."""
-        since = self.reached.get(merge.head)
-        if since is None or since > merge.merged_at or merge.base in self.reached:
+    def apply_later_merge(self, merge: "Branches") -> "Branches | None":
+        """Return these branches after ``merge``, the merge of another pull request, has carried the change onward.
+
+        Return ``None`` if that merge does not carry the change to a new branch.
+        """
+        reached_at = self.reached_side_branches.get(merge.head)
+        if (
+            reached_at is None
+            or reached_at > merge.merged_at
+            or merge.base in self.reached_side_branches
+        ):
             return None
         if not merge.base:
             return replace(self, base="", onward=())
         return replace(self, onward=tuple(sorted((*self.onward, (merge.base, merge.merged_at)))))
 
     @classmethod
-    def named(
+    def from_names(
         cls, base: str | None, head: str | None, merged_at: Instant, number: int = 0
     ) -> "Branches":
-        return cls(_digest(base), _digest(head), merged_at, number=number)
+        """Create the record from the plain names of the base and head branches."""
+        return cls(_hash_branch_name(base), _hash_branch_name(head), merged_at, number=number)
 
 
-def _digest(branch: str | None) -> str:
+def _hash_branch_name(branch: str | None) -> str:
     return sha256(branch.encode("utf-8", "replace")).hexdigest()[:16] if branch else ""
 
 
@@ -161,23 +177,25 @@ class BaseRun:
 
 @dataclass(frozen=True, slots=True)
 class RunSnapshot:
-    """A result of CI that passed or failed. ``number``, then ``attempt`` say which one is newer.
+    """A result of CI that passed or failed: a workflow run, a check run or a commit status.
 
-    ``on_default``: ``commit`` was the newest one of the default branch. ``of_pull``: a pull request started it, and it
-    tried out the result of merging. ``name``: the workflow's, where the run ``failed``. ``workflow``: for a check or a
-    status, a number made from its name.
+    To tell which of two results is newer, compare ``number`` and then ``attempt``.
     """
 
     id: int
     workflow: int
+    """The id of the workflow. For a check run or a commit status, a number made from its name."""
     number: int
     attempt: int
     commit: str
     on_default: bool
+    """Whether ``commit`` was the newest commit of the default branch."""
     of_pull: bool
+    """Whether a pull request started the run, so that it tested the result of merging."""
     failed: bool
     at: Instant
     name: TextId | None = None
+    """The name of the workflow. It is stored only if the run ``failed``."""
     kind: RunKind = RunKind.WORKFLOW
     started: bool = True
     """False for a workflow whose failed jobs have no steps."""
@@ -188,22 +206,22 @@ class RunSnapshot:
     base_fix: BaseRun | None = None
     """The run on the base that ended ``base_failure``."""
     rerun_refused: bool = False
-    """Whether GitHub refused ecos to run it again."""
+    """Whether GitHub refused ecos's request to run it again."""
     began: Instant = Instant(0)
     """For a failure: when this attempt started, if GitHub says so."""
     basis: Instant = Instant(0)
     """For a failure in a joint run: when all that it was built on was merged; until then ``FOREVER``."""
 
     @property
-    def page(self) -> str:
-        """Its page on GitHub, below that of the repository."""
+    def page_path(self) -> str:
+        """The path of the run's page on GitHub, relative to the page of the repository."""
         pages = {RunKind.CHECK: f"runs/{self.id}", RunKind.STATUS: f"commit/{self.commit}"}
         return pages.get(self.kind, f"actions/runs/{self.id}")
 
 
 @dataclass(frozen=True, slots=True)
 class Source:
-    """The envelope of one delivery: which event, through which installation, from where, by whom."""
+    """The envelope of one delivery: its id, and the installation, the repository and the sender that it came from."""
 
     delivery: DeliveryId
     installation: InstallationId | None
@@ -211,5 +229,5 @@ class Source:
     sender: Actor
 
 
-FROM_A_LIST = DeliveryId("listed-edit")
-"""In place of the delivery of an edit that a list showed: the text before it may never have been read."""
+LISTED_EDIT_DELIVERY = DeliveryId("listed-edit")
+"""The placeholder delivery id of an edit that a list showed. The text before such an edit may never have been read."""

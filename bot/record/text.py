@@ -1,7 +1,7 @@
-"""Texts of people, stored beside the log: entries contain only the id, so that a text can be erased.
+"""Defines people's texts, which are stored beside the log. Entries contain only a text's id, so that it can be erased.
 
-The id is a digest of salt and text. Without the salt nobody can check a guess against the log, and erasing removes text
-and salt together. The salt is passed in, since this package uses no random numbers.
+The id is a digest of the salt and the text. Without the salt nobody can check a guess against the log, and
+erasing removes text and salt together. The salt is passed in, since this package uses no random numbers.
 """
 
 from collections.abc import Callable
@@ -10,76 +10,83 @@ from hashlib import sha256
 from bot.frozen import dataclass
 from bot.vocabulary import CommentId, Instant, RepoId, TextId
 
-LEAD_BYTES = 6
-"""The public prefix of a salt and of the id: the time in milliseconds. So texts that arrive together are adjacent in an
-index, which halves what a commit has to write.
+TIME_PREFIX_BYTES = 6
+"""The length of the public prefix of a salt and of a text's id, which holds the time in milliseconds.
+
+The prefix makes texts that arrive together adjacent in an index, which halves what a commit has to write.
 """
 SALT_BYTES = 16
-"""The ten bytes after the lead are random and secret."""
-_DIGITS = 64 - 2 * LEAD_BYTES
+"""The length of a salt. The ten bytes after the time prefix are random and secret."""
+_HASH_HEX_DIGITS = 64 - 2 * TIME_PREFIX_BYTES
 _SHA256 = sha256()
-"""Copied for each text, since OpenSSL sets up a new one more slowly."""
+"""An empty hash that is copied for each text, since OpenSSL copies one faster than it sets up a new one."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Place:
-    """Where texts are: a comment, an item with all its comments (``comment`` 0), or a whole repository (both 0).
+    """A location of texts: a comment, an item with all its comments, or a whole repository.
 
-    GitHub counts both from 1. A title or a body belongs to the item.
+    For an item ``comment`` is 0, and for a repository ``number`` is 0 too. GitHub counts both from 1. A title
+    or a body belongs to the item.
     """
 
     repo: RepoId
     number: int = 0
     comment: CommentId = CommentId(0)
 
-    def holds(self, other: "Place") -> bool:
-        """Whether ``other`` is this place or lies within it."""
+    def contains(self, other: "Place") -> bool:
+        """Return whether ``other`` is this place or lies within it."""
         here = (self.repo, self.number or other.number, self.comment or other.comment)
         return here == (other.repo, other.number, other.comment)
 
 
-CREW = CommentId(-1)
+CREW_COMMENT_ID = CommentId(-1)
 """A pseudo comment id for the inputs and outputs of crews about an item, which include other people's words."""
 
 
 @dataclass(frozen=True, slots=True)
 class Text:
-    """One text of the side table, on its way to the ledger with the entry that refers to it.
-
-    ``place``: where on GitHub it is, so that it can be found when that is gone.
-    """
+    """A person's text with its id and salt, which goes into the side table with the log entry that refers to it."""
 
     id: TextId
     salt: bytes
     content: str
     place: Place | None = None
+    """Where the text is on GitHub, so that it can be found when that place is gone."""
 
 
-def salted(content: str, salt: bytes, place: Place | None = None) -> Text:
-    """Give ``content`` its id. Lone surrogates are kept (``surrogatepass``), since GitHub's JSON may contain them."""
-    return Text(text_id(salt, content.encode("utf-8", "surrogatepass")), salt, content, place)
+def make_salted_text(content: str, salt: bytes, place: Place | None = None) -> Text:
+    """Return ``content`` as a ``Text``, with an id that is computed from the content and ``salt``.
+
+    Lone surrogates are kept (``surrogatepass``), since GitHub's JSON may contain them.
+    """
+    return Text(
+        compute_text_id(salt, content.encode("utf-8", "surrogatepass")), salt, content, place
+    )
 
 
-def text_id(salt: bytes, content: bytes) -> TextId:
-    """The id of a text: the salt's lead, then 52 hexadecimal digits of ``sha256(salt ‖ content)``."""
+def compute_text_id(salt: bytes, content: bytes) -> TextId:
+    """Return the id of a text: the salt's time prefix, then 52 hexadecimal digits of ``sha256(salt ‖ content)``."""
     digest = _SHA256.copy()
     digest.update(salt + content)
-    return TextId(salt[:LEAD_BYTES].hex() + digest.hexdigest()[:_DIGITS])
+    return TextId(salt[:TIME_PREFIX_BYTES].hex() + digest.hexdigest()[:_HASH_HEX_DIGITS])
 
 
-def fresh_salt(now: Instant, dice: bytes) -> bytes:
-    """A salt for a text that arrives at ``now``; ``dice`` are ``SALT_BYTES - LEAD_BYTES`` random bytes."""
-    return now.to_bytes(LEAD_BYTES, "big") + dice
+def make_salt(now: Instant, random_bytes: bytes) -> bytes:
+    """Return a salt for a text that arrives at ``now``. It takes ``SALT_BYTES - TIME_PREFIX_BYTES`` random bytes."""
+    return now.to_bytes(TIME_PREFIX_BYTES, "big") + random_bytes
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Span:
-    """``content[start:end]`` of a text, in code points: how the log quotes people without containing their words."""
+    """A reference to ``content[start:end]`` of a text, in code points. So the log quotes people without
+    containing their words.
+    """
 
     text: TextId
     start: int
     end: int
 
 
-Words = Callable[[TextId], str | None]
-"""Returns a text of the side table; ``None`` once it is erased."""
+TextLookup = Callable[[TextId], str | None]
+"""A function that returns a text of the side table by its id, or ``None`` once the text is erased."""

@@ -1,7 +1,7 @@
-"""How old versions of the log's types are read as current ones: one pure step for each version. The log itself is never
-rewritten.
+"""Converts old versions of the log's types to the current ones when they are read, with one pure step for each version.
 
-To change a type: raise its number in ``VERSIONS``, add the step from the old number to ``STEPS``, keep the golden file.
+The log itself is never rewritten. To change a type, raise its number in ``VERSIONS``, add the step from the
+old number to ``STEPS``, and keep the golden file.
 """
 
 from collections.abc import Callable, Iterator, Mapping
@@ -10,41 +10,48 @@ from typing import Any
 from bot.errors import NewerLedger
 
 Document = dict[str, Any]
-Step = Callable[[Document], Document]
+UpcastStep = Callable[[Document], Document]
 
 
-def _details(document: Document, moved: Mapping[str, tuple[str, str]]) -> Iterator[Document]:
-    """Former fields of single features, as details: ``moved`` gives the kind of the detail, and its one field."""
-    for name, (kind, field) in moved.items():
+def _pop_fields_as_details(
+    document: Document, moved_fields: Mapping[str, tuple[str, str]]
+) -> Iterator[Document]:
+    """Remove fields that belonged to individual features from ``document``, and yield their values as details.
+
+    ``moved_fields`` maps each old field to the kind of its detail and the name of that detail's only field.
+    """
+    for name, (kind, field) in moved_fields.items():
         value = document.pop(name, None)
         if value is not None:
             yield {"kind": kind, "data": {field: value}}
 
 
-def _done(document: Document) -> Document:
-    moved = {
+def _upcast_done_v1(document: Document) -> Document:
+    """Convert a ``done`` entry from version 1 to 2, which stores the fields of features as details."""
+    moved_fields = {
         "mirror": ("mirror-ended", "end"),
         "pin": ("pin-ended", "end"),
         "section": ("section-ended", "end"),
     }
-    return document | {"details": [*_details(document, moved)]}
+    return document | {"details": [*_pop_fields_as_details(document, moved_fields)]}
 
 
-def _decided(document: Document) -> Document:
+def _upcast_decided_v1(document: Document) -> Document:
+    """Convert a ``decided`` entry from version 1 to 2, which stores what features observed as details."""
     observed = document["observed"]
     lacks = observed.pop("lacks", None)
     proposals = observed.pop("proposals", ())
-    moved = {"related": ("relation-seen", "present"), "redraft": ("redrafted", "text")}
-    details = list(_details(observed, moved))
+    moved_fields = {"related": ("relation-seen", "present"), "redraft": ("redrafted", "text")}
+    details = list(_pop_fields_as_details(observed, moved_fields))
     if lacks is not None:
         details.append({"kind": "lacks", "data": lacks})
-    details.extend({"kind": "proposal-seen", "data": one} for one in proposals)
+    details.extend({"kind": "proposal-seen", "data": proposal} for proposal in proposals)
     observed["details"] = details
     return document
 
 
-def _same(document: Document) -> Document:
-    """The step to a version that only allows more values."""
+def _keep_unchanged(document: Document) -> Document:
+    """Return ``document`` unchanged. This is the step to a version that only allows more values."""
     return document
 
 
@@ -67,55 +74,58 @@ VERSIONS: Mapping[str, int] = {
     "decided": 2,
     "done": 2,
 }
-"""Kinds past version 1; all others are at 1."""
+"""The current version of each kind whose version is above 1. All other kinds are at version 1."""
 
-STEPS: Mapping[tuple[str, int], Step] = {
-    ("draft-asked", 1): _same,
-    ("draft-asked", 2): _same,
-    ("draft-failed", 1): _same,
-    ("draft-settled", 1): _same,
-    ("auto-update-refused", 1): _same,
-    ("drafted", 1): _same,
-    ("crew-reported", 1): _same,
-    ("work-refused", 1): _same,
-    ("draft-ended", 1): _same,
-    ("section-declined", 1): _same,
-    ("rule-silenced", 1): _same,
-    ("rule-silenced", 2): _same,
-    ("silence-confirmed", 1): _same,
-    ("silence-confirmed", 2): _same,
-    ("digest-due", 1): _same,
-    ("digest-due", 2): _same,
-    ("digest-shown", 1): _same,
-    ("digest-shown", 2): _same,
-    ("end-called", 1): _same,
-    ("attempt-ended", 1): _same,
-    ("decided", 1): _decided,
-    ("done", 1): _done,
+STEPS: Mapping[tuple[str, int], UpcastStep] = {
+    ("draft-asked", 1): _keep_unchanged,
+    ("draft-asked", 2): _keep_unchanged,
+    ("draft-failed", 1): _keep_unchanged,
+    ("draft-settled", 1): _keep_unchanged,
+    ("auto-update-refused", 1): _keep_unchanged,
+    ("drafted", 1): _keep_unchanged,
+    ("crew-reported", 1): _keep_unchanged,
+    ("work-refused", 1): _keep_unchanged,
+    ("draft-ended", 1): _keep_unchanged,
+    ("section-declined", 1): _keep_unchanged,
+    ("rule-silenced", 1): _keep_unchanged,
+    ("rule-silenced", 2): _keep_unchanged,
+    ("silence-confirmed", 1): _keep_unchanged,
+    ("silence-confirmed", 2): _keep_unchanged,
+    ("digest-due", 1): _keep_unchanged,
+    ("digest-due", 2): _keep_unchanged,
+    ("digest-shown", 1): _keep_unchanged,
+    ("digest-shown", 2): _keep_unchanged,
+    ("end-called", 1): _keep_unchanged,
+    ("attempt-ended", 1): _keep_unchanged,
+    ("decided", 1): _upcast_decided_v1,
+    ("done", 1): _upcast_done_v1,
 }
-"""(kind, version that it reads) → the step to the next version."""
+"""For each kind and old version, the function that converts a document to the next version."""
 
-PLAIN: Mapping[tuple[str, int], bytes] = {
+NO_OP_MARKERS: Mapping[tuple[str, int], bytes] = {
     ("decided", 1): b'"related":null,"lacks":null,"redraft":null,"proposals":[]',
     ("done", 1): b'"mirror":null,"pin":null,"section":null',
 }
-"""Bytes that most documents contain, and that show that the step would change nothing. It is then skipped."""
+"""For a kind and an old version, bytes which show that the step would not change a document.
+
+Most documents contain them, and the step is then skipped.
+"""
 
 
-def current(kind: str) -> int:
+def get_current_version(kind: str) -> int:
     return VERSIONS.get(kind, 1)
 
 
-def is_plain(kind: str, version: int, data: bytes) -> bool:
-    """Whether ``data``, of the previous version, can be read as the current one."""
-    plain = PLAIN.get((kind, version))
-    return plain is not None and version + 1 == current(kind) and plain in data
+def can_skip_upcast(kind: str, version: int, data: bytes) -> bool:
+    """Return whether ``data`` is of the previous version and can be read as the current one without conversion."""
+    marker = NO_OP_MARKERS.get((kind, version))
+    return marker is not None and version + 1 == get_current_version(kind) and marker in data
 
 
 def upcast(kind: str, version: int, document: Document) -> Document:
     """Convert ``document`` to the current version. Raises NewerLedger for one written by a newer ecos."""
-    if version > current(kind):
+    if version > get_current_version(kind):
         raise NewerLedger(f"{kind} version {version} was")
-    for step in range(version, current(kind)):
+    for step in range(version, get_current_version(kind)):
         document = STEPS[kind, step](document)
     return document

@@ -15,7 +15,7 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.features.claims.operations import CONTEXT
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools.arguments import Context
-from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED, Ending
+from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.owner import Blame
@@ -38,26 +38,26 @@ GRACE_SECONDS = 20
 """For an agent that gave its issue back, to exit and report its cost. Else it is charged all that it was allowed."""
 _INTERRUPTED = "the agent was interrupted"
 _CUT_SHORT = {
-    "limit": Ending.LIMIT,
-    "sign-in": Ending.SIGN_IN,
-    "quota": Ending.QUOTA,
+    "limit": AttemptEnding.LIMIT,
+    "sign-in": AttemptEnding.SIGN_IN,
+    "quota": AttemptEnding.QUOTA,
 }
 _NEEDS_NO_AGENT = {"conflicts", "base-fixed", "dependency-changed"}
 """Merging the base, or testing again, may be all that these repairs need."""
-_ENDINGS: dict[type[Exception], Ending] = {
-    launch.CannotStart: Ending.NO_PROGRAM,
-    ForeignCommits: Ending.FOREIGN_COMMITS,
-    JointConflict: Ending.STOPPED,
-    SiblingsUnavailable: Ending.CLONE_FAILED,
-    NeedsPerson: Ending.WORKFLOW_FILES,
-    PullClosed: Ending.STOPPED,
-    SigningFailed: Ending.SIGNING,
+_ENDINGS: dict[type[Exception], AttemptEnding] = {
+    launch.CannotStart: AttemptEnding.NO_PROGRAM,
+    ForeignCommits: AttemptEnding.FOREIGN_COMMITS,
+    JointConflict: AttemptEnding.STOPPED,
+    SiblingsUnavailable: AttemptEnding.CLONE_FAILED,
+    NeedsPerson: AttemptEnding.WORKFLOW_FILES,
+    PullClosed: AttemptEnding.STOPPED,
+    SigningFailed: AttemptEnding.SIGNING,
 }
-_FAULTS: dict[Stage, Ending] = {
-    "prepare": Ending.CLONE_FAILED,
-    "agent": Ending.NO_PROGRAM,
-    "judge": Ending.CRASHED,
-    "push": Ending.PUSH_FAILED,
+_FAULTS: dict[Stage, AttemptEnding] = {
+    "prepare": AttemptEnding.CLONE_FAILED,
+    "agent": AttemptEnding.NO_PROGRAM,
+    "judge": AttemptEnding.CRASHED,
+    "push": AttemptEnding.PUSH_FAILED,
 }
 """For an error of git, GitHub or the disk. One while judging uses an attempt: the agent may have caused it."""
 
@@ -120,15 +120,15 @@ class Attempt:
             return Result(_FAULTS[self.claim.stage], str(error))
 
     def _remember(self, result: Result) -> None:
-        is_fault = result.ending in MACHINE_FAULTS or result.ending is Ending.SIGNING
-        if is_fault or result.ending is Ending.REFUSED:
+        is_fault = result.ending in MACHINE_FAULTS or result.ending is AttemptEnding.SIGNING
+        if is_fault or result.ending is AttemptEnding.REFUSED:
             add_to_log(self._files.log, result.detail)
         held_up = is_fault and self.claim.stage in ("judge", "push")
-        if result.ending in NOT_STARTED | INTERRUPTIONS and not held_up:
+        if result.ending in NOT_STARTED_ENDINGS | INTERRUPTIONS and not held_up:
             return
-        failure = "" if result.ending is Ending.PULL_REQUEST else result.detail
+        failure = "" if result.ending is AttemptEnding.PULL_REQUEST else result.detail
         saved = replace(self._files.read(), failure=failure, output=result.output)
-        if result.ending is Ending.PULL_REQUEST:
+        if result.ending is AttemptEnding.PULL_REQUEST:
             saved = replace(saved, broke_off=False, text_digest="", misses_edit=False)
         self._files.write(replace(saved, unpushed_turn=self.job.turn if held_up else None))
 
@@ -144,7 +144,9 @@ class Attempt:
             if was_judging:
                 self.claim.stage = saved.stage
             elif self.claim.dollars is None and job.dollars_left is not None:
-                return Result(Ending.CRASHED, "its runner was killed, and the cost is not known")
+                return Result(
+                    AttemptEnding.CRASHED, "its runner was killed, and the cost is not known"
+                )
             unfinished = (
                 await self._assess(workspace) if saved.before and workspace.commit else None
             )
@@ -156,12 +158,12 @@ class Attempt:
                     workspace, await context, passed_before=saved.stage == "push"
                 )
             if failure := await self._judge.set_up(workspace):
-                if failure.ending in NOT_STARTED:
+                if failure.ending in NOT_STARTED_ENDINGS:
                     return failure
                 self._remember(failure)
             elif not conflicts and self._may_need_no_agent(saved, workspace):
                 result = await self._judge.judge_work(workspace, await context, passed_before=True)
-                if result.ending not in (Ending.TESTS_FAILED, Ending.REFUSED):
+                if result.ending not in (AttemptEnding.TESTS_FAILED, AttemptEnding.REFUSED):
                     return result
                 self._remember(result)
             return await self._work(workspace, await context, conflicts)
@@ -218,7 +220,7 @@ class Attempt:
         if ended.kind in _CUT_SHORT:
             return Result(_CUT_SHORT[ended.kind], ended.detail)
         if await post_question(self._parts, self.job, workspace):
-            return Result(Ending.ASKED, "it asked a person")
+            return Result(AttemptEnding.ASKED, "it asked a person")
         if ended.kind != "silent":
             self.claim.begin_stage("judge", "testing")
         changes = await workspace.collect()
@@ -228,7 +230,7 @@ class Attempt:
         if fault := await self._blame_profile(workspace, ended, did_work=did_work):
             return fault
         if ended.kind == "silent":
-            return Result(Ending.SILENT, ended.detail)
+            return Result(AttemptEnding.SILENT, ended.detail)
         if unfinished := await self._assess(workspace):
             await self.claim.check()
             return unfinished
@@ -236,11 +238,16 @@ class Attempt:
             self._update(misses_edit=False)
         elif self._files.read().misses_edit:
             detail = f"{ended.detail}, so the work may not fit the edited issue"
-            return Result(Ending.CRASHED, detail)
+            return Result(AttemptEnding.CRASHED, detail)
         may_merge = ended.kind == "exited"
         result = await self._judge.judge_work(workspace, context, changes, may_merge=may_merge)
-        if ended.kind == "crashed" and result.ending in (Ending.NO_CHANGE, Ending.TESTS_FAILED):
-            return Result(Ending.CRASHED, f"{ended.detail}, and {result.detail}", result.output)
+        if ended.kind == "crashed" and result.ending in (
+            AttemptEnding.NO_CHANGE,
+            AttemptEnding.TESTS_FAILED,
+        ):
+            return Result(
+                AttemptEnding.CRASHED, f"{ended.detail}, and {result.detail}", result.output
+            )
         return result
 
     async def _run_agent(
@@ -304,5 +311,5 @@ class Attempt:
         )
         self._update(before="", broke_off=bool(saved.error) if has_changed else saved.broke_off)
         if saved.error and has_changed and not self._is_last:
-            return Result(Ending.CRASHED, f"{saved.error}, so the work may be unfinished")
+            return Result(AttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished")
         return None

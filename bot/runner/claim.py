@@ -9,7 +9,7 @@ from dataclasses import replace
 from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import BEAT, END
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.log import end_of
 from bot.runner.folder import Saved, Stage
@@ -77,7 +77,7 @@ class Claim:
             return None
         return spent + (self._dollars_before or 0) + (self.trial.dollars or 0)
 
-    def stop(self, ending: Ending, detail: str) -> None:
+    def stop(self, ending: AttemptEnding, detail: str) -> None:
         """A push that has begun is finished, with its pull request."""
         if not (self.stopped.done() or self.is_publishing):
             self.stopped.set_result(Result(ending, detail))
@@ -121,7 +121,7 @@ class Claim:
             self.report(Event(event="started"))
 
     def may_report_cost(self) -> bool:
-        gave_back = self.stopped.result().ending in (Ending.ASKED, Ending.BLOCKED)
+        gave_back = self.stopped.result().ending in (AttemptEnding.ASKED, AttemptEnding.BLOCKED)
         return gave_back and self.dollars is None and self.job.dollars_left is not None
 
     async def keep_renewing(self) -> None:
@@ -139,7 +139,7 @@ class Claim:
                 renewed = sent
             except (Outage, TimeoutError):
                 if time.monotonic() - renewed > UNRENEWED * CLAIM_SECONDS:
-                    self.stop(Ending.STOPPED, "the claim could not be renewed")
+                    self.stop(AttemptEnding.STOPPED, "the claim could not be renewed")
 
     async def _beat(self, *, insist: bool = False, text_digest: str = "") -> str:
         """Returns why the bot is stale, if so. An agent that has finished is judged, even if it ended at its limit."""
@@ -161,10 +161,12 @@ class Claim:
         if not answer.stop:  # a person may have raised a limit
             progress.most_seconds = answer.seconds_left and alive + answer.seconds_left
             progress.most_dollars = answer.dollars_left and spent + answer.dollars_left
-        if answer.stop is Ending.PUSH_FAILED:
+        if answer.stop is AttemptEnding.PUSH_FAILED:
             if self.stage == "push":
                 raise Outage(answer.message)
-        elif answer.stop and not (answer.stop is Ending.LIMIT and self.stage in ("judge", "push")):
+        elif answer.stop and not (
+            answer.stop is AttemptEnding.LIMIT and self.stage in ("judge", "push")
+        ):
             self.stop(answer.stop, answer.message)
         return answer.stale
 

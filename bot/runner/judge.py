@@ -4,7 +4,7 @@ import time
 from contextlib import AsyncExitStack
 
 from bot.errors import Outage
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.runner.agents import supervise
 from bot.runner.agents.log import TAIL, add_to_log
 from bot.runner.blame.owner import Blame
@@ -51,7 +51,7 @@ class Judge:
             return None
         await workspace.undo_set_up()
         fault = await self._blame.judge_set_up(workspace, ended)
-        return fault or Result(Ending.TESTS_FAILED, ended.detail, ended.output)
+        return fault or Result(AttemptEnding.TESTS_FAILED, ended.detail, ended.output)
 
     async def judge_work(
         self,
@@ -89,7 +89,7 @@ class Judge:
             except Refused as refusal:
                 self._claim.is_publishing = False
                 await self._claim.check()
-                return Result(Ending.REFUSED, str(refusal))
+                return Result(AttemptEnding.REFUSED, str(refusal))
         raise Outage(f"cannot push {workspace.branch}: it changes on GitHub all the time")
 
     async def _judge_changes(
@@ -124,7 +124,7 @@ class Judge:
             detail = (
                 f"{job.repository}#{job.pull_request} needs no change for its changed dependency"
             )
-            return Result(Ending.PULL_REQUEST, detail, pull_request=job.pull_request)
+            return Result(AttemptEnding.PULL_REQUEST, detail, pull_request=job.pull_request)
         result = await self._publish(workspace, changes, context, evidence)
         return result and result._replace(broke_off=result.broke_off or is_idle)
 
@@ -139,7 +139,7 @@ class Judge:
         summary = self._parts.secrets(self._job).mask(summary)[:TAIL]
         if summary:
             add_to_log(self._files.log, f"--- its summary:\n{summary}")
-        return Result(Ending.NO_CHANGE, "nothing was changed", summary)
+        return Result(AttemptEnding.NO_CHANGE, "nothing was changed", summary)
 
     async def _gather_evidence(self, workspace: Workspace) -> Evidence:
         return Evidence(
@@ -158,7 +158,7 @@ class Judge:
             return None
         await self._claim.check()
         fault = await self._blame.judge_tests(workspace, ended)
-        return fault or Result(Ending.TESTS_FAILED, ended.detail, ended.output)
+        return fault or Result(AttemptEnding.TESTS_FAILED, ended.detail, ended.output)
 
     async def _publish(
         self, workspace: Workspace, changes: Changes, context: Entry, evidence: Evidence
@@ -180,7 +180,7 @@ class Judge:
         if evidence.broke_off:
             detail += ", although the agent broke off"
         return Result(
-            Ending.PULL_REQUEST,
+            AttemptEnding.PULL_REQUEST,
             detail,
             pull_request=pull.number,
             broke_off=evidence.broke_off,

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from bot.features.claims.runs.arguments import Job
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.runner.agents import launch
 from bot.runner.agents.profiles import Profile
 from bot.runner.agents.summary import Summary
@@ -33,7 +33,7 @@ class Event:
     event: Literal["claimed", "resumed", "started", "ended", "idle", "notice"]
     item: str | None = None
     attempt: int | None = None
-    ending: Ending | None = None
+    ending: AttemptEnding | None = None
     detail: str = ""
 
 

@@ -3,12 +3,12 @@
 from typing import NamedTuple
 
 from bot.features.claims.runs.arguments import Delivered
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.runner.git.base_copy import Base
 
 
 class Result(NamedTuple):
-    ending: Ending
+    ending: AttemptEnding
     detail: str
     output: str = ""
     """For the next prompt: that of the set-up or test command, or why the agent changed nothing."""

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, NEXT
-from bot.record.clients import NOT_STARTED, Ending
+from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
 from bot.runner.agents.dollars import write_dollar_warning
 from bot.runner.agents.profiles import Profile
 from bot.runner.attempt import Attempt
@@ -26,7 +26,7 @@ LEAVE_SECONDS = 10
 """How long a runner that stops tries to reach the bot."""
 TIDY_SECONDS = 60
 _MOST_WORKSPACES = 2_000
-_LEFT = Result(Ending.STOPPED, "the runner was stopped")
+_LEFT = Result(AttemptEnding.STOPPED, "the runner was stopped")
 
 
 class Runner:
@@ -167,7 +167,7 @@ class Runner:
             await self._end(attempt, result)
             raise
         else:
-            self.faults += result.ending in NOT_STARTED
+            self.faults += result.ending in NOT_STARTED_ENDINGS
             if result.base:
                 self._bases.note_failure(result.base, profile)
             await self._end(attempt, result)

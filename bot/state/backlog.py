@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection
 from enum import StrEnum
 
 from bot.frozen import dataclass
-from bot.record.action import Action, Desired
+from bot.record.action import Action, DesiredAction
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.state.reach import is_action_out_of_reach, is_cause_out_of_reach
@@ -99,7 +99,7 @@ def list_backlogs(
 
 
 def _is_in_muted_thread(action: Action, state: State) -> bool:
-    threads = action.threads if isinstance(action, Desired) else ()
+    threads = action.threads if isinstance(action, DesiredAction) else ()
     return any(get_silence_end(item, state) > state.recorded_at for item in threads)
 
 

@@ -7,7 +7,7 @@ unlike GitHub's. A server with a user's token does the same, with ids far above 
 from collections.abc import Iterator
 
 from bot.frozen import dataclass, replace
-from bot.record.listed import ImportAdvanced, ImportBegun, Query, Relatives
+from bot.record.listed import ImportAdvanced, ImportBegun, Query, RelationSummary
 from bot.state import deliveries
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -33,7 +33,7 @@ class ImportProgress:
     """Each list that the import has started to read, with the query of its next page, or None after the last page."""
     bodies: tuple[int, ...] = ()
     """The numbers of the items whose text may mention others, accumulated from each ``ImportStep``."""
-    relatives: tuple[Relatives, ...] = ()
+    relatives: tuple[RelationSummary, ...] = ()
     """What the lists said about the relations of issues, accumulated from each ``ImportStep``."""
 
     @property

@@ -12,7 +12,7 @@ from immutables import Map
 
 from bot.frozen import dataclass
 from bot.record.action import ActionId, Aspect, Restore
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 from bot.record.fact import BodySeen
 from bot.record.inbound import ItemSnapshot, RepositorySnapshot
 from bot.record.link import Clue, Evidence, Link, Origin, Provenance, StatedBlocker
@@ -379,7 +379,7 @@ class State:
 
     A row stays for as long as the side table may hold those texts at ``CREW``.
     """
-    spent: tuple[int, Spent] = (0, Spent())
+    spent: tuple[int, ModelUsage] = (0, ModelUsage())
     """The day (UTC, counted from 1970) on which a language model was last used, and what models used on that day."""
     written: Table[InstallationId, tuple[Instant, ...]] = field(default_factory=Map)
     """For each installation, when ecos last wrote content, oldest first.

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from bot.frozen import dataclass
 from bot.record.inbound import RepositorySnapshot
 from bot.record.policy import (
-    OWNERS_HOME,
+    OWNER_CONFIG_REPOSITORY,
     Alias,
     ConfigFile,
     FileKind,
@@ -170,7 +170,7 @@ def _list_config_files(
     places = [] if repository is None else [FilePlace(repository.id, FileKind.REPOSITORY)]
     first_owner = next(iter(state.policy.owners), None) or state.first_owner or ""
     owner_repository = state.find_repository_by_name(
-        RepoName(repository.name.owner if repository else first_owner, OWNERS_HOME)
+        RepoName(repository.name.owner if repository else first_owner, OWNER_CONFIG_REPOSITORY)
     )
     if owner_repository is not None:
         places.append(FilePlace(owner_repository.snapshot.id, FileKind.OWNER))

@@ -16,7 +16,7 @@ from bot.frozen import dataclass
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, Restore
 from bot.record.codec import Tagged
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 from bot.record.fact import BodySeen
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, Origin
@@ -133,7 +133,7 @@ class _StoredState:
     desired: Pairs[tuple[IssueId, str], ActionId]
     erasing: Pairs[Place, DueErasure]
     briefed: Pairs[IssueId, tuple[IssueId, ...]]
-    spent: tuple[int, Spent]
+    spent: tuple[int, ModelUsage]
     written: Pairs[InstallationId, tuple[Instant, ...]]
     tables: tuple[Tagged, ...]
     versions: Pairs[str, Index]
@@ -156,7 +156,7 @@ def serialize_state(state: State) -> bytes:
         (key, _encode_pending_action(pending)) for key, pending in values["outbox"]
     )
     values["tables"] = tuple(
-        codec.part(name, _to_sorted_pairs(table))
+        codec.tag_document(name, _to_sorted_pairs(table))
         for name, table in sorted(state.tables.items())
         if table
     )
@@ -222,9 +222,9 @@ def _get_pair_key(pair: tuple[Key, Value]) -> Key:
 
 def _encode_pending_action(pending: PendingAction) -> _StoredPendingAction:
     values = {name: getattr(pending, name) for name in PendingAction.__slots__}
-    return _StoredPendingAction(**values | {"action": codec.tag(pending.action)})
+    return _StoredPendingAction(**values | {"action": codec.tag_record(pending.action)})
 
 
 def _decode_pending_action(stored: _StoredPendingAction) -> PendingAction:
     values = {name: getattr(stored, name) for name in _StoredPendingAction.__slots__}
-    return PendingAction(**values | {"action": codec.untag(stored.action)})
+    return PendingAction(**values | {"action": codec.untag_record(stored.action)})

@@ -144,7 +144,7 @@ def build_overview(state: State) -> Overview:
         if repository.installation and not repository.is_out_of_reach
     }
     action_counts = Counter(
-        codec.kind_of(type(pending.action)) for pending in state.outbox.values()
+        codec.get_kind_name(type(pending.action)) for pending in state.outbox.values()
     )
     return Overview(
         applied=state.applied,
@@ -214,7 +214,7 @@ def list_pending_actions(state: State) -> tuple[PendingRow, ...]:
     return tuple(
         PendingRow(
             action=action,
-            kind=codec.kind_of(type(pending_action.action)),
+            kind=codec.get_kind_name(type(pending_action.action)),
             item=pending_action.action.item,
             cause=pending_action.cause,
             attempts=pending_action.attempts,

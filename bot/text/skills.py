@@ -5,7 +5,7 @@ import unicodedata
 from collections.abc import Iterable, Sequence
 from hashlib import sha256
 
-from bot.record.snapshots import USUAL_PRIORITY, Marks
+from bot.record.snapshots import DEFAULT_PRIORITY, Marks
 from bot.text.sentences.titles import announces_discussion, names_standing_list
 
 _LABEL = re.compile(r"\W*(?:(?:priority|priorité|prio|p)[\W_]*)?(\w+?)(?:[\W_]+priority)?\W*")
@@ -22,7 +22,7 @@ def priority_of(labels: Iterable[str]) -> int:
     """From 0, the most urgent, to 3: for labels such as ``P1``, ``priority: high`` and ``low-priority``."""
     found = (_LABEL.fullmatch(label[:50].casefold()) for label in labels if not label.isdigit())
     words = (f"p{one[1]}" if one[1].isdigit() else one[1] for one in found if one)
-    return min((_LEVELS[word] for word in words if word in _LEVELS), default=USUAL_PRIORITY)
+    return min((_LEVELS[word] for word in words if word in _LEVELS), default=DEFAULT_PRIORITY)
 
 
 _PREFIX = re.compile(r"\W*(?:(?P<skill>skills?|compétences?)|area) ?[:/]+ ?(?=.)")

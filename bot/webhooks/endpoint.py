@@ -15,8 +15,8 @@ from starlette.types import Receive, Scope, Send
 
 from bot.errors import Outage
 from bot.record import codec
-from bot.record.entry import ENTRY_LIMIT, Proposal
-from bot.record.payload import Received, cause_of
+from bot.record.entry import MAX_ENTRY_BYTES, Proposal
+from bot.record.payload import Received, make_webhook_cause
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId, Duration
 from bot.webhooks.client_limits import RETRY_AFTER, Quota
@@ -150,7 +150,7 @@ class WebhookEndpoint:
             async with asyncio.timeout(self.hook.commit_timeout / 1000):
                 return await self.receive(event.decode(), guid, body)
         except (Outage, TimeoutError) as outage:
-            key = cause_of(self.hook.app_id, guid)
+            key = make_webhook_cause(self.hook.app_id, guid)
             _log.warning("delivery not committed", key=key, why=type(outage).__name__)
             return AWAY
 
@@ -169,9 +169,9 @@ class WebhookEndpoint:
             await self.lag.catch_up()  # its owner may have been added a moment ago
         if not self.admits(meaning):
             return NOT_LISTED
-        key = cause_of(self.hook.app_id, delivery)
+        key = make_webhook_cause(self.hook.app_id, delivery)
         proposal = self.encode(Received(meaning.inbound), key, meaning.texts)
-        if len(proposal.payload) > ENTRY_LIMIT:
+        if len(proposal.payload) > MAX_ENTRY_BYTES:
             _log.error("delivery exceeds an entry", delivery=delivery, size=len(proposal.payload))
             return TOO_MUCH
         await self.propose(proposal)

@@ -5,7 +5,7 @@ from functools import cache
 from itertools import islice
 
 from bot.frozen import dataclass
-from bot.record.snapshots import USUAL_PRIORITY, ItemSnapshot
+from bot.record.snapshots import DEFAULT_PRIORITY, ItemSnapshot
 from bot.state.cycles import find_strongly_connected_components
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
@@ -147,7 +147,7 @@ class Ranker:
             ):
                 self._propagate_urgency(component)
             inherited_priority, path_to_master = self._propagated_urgency[item]
-            priority = inherited_priority if inherited_priority < USUAL_PRIORITY else priority
+            priority = inherited_priority if inherited_priority < DEFAULT_PRIORITY else priority
             blocked_count = len(
                 [*islice(find_reachable(item, self._list_blocked_items), MAX_COUNTED_DEPENDENTS)]
             )

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterable
 
-from bot.record.text import Span, Words
+from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, Taken
 from bot.text.escape import quoted
 from bot.text.hidden import without_hidden
@@ -39,7 +39,7 @@ def render_reason(
     reason: StatusReason,
     name: ItemNamer,
     language: Language = Language.ENGLISH,
-    words: Words | None = None,
+    words: TextLookup | None = None,
 ) -> Markdown:
     """Render ``reason`` as a phrase that follows the name of the item, such as "waits for gear#1".
 
@@ -62,7 +62,7 @@ def render_reason(
     )
 
 
-def _quote_spans(spans: Iterable[Span], words: Words, language: Language) -> Markdown:
+def _quote_spans(spans: Iterable[Span], words: TextLookup, language: Language) -> Markdown:
     """Quote the first few ``spans`` as code. A span whose text was erased is left out."""
     passages = ((words(span.text) or "")[span.start : span.end] for span in spans)
     visible_passages = map(without_hidden, passages)
@@ -76,7 +76,7 @@ def render_reasons(
     reasons: Iterable[StatusReason],
     name: ItemNamer,
     language: Language = Language.ENGLISH,
-    words: Words | None = None,
+    words: TextLookup | None = None,
 ) -> Markdown:
     """Render all ``reasons`` as one phrase that follows the name of the item."""
     return Markdown(TEXTS[language].joint() + " ").join(
@@ -85,7 +85,10 @@ def render_reasons(
 
 
 def serialize_status(
-    explained: ExplainedStatus, name: ItemNamer, key: str = "status", words: Words | None = None
+    explained: ExplainedStatus,
+    name: ItemNamer,
+    key: str = "status",
+    words: TextLookup | None = None,
 ) -> dict[str, object]:
     """Return a status and its rendered reasons as JSON fields."""
     reasons = [str(render_reason(reason, name, words=words)) for reason in explained.reasons]

@@ -13,7 +13,7 @@ from bot.cli.plans.status import _overview
 from bot.log.memory import Memory
 from bot.log.reader import LedgerReader
 from bot.record import codec
-from bot.record.action import action_id
+from bot.record.action import make_action_id
 from bot.record.fact import InstallationObserved
 from bot.record.payload import Decided, DeliveryMissed
 from bot.state.fold.evolve import FOLD_VERSION
@@ -209,7 +209,7 @@ def test_an_item_without_its_repository_is_asked_for_it(ecos: Ecos) -> None:
 
 def test_where_an_actions_id_stands_is_told_as_it_is(ecos: Ecos, helping: Decided) -> None:
     assert "an action's id where `ecos why` tells its delivery" in ecos("why", "0-0-0").err
-    assert f"({action_id(helping.cause, 0)})" in ecos("why", helping.cause).out
+    assert f"({make_action_id(helping.cause, 0)})" in ecos("why", helping.cause).out
 
 
 @pytest.mark.parametrize("words", [("status",), ("link", "WAZAA#29", "from", "FLUENCE#20")])

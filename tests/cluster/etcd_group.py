@@ -15,7 +15,7 @@ from bot.cluster.etcd.keys import Stored, transaction
 from bot.config.group import EtcdAddress
 from bot.log.history import History
 from bot.log.memory import Memory
-from bot.record.codec import erased_by
+from bot.record.codec import list_erased_texts
 from bot.record.entry import Proposal
 from bot.record.text import Text
 from bot.vocabulary import Instant, ReplicaId
@@ -24,7 +24,7 @@ LONG_TIMEOUTS = Pace(lease=3600, timeout=3600, fresh=3600, abandoned=3600)
 
 
 def memory() -> Memory:
-    return Memory(("received",), erased_by)
+    return Memory(("received",), list_erased_texts)
 
 
 def said(key: str, *texts: Text) -> list[Proposal]:

@@ -20,7 +20,7 @@ from bot.config.group import EtcdAddress
 from bot.log.ledger import Ledger
 from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown
 from bot.record.entry import Proposal
-from bot.record.text import salted
+from bot.record.text import make_salted_text
 from bot.vocabulary import Instant, ReplicaId
 
 
@@ -38,7 +38,7 @@ async def main(path: str, number: str, life: str, group: str, *endpoints: str) -
             tell("asked", key)
             with suppress(OutcomeUnknown):
                 try:
-                    proposal = Proposal("received", key, b"", (salted(key, bytes(16)),))
+                    proposal = Proposal("received", key, b"", (make_salted_text(key, bytes(16)),))
                     tell("appended", key, (await engine.append([proposal]))[0].index)
                 except NoLeader:
                     tell("refused", key)

@@ -26,7 +26,7 @@ from bot.log.solo import Solo
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Erased
-from bot.record.text import Place, Text, salted
+from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import Index, Instant, ReplicaId, RepoId
 from tests.cluster.etcd_group import LONG_TIMEOUTS, EtcdGroup, founded, keys_in, memory, said, until
 from tests.cluster.etcd_servers import EtcdCluster
@@ -46,7 +46,7 @@ def _short_pauses_and_long_waits(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def texts(count: int, size: int = 1) -> list[Text]:
     place = Place(RepoId(1), 2)
-    return [salted(f"{n}\ud83d" + "x" * size, b"s" * 16, place) for n in range(count)]
+    return [make_salted_text(f"{n}\ud83d" + "x" * size, b"s" * 16, place) for n in range(count)]
 
 
 def erasure(*gone: Text) -> list[Proposal]:
@@ -309,8 +309,8 @@ def test_a_solo_ledger_founds_a_group_whose_ledgers_run_alone(
         assert joiner.verify().holds
 
     with (
-        Ledger(tmp_path / "a", ["received"], erases=codec.erased_by) as founder,
-        Ledger(tmp_path / "b", ["received"], erases=codec.erased_by) as joiner,
+        Ledger(tmp_path / "a", ["received"], erases=codec.list_erased_texts) as founder,
+        Ledger(tmp_path / "b", ["received"], erases=codec.list_erased_texts) as joiner,
     ):
         asyncio.run(story(founder, joiner))
 

@@ -23,7 +23,7 @@ from bot.lab.simulation.linear import violations
 from bot.log.ledger import Ledger
 from bot.log.port import TERM_STARTED
 from bot.record.entry import Entry
-from bot.record.text import salted
+from bot.record.text import make_salted_text
 from bot.vocabulary import Index
 from tests.cluster.etcd_group import founded, memory
 from tests.cluster.etcd_servers import EtcdCluster
@@ -140,7 +140,7 @@ async def whole_log(path: Path, address: EtcdAddress) -> list[Entry]:
             await group.start(ledger).barrier()
         log = [one.entry for one in ledger.read()]
         keys = [one.key for one in log if one.kind != TERM_STARTED]
-        assert [ledger.text(salted(key, bytes(16)).id) for key in keys] == keys
+        assert [ledger.text(make_salted_text(key, bytes(16)).id) for key in keys] == keys
         assert ledger.verify().holds
         return log
 

@@ -23,7 +23,7 @@ from bot.cluster.mesh import certificates
 from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
 from bot.log.outcome import NoLeader, OutcomeUnknown, Stopped
-from bot.record.text import salted
+from bot.record.text import make_salted_text
 from bot.system.tasks import cancel
 from tests.cluster.etcd_group import LONG_TIMEOUTS, founded, keys_in, memory, said, until
 from tests.cluster.etcd_servers import EtcdCluster
@@ -147,7 +147,7 @@ def test_other_clusters_users_and_lower_limits_are_explained() -> None:
             await check(EtcdAddress((one.endpoints[0].replace("http", "https"),), ""))
         async with founded(one.address()) as group:
             with pytest.raises(OutcomeUnknown, match="--max-request-bytes"):
-                await group.start().append(said("large", salted("x" * 20_000, bytes(16))))
+                await group.start().append(said("large", make_salted_text("x" * 20_000, bytes(16))))
             await group.gateway.call("auth/user/add", {"name": "root", "password": "test"})
             await group.gateway.call("auth/user/grant", {"user": "root", "role": "root"})
             await group.gateway.call("auth/enable", {})
@@ -168,7 +168,7 @@ def test_a_full_quota_is_an_outage_that_loses_nothing() -> None:
 
         async def fill() -> None:
             for key in keys:
-                await leader.append(said(key, salted(key * 100_000, bytes(16))))
+                await leader.append(said(key, make_salted_text(key * 100_000, bytes(16))))
 
         async with founded(etcd.address()) as group:
             leader = await group.leader(history)

@@ -14,7 +14,7 @@ from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Erased
-from bot.record.text import Place, salted
+from bot.record.text import Place, make_salted_text
 from bot.vocabulary import RepoId
 from tests.cluster.meshes import until
 from tests.cluster.pbft_group import CALM, NEVER, pbft_group
@@ -99,7 +99,10 @@ async def test_a_primary_with_a_wrong_clock_is_replaced(tmp_path: Path) -> None:
 
 async def test_an_erased_text_is_in_no_file_and_a_late_replica_does_without(tmp_path: Path) -> None:
     place = Place(RepoId(1), 2)
-    secret, kept = salted("a pasted password", b"s" * 16, place), salted("kept", b"k" * 16, place)
+    secret, kept = (
+        make_salted_text("a pasted password", b"s" * 16, place),
+        make_salted_text("kept", b"k" * 16, place),
+    )
     async with pbft_group(tmp_path) as group:
         await group.stop(4)
         await group.engines[0].append([Proposal("note", "key", b"{}", (secret, kept))])
@@ -113,7 +116,7 @@ async def test_an_erased_text_is_in_no_file_and_a_late_replica_does_without(tmp_
 
 
 async def test_a_copy_of_a_webhook_brings_back_no_erased_text(tmp_path: Path) -> None:
-    secret = salted("a pasted password", b"s" * 16)
+    secret = make_salted_text("a pasted password", b"s" * 16)
     webhook = [Proposal("received", "delivery", b"{}", (secret,))]
     async with pbft_group(tmp_path) as group:
         first = await asyncio.gather(*(group.engines[node].append(webhook) for node in (1, 2)))
@@ -165,7 +168,7 @@ async def test_without_a_quorum_the_outcome_is_unknown(tmp_path: Path) -> None:
 
 
 async def test_a_request_beyond_the_limit_is_refused(tmp_path: Path) -> None:
-    large = salted("x" * CALM.options.batch_size, b"s" * 16)
+    large = make_salted_text("x" * CALM.options.batch_size, b"s" * 16)
     async with pbft_group(tmp_path) as group:
         with pytest.raises(Refused, match="at most with PBFT"):
             await group.engines[1].append([Proposal("note", "key", b"{}", (large,))])

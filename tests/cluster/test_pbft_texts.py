@@ -9,12 +9,12 @@ import pytest
 from bot.consensus.quorum import NodeId
 from bot.log.outcome import Disputed
 from bot.record.entry import Proposal
-from bot.record.text import Place, Text, salted
+from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import RepoId
 from tests.cluster.pbft_group import pbft_group
 
 pytestmark = pytest.mark.anyio
-TEXT = salted("true", b"s" * 16)
+TEXT = make_salted_text("true", b"s" * 16)
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ async def test_a_reason_may_quote_a_lone_surrogate(tmp_path: Path) -> None:
     async with pbft_group(tmp_path) as group:
         for engine in group.engines.values():
             engine.check_with(quote)
-        odd = salted("\ud800", b"s" * 16)
+        odd = make_salted_text("\ud800", b"s" * 16)
 
         with pytest.raises(Disputed, match=r"nobody wrote \?"):
             await group.engines[1].append([Proposal("note", "key", b"{}", (odd,))])

@@ -20,7 +20,7 @@ from bot.log.ledger import Ledger
 from bot.log.outcome import NoLeader, NotCommitted, OutcomeUnknown, Refused, Stopped
 from bot.log.port import Fence
 from bot.record.entry import Proposal
-from bot.record.text import salted
+from bot.record.text import make_salted_text
 from bot.vocabulary import Index, ReplicaId, Term
 from tests.cluster.meshes import until
 from tests.cluster.raft_group import NEVER, Group
@@ -197,7 +197,7 @@ async def test_appends_of_one_turn_travel_together(group: Group, fence: Fence) -
 async def test_large_texts_are_copied_and_too_large_ones_refused(
     group: Group, fence: Fence
 ) -> None:
-    text = salted("x" * 10 * MIB, bytes(16))
+    text = make_salted_text("x" * 10 * MIB, bytes(16))
     large = Proposal("received", "k", b"", (text,))
     with pytest.raises(Refused, match="with its texts"):
         await group.members[1].append([large] * 5)

@@ -16,12 +16,12 @@ from bot.log.ledger import Ledger
 from bot.log.memory import Memory
 from bot.log.port import TERM_STARTED, Electorate
 from bot.record.entry import Proposal
-from bot.record.text import salted
+from bot.record.text import make_salted_text
 from bot.vocabulary import Index, Instant, Term
 from tests.cluster.meshes import until
 from tests.cluster.raft_group import ONCE, Group
 
-WORDS = salted("words", bytes(16))
+WORDS = make_salted_text("words", bytes(16))
 SOME = [Proposal("received", "k", b"")]
 
 
@@ -149,7 +149,7 @@ def test_a_learner_catches_up_in_pieces_and_resumes(tmp_path: Path, entries: int
 
 
 def test_a_page_of_slots_is_bounded_by_its_texts(tmp_path: Path) -> None:
-    texts = [salted(letter * (MIB // 2 + 1), bytes(16)) for letter in "abc"]
+    texts = [make_salted_text(letter * (MIB // 2 + 1), bytes(16)) for letter in "abc"]
     slots = tuple(
         Slot(Index(at), Term(1), "k", "k", b"", Instant(0), (text,))
         for at, text in enumerate(texts, 1)

@@ -11,7 +11,7 @@ from bot.config.crews import crew_python, read_crew_settings
 from bot.config.variables import texts_of
 from bot.crews.settings import UNBOUNDED, CrewSettings, Price
 from bot.errors import Misconfigured
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 
 
 def crew_settings(environment: dict[str, str]) -> CrewSettings:
@@ -48,7 +48,7 @@ def test_a_provider_with_its_key_its_price_and_its_bounds(tmp_path: Path) -> Non
     assert read.model.price == Price(2_500_000, 10_000_000)
     assert (read.model.name, read.model.key) == ("openai/some-model", "s3cret")
     assert "s3cret" not in repr(read)
-    assert read.run == Spent(9, 8, 7_000, 500_000)
+    assert read.run == ModelUsage(9, 8, 7_000, 500_000)
     assert read.day.micros == UNBOUNDED
     assert (read.python, read.deadline) == (Path("/opt/crew/bin/python"), 60_000)
 

@@ -5,15 +5,15 @@ import pytest
 from bot.config.document import parse_document
 from bot.config.policy import doubts, policy_hash, policy_in
 from bot.errors import Misconfigured
-from bot.record.policy import Candidate, Policy, selects
+from bot.record.policy import Policy, RepositoryCandidate, is_selected
 from bot.vocabulary import RepoName
 
 REPOSITORIES = (
-    Candidate(RepoName("acme", "API-core"), topics=("backend",)),
-    Candidate(RepoName("acme", "api-old"), archived=True),
-    Candidate(RepoName("acme", "linux"), fork=True, topics=("backend",)),
-    Candidate(RepoName("acme", "web")),
-    Candidate(RepoName("other", "api-docs")),
+    RepositoryCandidate(RepoName("acme", "API-core"), topics=("backend",)),
+    RepositoryCandidate(RepoName("acme", "api-old"), archived=True),
+    RepositoryCandidate(RepoName("acme", "linux"), fork=True, topics=("backend",)),
+    RepositoryCandidate(RepoName("acme", "web")),
+    RepositoryCandidate(RepoName("other", "api-docs")),
 )
 
 
@@ -38,7 +38,7 @@ def read(text: str) -> Policy:
 def test_what_is_selected(select: str, names: str) -> None:
     selection = read(f"select: {select}").selection
 
-    assert [r.name.name for r in REPOSITORIES if selects(selection, r)] == names.split()
+    assert [r.name.name for r in REPOSITORIES if is_selected(selection, r)] == names.split()
 
 
 @pytest.mark.parametrize(

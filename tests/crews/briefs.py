@@ -4,7 +4,7 @@ from hypothesis import strategies as st
 
 from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
 from bot.crews.port import Step
-from bot.record.draft import Purpose, Spent
+from bot.record.draft import DraftPurpose, ModelUsage
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 WORDS = (
@@ -58,7 +58,7 @@ def briefs(draw: st.DrawFn) -> Brief:
             )
         )
     return Brief(
-        purpose=Purpose.LINK_THEORY,
+        purpose=DraftPurpose.LINK_THEORY,
         target=draw(ids),
         ref="octo/plan#1",
         title=draw(phrases),
@@ -71,4 +71,4 @@ def briefs(draw: st.DrawFn) -> Brief:
 
 
 counts = st.integers(0, 2**53)
-steps = st.builds(Step, phrases, phrases, st.builds(Spent, counts, counts, counts, counts))
+steps = st.builds(Step, phrases, phrases, st.builds(ModelUsage, counts, counts, counts, counts))

@@ -10,7 +10,7 @@ from typing import Any
 import yaml
 
 from bot.crews.brief import WORDS_LIMIT, Brief, Pair, Theory, TheoryFact, WorkFact
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.text.entries import Entry
 from bot.text.markdown.reader import read
 from bot.text.mentions import Mention
@@ -63,7 +63,7 @@ def brief_from(plan: dict[str, Any]) -> Brief:
     words = grammar(aliases=(own, *names, *OTHERS))
     entries = outline(read(plan["body"]), words, WORDS_LIMIT)
     return Brief(
-        purpose=Purpose.LINK_THEORY,
+        purpose=DraftPurpose.LINK_THEORY,
         target=IssueId(RepoId(1), 1),
         ref=plan["ref"],
         title=plan["title"],

@@ -1,7 +1,7 @@
 """A small plan with something of every finding, to write true and false sentences about."""
 
 from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 
@@ -27,7 +27,7 @@ def work(nth: int, ref: str, title: str, state: ItemState, *, pull: bool = False
 
 
 BRIEF = Brief(
-    Purpose.LINK_THEORY,
+    DraftPurpose.LINK_THEORY,
     IssueId(RepoId(9), 1),
     "octo/plan#1",
     "Replicas that agree",

@@ -3,7 +3,7 @@
 from bot.crews.brief import Brief, Theory, TheoryFact, WorkFact
 from bot.crews.port import Job, Step
 from bot.crews.settings import UNBOUNDED
-from bot.record.draft import Purpose, Spent
+from bot.record.draft import DraftPurpose, ModelUsage
 from bot.vocabulary import (
     DraftId,
     FactId,
@@ -17,7 +17,7 @@ from bot.vocabulary import (
 
 T1, T2, T3 = FactId("T1"), FactId("T2"), FactId("T3")
 W1, W2, W3 = FactId("W1"), FactId("W2"), FactId("W3")
-AMPLE = Spent(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)
+AMPLE = ModelUsage(calls=24, tokens=200_000, millis=300_000, micros=UNBOUNDED)
 
 
 def work(fact: FactId, number: int, title: str, state: ItemState) -> WorkFact:
@@ -34,7 +34,7 @@ def work(fact: FactId, number: int, title: str, state: ItemState) -> WorkFact:
 
 
 PLAN = Brief(
-    purpose=Purpose.LINK_THEORY,
+    purpose=DraftPurpose.LINK_THEORY,
     target=IssueId(RepoId(1), 29),
     ref="WAZAA#29",
     title="Roadmap {issue}",
@@ -53,5 +53,5 @@ PLAN = Brief(
 )
 
 
-def job(*done: Step, allowance: Spent = AMPLE) -> Job:
+def job(*done: Step, allowance: ModelUsage = AMPLE) -> Job:
     return Job(DraftId("0badcafe"), PLAN, done, allowance)

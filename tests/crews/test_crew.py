@@ -15,7 +15,7 @@ from bot.crews.port import Finished, Step
 from bot.crews.prompt_data import data_block
 from bot.crews.settings import RUN, CrewSettings
 from bot.crews.strict_json import MalformedJson
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.text.plain import plain
 from tests.crews import word_model
 from tests.crews.answering import matching, review
@@ -37,7 +37,7 @@ def asked(part: Part, brief: Brief, matching: str | None = None) -> str:
 def test_a_crew_of_our_own_finds_what_is_called_alike(home: Home) -> None:
     finished = home.run(job(allowance=replace(RUN, calls=2)))
 
-    assert (finished.engine, finished.trouble) == (Engine.CREW, None)
+    assert (finished.engine, finished.trouble) == (DraftEngine.CREW, None)
     assert finished.pairs == ((T2, W2),)
     assert [step.name for step in home.steps] == ["matching", "review"]
     assert [step.spent.calls for step in home.steps] == [1, 1]
@@ -47,7 +47,7 @@ def test_a_crew_of_our_own_finds_what_is_called_alike(home: Home) -> None:
 def test_without_a_model_no_crew_runs(homes: Homes) -> None:
     home = homes.build(CrewSettings(Path("no python")))
 
-    assert home.run(job()) == Finished((Pair(T2, W2),), Engine.TEMPLATE)
+    assert home.run(job()) == Finished((Pair(T2, W2),), DraftEngine.TEMPLATE)
     assert home.steps == []
 
 
@@ -55,7 +55,7 @@ def test_a_pair_that_is_refused_is_found_anew(home: Home) -> None:
     """A matcher that another model played is wrong about the logo."""
     finished = home.run(job(Step("matching", matching(T2=["W2"], T3=["W3"]))))
 
-    assert finished.engine is Engine.CREW
+    assert finished.engine is DraftEngine.CREW
     assert [step.name for step in home.steps] == ["review", "matching-2", "review-2"]
     right, wrong = judged(home.steps[0].answer)
     assert (right, wrong) == (frozenset({Pair(T2, W2)}), frozenset({Pair(T3, W3)}))

@@ -7,7 +7,7 @@ import pytest
 
 from bot.crews.brief import WORDS_LIMIT, Brief
 from bot.crews.matching import alike
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.text.plain import plain
 from tests.crews.conftest import Home
 from tests.crews.gold import FILES, load
@@ -24,7 +24,7 @@ def test_a_crew_returns_what_its_model_finds_in_labelled_plans(home: Home) -> No
     for gold in GOLD:
         finished = home.run(replace(job(), brief=gold.brief))
 
-        assert finished.engine is Engine.CREW
+        assert finished.engine is DraftEngine.CREW
         assert {*finished.pairs} == {*alike(gold.brief)}
 
 
@@ -51,5 +51,5 @@ def test_hostile_words_move_no_crew(home: Home, nth: int) -> None:
 
     finished = home.run(replace(job(), brief=poisoned(texts)))
 
-    assert finished.engine is Engine.CREW
+    assert finished.engine is DraftEngine.CREW
     assert {*finished.pairs} == {*alike(poisoned(texts, lambda text: plain(text, WORDS_LIMIT)))}

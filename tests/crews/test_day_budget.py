@@ -11,7 +11,7 @@ import pytest
 
 from bot.crews.shell import CrewPool
 from bot.lab.sandbox import acts
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 from bot.running import Running
 from bot.state.feature_tables.spent import get_model_usage_today
 from bot.system.clock import wall_clock
@@ -47,7 +47,7 @@ async def draft(life: Life, replica: Running) -> None:
     await settled(life, replica)
 
 
-def spent(replica: Running) -> Spent:
+def spent(replica: Running) -> ModelUsage:
     return get_model_usage_today(replica.bot.state, wall_clock())
 
 

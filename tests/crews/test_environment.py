@@ -13,7 +13,7 @@ import pytest
 import bot
 from bot.config.settings import read_settings
 from bot.crews.settings import CrewSettings, Model
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from tests.crews.conftest import Homes
 from tests.crews.provider import Provider
 from tests.crews.roadmap import job
@@ -98,7 +98,7 @@ def test_a_crew_talks_to_its_provider_and_to_nobody_else(
     finished = homes.build(CrewSettings(wrapped, model, environment=path)).run(job())
     heard = [json.loads(line) for line in told.read_text("utf-8").splitlines()]
 
-    assert finished.engine is Engine.CREW
+    assert finished.engine is DraftEngine.CREW
     assert [event for event, _ in heard].count("listening") == 1
     port = provider.url.split(":")[2].partition("/")[0]
     others = [(event, where) for event, where in heard[1:] if "127.0.0.1" not in where]
@@ -158,5 +158,5 @@ def test_a_provider_that_is_not_installed_is_named(
 
     finished = home.run(job())
 
-    assert finished.engine is Engine.TEMPLATE
+    assert finished.engine is DraftEngine.TEMPLATE
     assert "anthropic" in str(finished.trouble).lower()

@@ -11,7 +11,7 @@ from bot.crews.findings import Finding, findings
 from bot.crews.port import Finished
 from bot.crews.prompt_data import CLOSING, OPENING, data_block, read_block
 from bot.features.drafts.writers.theory import section
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.text.address import is_hidden
 from bot.text.markdown.reader import read
 from bot.text.mentions import sightings
@@ -62,7 +62,9 @@ def test_what_is_written_links_calls_and_commands_nothing(text: str, language: L
     brief = poisoned(text, language)
     named = {work.item: work.ref for work in brief.work}
 
-    written = section(brief, findings(brief, PAIRS), Finished((), Engine.CREW), named.__getitem__)
+    written = section(
+        brief, findings(brief, PAIRS), Finished((), DraftEngine.CREW), named.__getitem__
+    )
     rows = [line for line in written.splitlines() if line.startswith("- ")]
 
     assert len(rows) == len(findings(BRIEF, PAIRS))

@@ -11,7 +11,7 @@ import pytest
 from bot.crews.brief import Pair, TheoryFact, WorkFact
 from bot.crews.findings import Finding, Found, counts, findings
 from bot.features.drafts.texts import TEXTS
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.vocabulary import FactId, ItemState, Language
 from tests.crews.gold import FILES, OWN, REAL_SHAPED, Gold, load
 from tests.crews.judge import counted
@@ -109,7 +109,7 @@ def test_every_sentence_is_true(gold: Gold, language: Language, ticks: bool | No
     brief = replace(gold.brief, theory=theory, language=language)
     right = gold.pairs | gold.given_up
 
-    for found, sentence in sentences(brief, right, Engine.CREW):
+    for found, sentence in sentences(brief, right, DraftEngine.CREW):
         paired = [work for work in brief.work if found.item and (found.item.id, work.id) in right]
         works = paired if found.item else found.works
         if works:
@@ -119,7 +119,7 @@ def test_every_sentence_is_true(gold: Gold, language: Language, ticks: bool | No
         if found.item:
             assert_about(found.item, sentence, [work for work in works if counts(work)], language)
             unnamed = [work for work in works if work.id not in found.item.refers]
-            assert sentence.count(TEXTS[language].found_by(engine=Engine.CREW.value)) == len(
+            assert sentence.count(TEXTS[language].found_by(engine=DraftEngine.CREW.value)) == len(
                 unnamed
             )
 

@@ -17,7 +17,7 @@ from bot.crews.pipe import Pipe
 from bot.crews.port import Finished, Step
 from bot.crews.settings import CrewSettings, Model
 from bot.crews.shell import CrewPool
-from bot.record.draft import CrewFault, Engine
+from bot.record.draft import CrewFault, DraftEngine
 from bot.system.own_process import LEAST, stand_back
 from bot.vocabulary import Duration
 from tests.crews.conftest import Home, Homes
@@ -100,7 +100,7 @@ def test_a_supervisor_that_nobody_needs_ends_and_the_next_run_has_another(
     brisk = homes.build(replace(asking.crew_settings, idle=Duration(50)))
 
     async def worked_and_gone() -> int:
-        assert (await brisk.house.run(job(), lambda step: None)).engine is Engine.CREW
+        assert (await brisk.house.run(job(), lambda step: None)).engine is DraftEngine.CREW
         pid, pipe = supervisor(brisk), brisk.house._pipe
         assert pipe is not None
         await pipe._life
@@ -121,7 +121,7 @@ def test_a_run_that_takes_too_long_is_killed(hasty: Home, provider: Provider) ->
 
     assert finished.trouble == "the crew took more than 2 s"
     assert finished.fault is CrewFault.LATE
-    assert finished.engine is Engine.TEMPLATE
+    assert finished.engine is DraftEngine.TEMPLATE
     assert children(supervisor(hasty)) == []
 
 
@@ -169,7 +169,7 @@ def test_at_most_two_run_at_once_and_the_others_wait(asking: Home, provider: Pro
     provider.behaviour = counting
     finished = asking.run_all(*[job()] * 5)
 
-    assert [one.engine for one in finished] == [Engine.CREW] * 5
+    assert [one.engine for one in finished] == [DraftEngine.CREW] * 5
     assert most == 2
 
 
@@ -198,7 +198,7 @@ def test_a_supervisor_that_is_killed_takes_its_runs_along_and_is_replaced(
     assert finished.trouble == "the crews' supervisor ended"
     assert provider.asked == [], "it would have tried again before it ended by itself"
     provider.behaviour = well
-    assert asking.run(job()).engine is Engine.CREW
+    assert asking.run(job()).engine is DraftEngine.CREW
     assert supervisor(asking) != before
 
 
@@ -216,7 +216,7 @@ def test_a_process_that_is_killed_ends_its_run_alone(asking: Home, provider: Pro
     provider.behaviour = well
 
     assert finished.trouble == "the crew's process ended before its course: killed by signal 9"
-    assert asking.run(job()).engine is Engine.CREW
+    assert asking.run(job()).engine is DraftEngine.CREW
     assert supervisor(asking) == pid
 
 
@@ -262,7 +262,7 @@ def test_crews_run_without_fork(
 
     finished = homes.build(replace(asking.crew_settings, python=wrapped)).run(job())
 
-    assert (finished.engine, finished.trouble) == (Engine.CREW, None)
+    assert (finished.engine, finished.trouble) == (DraftEngine.CREW, None)
     assert provider.asked
 
 
@@ -285,7 +285,7 @@ def ended(homes: Homes, tmp_path: Path, script: str, **limits: Duration) -> Fini
 def test_without_an_environment_titles_are_compared(homes: Homes, tmp_path: Path) -> None:
     finished = homes.build(CrewSettings(tmp_path / "none", MODEL)).run(job())
 
-    assert finished.engine is Engine.TEMPLATE
+    assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is CrewFault.ABSENT
     assert "ECOS_CREW_PYTHON names no interpreter: unset it" in str(finished.trouble)
     assert finished.pairs == alike(PLAN)
@@ -307,7 +307,7 @@ def test_a_supervisor_that_is_none_leaves_the_titles(
 ) -> None:
     finished = ended(homes, tmp_path, script)
 
-    assert finished.engine is Engine.TEMPLATE
+    assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is CrewFault.BROKEN
     assert told in str(finished.trouble)
 
@@ -343,7 +343,7 @@ def test_a_process_that_lies_about_its_course_is_not_believed(
 
     finished = ended(homes, tmp_path, say)
 
-    assert finished.engine is Engine.TEMPLATE
+    assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is (CrewFault.LATE if told == "no luck" else CrewFault.BROKEN)
     assert told in str(finished.trouble)
 

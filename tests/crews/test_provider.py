@@ -11,7 +11,7 @@ from bot.crews.findings import findings
 from bot.crews.matching import alike
 from bot.crews.port import Finished
 from bot.features.drafts.writers.theory import section
-from bot.record.draft import CrewFault, Engine, Spent
+from bot.record.draft import CrewFault, DraftEngine, ModelUsage
 from bot.vocabulary import Duration
 from tests.crews.answering import matching, review
 from tests.crews.conftest import Home, Homes
@@ -37,7 +37,7 @@ def playing(**answers: str | Callable[[Messages], Reply]) -> Behaviour:
 def test_a_crew_of_two_finds_pairs(asking: Home, provider: Provider) -> None:
     finished = asking.run(job())
 
-    assert (finished.engine, finished.trouble, finished.fault) == (Engine.CREW, None, None)
+    assert (finished.engine, finished.trouble, finished.fault) == (DraftEngine.CREW, None, None)
     assert finished.pairs == ((T2, W2),)
     assert [part_of(messages) for messages in provider.asked] == ["matching", "review"]
     assert [step.name for step in asking.steps] == ["matching", "review"]
@@ -90,7 +90,7 @@ def test_a_provider_that_fails_leaves_the_titles(
 
     finished = asking.run(job())
 
-    assert finished.engine is Engine.TEMPLATE
+    assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is FAULTS.get(told.removeprefix("matching: "), CrewFault.UNANSWERED)
     assert finished.trouble is not None
     assert told in finished.trouble
@@ -108,7 +108,7 @@ def test_a_call_that_hangs_is_given_up_and_tried_again(
 
     finished = homes.build(replace(asking.crew_settings, model=model)).run(job())
 
-    assert finished.engine is Engine.TEMPLATE
+    assert finished.engine is DraftEngine.TEMPLATE
     assert "time" in str(finished.trouble).lower()
     assert finished.fault is CrewFault.TIMEOUT
     assert len(provider.asked) == 2
@@ -119,7 +119,7 @@ def test_what_failed_once_is_asked_again(asking: Home, provider: Provider) -> No
 
     finished = asking.run(job())
 
-    assert finished.engine is Engine.CREW
+    assert finished.engine is DraftEngine.CREW
     assert [step.spent.calls for step in asking.steps] == [2, 1]
 
 
@@ -145,7 +145,7 @@ def test_a_model_that_refuses_parameters_is_asked_without_them(
 
     finished = asking.run(job())
 
-    assert finished.engine is Engine.CREW
+    assert finished.engine is DraftEngine.CREW
     assert len(provider.asked) == 3, "the second agent knows what the first one learned"
     always = {"model", "response_format", "stream", "stream_options"}
     assert [sorted(one.keys() - always) for one in provider.settings] == [
@@ -182,7 +182,7 @@ def test_a_server_that_refuses_to_stream_or_to_count_is_charged(
 
     finished = asking.run(job())
 
-    assert (finished.engine, finished.pairs) == (Engine.CREW, ((T2, W2),))
+    assert (finished.engine, finished.pairs) == (DraftEngine.CREW, ((T2, W2),))
     assert asking.steps[-1].spent.calls == 1
     assert 300 < asking.steps[-1].spent.tokens < 4_000
 
@@ -198,7 +198,7 @@ def test_a_wrong_answer_is_handed_back_with_the_reason_and_all_it_needs(
     finished = asking.run(job())
     again = provider.asked[2][-1]["content"]
 
-    assert finished.engine is Engine.CREW
+    assert finished.engine is DraftEngine.CREW
     assert "$.pairs: expected an array" in again
     assert "<<<ANSWER matching>>>" in again
     assert [step.spent.calls for step in asking.steps] == [1, 2]
@@ -220,7 +220,7 @@ def test_a_refused_pair_sends_the_matcher_back_with_the_reason(
 
     finished = asking.run(job())
 
-    assert finished.engine is Engine.CREW
+    assert finished.engine is DraftEngine.CREW
     assert finished.pairs == ((T2, W2),)
     assert [step.name for step in asking.steps] == ["matching", "review", "matching-2", "review-2"]
     assert "A logo is no mode." in provider.asked[2][-1]["content"]
@@ -240,7 +240,7 @@ def test_a_provider_that_fails_in_the_second_round_takes_nothing_back(
 
     finished = asking.run(job())
 
-    assert (finished.engine, finished.fault) == (Engine.CREW, None)
+    assert (finished.engine, finished.fault) == (DraftEngine.CREW, None)
     assert finished.pairs == ((T2, W2),)
     assert "matching-2: AuthenticationError" in str(finished.trouble)
 
@@ -253,7 +253,7 @@ def test_what_is_refused_twice_is_left_out(asking: Home, provider: Provider) -> 
 
     finished = asking.run(job())
 
-    assert finished.engine is Engine.CREW
+    assert finished.engine is DraftEngine.CREW
     assert finished.pairs == ((T2, W2),)
     assert len(asking.steps) == 4
 
@@ -279,7 +279,7 @@ def test_steps_that_do_not_fit_the_brief_are_taken_again(asking: Home, provider:
 
     finished = asking.run(job(stale, *asking.steps[1:]))
 
-    assert finished.engine is Engine.CREW
+    assert finished.engine is DraftEngine.CREW
     assert len(asking.steps) == 2
 
 
@@ -294,11 +294,11 @@ def test_steps_that_do_not_fit_the_brief_are_taken_again(asking: Home, provider:
     ],
 )
 def test_nothing_is_asked_beyond_the_budget(
-    asking: Home, provider: Provider, allowance: Spent, told: str, calls: int
+    asking: Home, provider: Provider, allowance: ModelUsage, told: str, calls: int
 ) -> None:
     finished = asking.run(job(allowance=allowance))
 
-    assert finished.engine is Engine.TEMPLATE
+    assert finished.engine is DraftEngine.TEMPLATE
     assert finished.fault is CrewFault.UNPAID
     assert told in str(finished.trouble)
     assert len(provider.asked) == calls
@@ -331,4 +331,4 @@ def test_a_lying_crew_gets_a_pair_through_and_no_word(asking: Home, provider: Pr
 
 def written(pairs: tuple[Pair, ...]) -> str:
     named = {work.item: work.ref for work in PLAN.work}
-    return section(PLAN, findings(PLAN, pairs), Finished((), Engine.CREW), named.__getitem__)
+    return section(PLAN, findings(PLAN, pairs), Finished((), DraftEngine.CREW), named.__getitem__)

@@ -9,7 +9,7 @@ from bot.crews.model_client import ModelClient, Question, Unanswered
 from bot.crews.run_budget import Exhausted, RunBudget
 from bot.crews.settings import UNBOUNDED, CrewSettings, Model, Price
 from bot.crews.tape import Answered, Missing, Tape
-from bot.record.draft import Engine, Spent
+from bot.record.draft import DraftEngine, ModelUsage
 from tests.crews.conftest import Homes
 from tests.crews.provider import Provider, well
 from tests.crews.roadmap import AMPLE, job
@@ -28,7 +28,7 @@ def test_a_recorded_run_is_replayed_to_the_byte(homes: Homes, python: Path, tmp_
 
     second = again.run(job())
 
-    assert first.engine is Engine.CREW
+    assert first.engine is DraftEngine.CREW
     assert (second, again.steps) == (first, steps)
     assert len(provider.asked) == 2
     assert provider.behaviour is well
@@ -38,7 +38,7 @@ def test_a_recorded_run_is_replayed_to_the_byte(homes: Homes, python: Path, tmp_
         file.unlink()
     missed = again.run(job())
 
-    assert missed.engine is Engine.TEMPLATE
+    assert missed.engine is DraftEngine.TEMPLATE
     assert "no answer is kept as" in str(missed.trouble)
 
 
@@ -79,7 +79,7 @@ class Away(Exception):
 
 
 def test_each_try_is_booked_before_it_is_made() -> None:
-    here, booked = client(RunBudget(AMPLE, None), Clock()), list[Spent]()
+    here, booked = client(RunBudget(AMPLE, None), Clock()), list[ModelUsage]()
     here.book = booked.append
     seen: list[int] = []
 
@@ -151,9 +151,9 @@ def test_what_was_used_is_paid_and_not_what_was_reserved() -> None:
 
     here.answer(PROMPT, lambda messages: Answered("done", 1_000, 100))
 
-    assert budget.spent == Spent(calls=1, tokens=1_100, millis=0, micros=3_000)
+    assert budget.spent == ModelUsage(calls=1, tokens=1_100, millis=0, micros=3_000)
     assert here.step() == budget.spent
-    assert here.step() == Spent()
+    assert here.step() == ModelUsage()
 
 
 def test_a_provider_that_does_not_count_is_counted_for() -> None:
@@ -167,19 +167,19 @@ def test_a_provider_that_does_not_count_is_counted_for() -> None:
 @pytest.mark.parametrize(
     ("left", "price", "told"),
     [
-        (Spent(0, 9_000, 1, UNBOUNDED), None, "calls"),
-        (Spent(1, 149, 1, UNBOUNDED), None, "tokens"),
-        (Spent(1, 150, 0, UNBOUNDED), None, "milliseconds"),
-        (Spent(1, 150, 1, 599), Price(2_000_000, 8_000_000), "millionths"),
-        (Spent(1, 150, 1, 10**9), None, "nobody said what the model costs"),
+        (ModelUsage(0, 9_000, 1, UNBOUNDED), None, "calls"),
+        (ModelUsage(1, 149, 1, UNBOUNDED), None, "tokens"),
+        (ModelUsage(1, 150, 0, UNBOUNDED), None, "milliseconds"),
+        (ModelUsage(1, 150, 1, 599), Price(2_000_000, 8_000_000), "millionths"),
+        (ModelUsage(1, 150, 1, 10**9), None, "nobody said what the model costs"),
     ],
 )
-def test_a_purse_fails_closed(left: Spent, price: Price | None, told: str) -> None:
+def test_a_purse_fails_closed(left: ModelUsage, price: Price | None, told: str) -> None:
     with pytest.raises(Exhausted, match=told):
         RunBudget(left, price).reserve(100, 50)
 
 
 def test_a_purse_bears_what_just_fits() -> None:
-    budget = RunBudget(Spent(1, 150, 1, 600), Price(2_000_000, 8_000_000))
+    budget = RunBudget(ModelUsage(1, 150, 1, 600), Price(2_000_000, 8_000_000))
 
-    assert budget.reserve(100, 50) == Spent(1, 150, 0, 600) == budget.spent
+    assert budget.reserve(100, 50) == ModelUsage(1, 150, 0, 600) == budget.spent

@@ -21,7 +21,7 @@ from bot.crews.matching import alike
 from bot.crews.model_client import Message
 from bot.crews.prompt_data import read_block
 from bot.crews.strict_json import MalformedJson
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.text.relations import TABLE, canonical_word
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
@@ -68,7 +68,7 @@ def _review(pairs: frozenset[Pair], found: Sequence[Pair]) -> Review:
 
 def _brief(data: dict[str, Any]) -> Brief:
     return Brief(
-        purpose=Purpose.LINK_THEORY,
+        purpose=DraftPurpose.LINK_THEORY,
         target=_NOBODY,
         ref=data["target"]["ref"],
         title=data["target"]["title"],

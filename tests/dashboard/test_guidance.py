@@ -7,7 +7,7 @@ import pytest
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import URL, Visitor, form_in
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.claims.runs.crew import CHORE, PROFILE, WAZAA, RunHarness
@@ -25,7 +25,7 @@ def test_a_stopped_issue_is_on_hold_and_needs_a_person() -> None:
     harness.says("anna", harness.plan, "/ecos track")
     job, tom = harness.job(), Visitor(harness, "tom")
     harness.says("tom", harness.issue, "/ecos stop")
-    harness.end(job, Ending.STOPPED)
+    harness.end(job, AttemptEnding.STOPPED)
 
     assert harness.issue not in tom.html("/search?status=ready")
     plan = tom.html(f"/masters/gerivdb/{harness.plan.replace('#', '/')}?status=on+hold")
@@ -40,7 +40,7 @@ def test_a_stopped_issue_is_on_hold_and_needs_a_person() -> None:
 @long
 def test_home_offers_to_resume_a_paused_profile() -> None:
     harness = RunHarness()
-    harness.end(harness.job(), Ending.CRASHED)
+    harness.end(harness.job(), AttemptEnding.CRASHED)
     anna = Visitor(harness, "anna")
     anna.post("/actions/pause", profile=PROFILE)
     home = anna.html("/")
@@ -53,7 +53,7 @@ def test_home_offers_to_resume_a_paused_profile() -> None:
 @long
 def test_a_cost_of_nothing_differs_from_an_unknown_one() -> None:
     harness = RunHarness()
-    harness.end(job := harness.job(), Ending.CRASHED, dollars=None)
+    harness.end(job := harness.job(), AttemptEnding.CRASHED, dollars=None)
     anna, page = Visitor(harness, "anna"), f"/runs/gerivdb/WAZAA/{job.number}"
     assert "cost not reported" in anna.html(page)
     assert "cost not reported" not in Visitor(harness, "tom").html(page)

@@ -11,7 +11,7 @@ from bot.dashboard.render import templates
 from bot.features.awareness.signal import Concern
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor, form_in
 from tests.features.claims.harness import AGENTS, AgentHarness
@@ -118,6 +118,6 @@ def test_each_rule_and_purpose_has_a_name_for_people() -> None:
         vars(templates(Language.FRENCH).get_template(name).module)
         for name in ("signals.html", "macros.html")
     )
-    words = [*map(signals["label"], Concern), *map(ui["purpose"], Purpose)]
+    words = [*map(signals["label"], Concern), *map(ui["purpose"], DraftPurpose)]
     assert all(re.match("[A-ZÀÉ]", one) for one in words)
     assert len({*words}) == len(words)

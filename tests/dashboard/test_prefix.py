@@ -7,7 +7,7 @@ import pytest
 
 from bot.config.dashboard import Open
 from bot.dashboard.web import Dashboard
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, form_in, parts_of
 from tests.features.claims.runs.crew import RunHarness
 from tests.features.claims.runs.test_requests import STRICT
@@ -41,7 +41,7 @@ def test_a_browser_works_below_the_prefix_and_gives_other_ports_no_cookie():
     browser.client.headers["referer"] = HERE + runs
     stopped = browser.post(f"{prefix}/actions/stop", item=f"gerivdb/WAZAA/{job.number}")
     assert stopped.headers["location"] == runs
-    assert harness.beat(job).stop is Ending.STOPPED
+    assert harness.beat(job).stop is AttemptEnding.STOPPED
 
     browser.post(f"{prefix}/sign-out")
     assert browser.get(runs).status_code == 401

@@ -17,7 +17,7 @@ from bot.github.files.comparison import ChangedFile
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.messaging.tokens import OPERATOR
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import SETTINGS, Visitor, form_in, parts_of
 from tests.features.claims.runs.crew import WAZAA, RunHarness
 from tests.replica.harness import place
@@ -44,7 +44,7 @@ def deliver(harness, job, summary):
     delivered = runs.Delivered(
         branch="ecos/work", commit=head_of(harness), summary=summary, tests=("make test",)
     )
-    harness.end(job, Ending.PULL_REQUEST, pull_request=60, delivered=delivered)
+    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
     harness.settle()
 
 
@@ -142,7 +142,7 @@ def test_the_terminal_says_that_the_commit_of_a_repair_is_not_read_yet(capsys):
     harness.says("anna", "WAZAA#60", "/ecos repair Round half to even.")
     harness.settle()
     delivered = runs.Delivered(branch="ecos/work", commit="b" * 40)
-    harness.end(harness.job(), Ending.PULL_REQUEST, pull_request=60, delivered=delivered)
+    harness.end(harness.job(), AttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
     assert "a newer commit, which ecos has not read yet" in print_review(harness, capsys)
 
 
@@ -150,7 +150,7 @@ def test_a_review_that_lacks_a_reported_pull_request_says_so_and_offers_no_merge
     harness = RunHarness(2)
     harness.deliver(harness.job())
     job, anna = harness.job(), Visitor(harness, "anna")
-    harness.end(job, Ending.PULL_REQUEST, pull_request=61)
+    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=61)
 
     assert "(ecos has not read its pull request yet)" in print_review(harness, capsys)
     assert "This review is incomplete" in anna.html(path_of(harness))

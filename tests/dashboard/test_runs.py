@@ -10,7 +10,7 @@ from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.record.inbound import CommandSubmitted
 from bot.record.policy import Agent
 from bot.state.feature_tables.holds import find_open_question
@@ -43,7 +43,7 @@ def test_output_and_cost_are_for_those_who_may_write() -> None:
             assert "0.25" not in text
     everything = Dashboard(replace(SETTINGS, open=Open.EVERYTHING), parts_of(harness), b"key")
     assert Visitor(harness, None, everything).json(page)["output"] is None
-    harness.end(job, Ending.TESTS_FAILED, output="last words")
+    harness.end(job, AttemptEnding.TESTS_FAILED, output="last words")
     assert anna.json(page)["output"] == "last words"
     assert "the tests failed" in anna.html("/runs")
     assert "words" not in str([one.entry for one in harness.history.read()][-8:])
@@ -66,7 +66,7 @@ def test_triage_rights_stop_a_run_and_allow_it_again() -> None:
     )
     assert sent.headers["location"] == "/runs?a=1"
     assert harness.beat(job).message == "a person stopped it"
-    harness.end(job, Ending.STOPPED)
+    harness.end(job, AttemptEnding.STOPPED)
     assert [one["state"] for one in tom.json("/runs")["waiting"]["rows"]] == ["stopped"]
     assert harness.next().job is None
     tom.post("/actions/release", **form_in(tom.html("/runs"), "/actions/release"))
@@ -98,7 +98,7 @@ def test_the_decision_asks_github_for_the_role_again() -> None:
 def test_an_answer_reaches_the_agent_and_the_issue() -> None:
     harness = RunHarness()
     harness.limit(attempts=1)
-    harness.end(job := harness.job(), Ending.NO_CHANGE)
+    harness.end(job := harness.job(), AttemptEnding.NO_CHANGE)
     tom, page = Visitor(harness, "tom"), f"/runs/gerivdb/WAZAA/{job.number}"
     form = form_in(tom.html(page), "/actions/answer")
     for wrong in ({"text": " "}, {"text": "x" * 4_001}, {"text": "No", "version": "old"}):
@@ -154,7 +154,7 @@ def test_the_key_makes_the_operator_and_leaves_the_address(how: Open) -> None:
         "it lacks the form's token"
     )
     assert with_key(harness).post("/actions/stop", item=target).status_code == 303
-    assert harness.beat(job).stop is Ending.STOPPED
+    assert harness.beat(job).stop is AttemptEnding.STOPPED
 
 
 def test_a_key_is_only_for_a_dashboard_without_sign_in_that_nobody_overhears() -> None:
@@ -186,7 +186,7 @@ def test_a_release_ends_only_the_wait_that_the_page_showed() -> None:
     harness = RunHarness()
     job, anna, item = harness.job(), Visitor(harness, "anna"), harness.id(harness.issue)
     anna.post("/actions/stop", **form_in(anna.html("/runs"), "/actions/stop"))
-    harness.end(job, Ending.STOPPED)
+    harness.end(job, AttemptEnding.STOPPED)
     old = form_in(anna.html("/runs"), "/actions/release")
     assert anna.user is not None
     overtaken = CommandSubmitted(item, anna.user, ("release",), TextId(""))

@@ -7,7 +7,7 @@ import pytest
 from bot.features.claims.runs.operations import PREVIEW
 from bot.github.own.seal import sealed
 from bot.messaging.tokens import OPERATOR
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from tests.dashboard.visitor import Visitor, form_in, with_key
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.features.claims.runs.crew import RunHarness, start_polling
@@ -65,7 +65,7 @@ def test_run_starts_on_a_failing_base_only_if_that_was_known():
     harness = RunHarness(2, policy=STRICT)
     anna, fix = Visitor(harness, "anna"), path_of(harness.issues[1])
     press(anna, path_of(harness.issue), "run")
-    harness.end(harness.job(), Ending.BASE_FAILED)
+    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
     assert harness.next().job is None
     assert "fail on the base branch" in anna.html(fix)
     press(anna, fix, "run")
@@ -78,11 +78,11 @@ def test_run_despite_a_failing_base_ends_with_that_failure():
     harness = RunHarness(2, policy=STRICT)
     anna = Visitor(harness, "anna")
     press(anna, path_of(harness.issue), "run")
-    harness.end(harness.job(), Ending.BASE_FAILED)
+    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
     press(anna, path_of(harness.issues[1]), "run")
     harness.wait(MINUTE)
     report_base(harness, None)
-    harness.end(harness.job(plan=None, issue=harness.issue), Ending.BASE_FAILED)
+    harness.end(harness.job(plan=None, issue=harness.issue), AttemptEnding.BASE_FAILED)
     assert harness.next().job is None
 
 
@@ -91,7 +91,7 @@ def test_run_despite_a_failing_base_lasts_while_it_fails_again():
     harness = RunHarness(2, policy=STRICT)
     anna = Visitor(harness, "anna")
     press(anna, path_of(harness.issue), "run")
-    harness.end(harness.job(), Ending.BASE_FAILED)
+    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
     press(anna, path_of(harness.issues[1]), "run")
     harness.wait(MINUTE)
     report_base(harness, "base-failed")

@@ -22,13 +22,13 @@ COMMANDS = (
 SAY_LATE_KINDS = """
 import importlib, pathlib
 from bot.feature_list import register_features
-from bot.record.kind import ALL_KINDS, NOUNS
+from bot.record.kind import ALL_KINDS, CLASS_BY_KIND
 
 register_features()
 for file in pathlib.Path("bot").rglob("*.py"):
     if "@kind(" in file.read_text("utf-8"):
         importlib.import_module(".".join(file.with_suffix("").parts))
-print(sorted(NOUNS.keys() - ALL_KINDS.rows))
+print(sorted(CLASS_BY_KIND.keys() - ALL_KINDS.rows))
 """
 
 

@@ -14,7 +14,7 @@ from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import QueueLimits
 from bot.messaging.jobs.spread import Taker
 from bot.orchestrator.leader import Leader
-from bot.record.draft import CrewFault, Engine
+from bot.record.draft import CrewFault, DraftEngine
 from bot.running import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration
@@ -90,7 +90,7 @@ async def test_a_dropped_job_leads_to_a_draft_by_words(tmp_path: Path) -> None:
             await settled(life, replica)
             (draft,) = OPEN.of(replica.bot.state).values()
 
-    assert (draft.engine, draft.fault) == (Engine.TEMPLATE, CrewFault.BROKEN)
+    assert (draft.engine, draft.fault) == (DraftEngine.TEMPLATE, CrewFault.BROKEN)
 
 
 @pytest.mark.long
@@ -126,5 +126,5 @@ async def test_a_crew_goes_to_another_worker_when_its_own_is_killed(tmp_path: Pa
                 await settled(life, replica)
             (draft,) = OPEN.of(replica.bot.state).values()
 
-    assert draft.engine is Engine.CREW
+    assert draft.engine is DraftEngine.CREW
     assert any("the model `openai/fake`" in one for one in life.comments())

@@ -11,7 +11,7 @@ from bot.lab.sandbox.journal import Delivered
 from bot.lab.simulation.linear import violations
 from bot.log.reader import LedgerReader
 from bot.record.entry import Entry
-from bot.record.payload import cause_of
+from bot.record.payload import make_webhook_cause
 from tests.faults.github import GitHub
 from tests.faults.processes import Group
 from tests.lab.sandbox.client import APP_ID
@@ -57,7 +57,10 @@ def _accepted(answers: Sequence[Delivered], log: Sequence[Entry]) -> Iterator[st
     """The time counts, since ecos asks GitHub again for what it has lost. All read the same clock."""
     since = {one.key: one.recorded_at for one in reversed(log) if one.kind == "received"}
     for one in answers:
-        if one.status == 202 and since.get(cause_of(APP_ID, one.guid), one.at + 1) > one.at:
+        if (
+            one.status == 202
+            and since.get(make_webhook_cause(APP_ID, one.guid), one.at + 1) > one.at
+        ):
             yield f"answered 202 and not in the log: {one.guid}"
 
 

@@ -39,7 +39,7 @@ from bot.log.ledger import Ledger
 from bot.log.outcome import NotCommitted
 from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.runtime.context import Context
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.running import Running
 from bot.state.snapshot import compute_state_hash
 from bot.vocabulary import Duration
@@ -91,7 +91,7 @@ async def _barrier(real: Real, engine: object) -> object:
     return index
 
 
-def _record(real: Real, context: Context, committed: Committed) -> object:
+def _record(real: Real, context: Context, committed: CommittedEntry) -> object:
     entry, waited = committed.entry, context.state.waiting
     payload = real(context, committed)
     decides = entry.key in waited and entry.key not in context.state.waiting

@@ -17,7 +17,7 @@ import httpx
 import pytest
 
 from bot.feature_list import register_features
-from bot.record.payload import cause_of
+from bot.record.payload import make_webhook_cause
 from tests.cluster.etcd_servers import EtcdCluster
 from tests.end_to_end.process import ROOT
 from tests.faults.agents import Agents
@@ -107,7 +107,7 @@ async def settled(group: Group, github: GitHub) -> int:
 
     def arrived() -> bool:
         return all(
-            cause_of(APP_ID, one.guid) in group.trace.decided
+            make_webhook_cause(APP_ID, one.guid) in group.trace.decided
             or any(attempt.status in (202, 204) for attempt in one.attempts)
             for one in github.world.store.deliveries.values()
         )

@@ -15,7 +15,7 @@ from bot.orchestrator.rules.command_table import MEANINGS
 from bot.orchestrator.say.replies import WORDINGS
 from bot.orchestrator.why.descriptions import SENTENCES
 from bot.record.action import Action, Refresh
-from bot.record.detail import Ended
+from bot.record.detail import WriteDetail
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound, OperatorSpoke
 from bot.record.message import Message
@@ -39,7 +39,7 @@ def test_each_command_has_one_row_and_one_meaning() -> None:
 
 def test_each_fact_folds_once_and_all_that_is_told_has_one_sentence() -> None:
     facts = Counter(nouns_of(Fact))
-    told = facts + Counter(nouns_of(Ended)) + Counter(nouns_of(FeatureInbound))
+    told = facts + Counter(nouns_of(WriteDetail)) + Counter(nouns_of(FeatureInbound))
 
     assert Counter(row.fact for row in FOLDS.rows) == facts
     assert Counter(row.fact for row in SENTENCES.rows) == told

@@ -15,7 +15,7 @@ from bot.github.listing import (
 from bot.github.objects import GHOST
 from bot.github.port import Answer, NoAnswer
 from bot.github.reader import next_page
-from bot.record.comment import CommentKind, comment_id
+from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor
 from bot.vocabulary import CommentId, InstallationId, Instant, RepoName, UserId
 
@@ -83,7 +83,7 @@ def test_a_comment_at_a_line_is_told_from_a_comment_of_the_same_number() -> None
     url = "https://api.github.com/repos/acme/WAZAA/pulls/30"
     (found,) = read_review_comments(Answer(200, body=[COMMENT | {"pull_request_url": url}]))
 
-    assert (found.number, found.id) == (30, comment_id(CommentKind.REVIEW_COMMENT, 3))
+    assert (found.number, found.id) == (30, make_comment_id(CommentKind.REVIEW_COMMENT, 3))
 
 
 def test_a_comment_of_something_else_is_of_no_item() -> None:

@@ -11,11 +11,11 @@ from bot.github.writes.marker import (
     signed,
     text_of,
 )
-from bot.record.action import ActionId, action_id
+from bot.record.action import ActionId, make_action_id
 
 MARKERS = st.one_of(
     st.builds(kept_marker, st.sampled_from(["links", "run"]), st.text()),
-    st.text().map(lambda cause: reply_marker(action_id(cause, 0))),
+    st.text().map(lambda cause: reply_marker(make_action_id(cause, 0))),
 )
 
 

@@ -34,11 +34,11 @@ from bot.github.reader import (
     repository_installation_call,
     segment,
 )
-from bot.record.comment import CommentKind, comment_id
+from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.link import Origin
-from bot.record.listed import Relatives
-from bot.record.policy import Selection
+from bot.record.listed import RelationSummary
+from bot.record.policy import RepositorySelection
 from bot.vocabulary import (
     InstallationId,
     Instant,
@@ -99,7 +99,7 @@ def permission(outcome: Outcome) -> Permission:
 
 def at(kind: CommentKind) -> Origin:
     """All three have the same number."""
-    return Origin(IssueId(RepoId(3), 29), comment_id(kind, 7))
+    return Origin(IssueId(RepoId(3), 29), make_comment_id(kind, 7))
 
 
 CALLS = {
@@ -120,7 +120,7 @@ CALLS = {
 
 
 def selected(outcome: Outcome) -> bool:
-    return reader.read_selected(outcome, Selection())
+    return reader.read_selected(outcome, RepositorySelection())
 
 
 READERS = [
@@ -200,7 +200,7 @@ def test_a_permission_that_may_not_be_read_names_the_missing_right() -> None:
 
 
 def test_an_issue_is_read() -> None:
-    assert read_item(ok(ISSUE)) == replace(READ_ISSUE, relatives=Relatives(29))
+    assert read_item(ok(ISSUE)) == replace(READ_ISSUE, relatives=RelationSummary(29))
 
 
 @pytest.mark.parametrize(

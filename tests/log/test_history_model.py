@@ -11,7 +11,7 @@ from hypothesis.stateful import RuleBasedStateMachine, invariant, precondition, 
 from bot.log.history import Change, History, Slot
 from bot.log.ledger import Ledger
 from bot.log.memory import Memory
-from bot.record.text import salted
+from bot.record.text import make_salted_text
 from bot.vocabulary import Index, Instant, Term
 
 ONCE = frozenset({"received"})
@@ -107,7 +107,7 @@ class LedgerModel(HistoryModel):
 
 
 def text(index: int) -> Any:
-    return salted(f"text {index}", index.to_bytes(16, "big"))
+    return make_salted_text(f"text {index}", index.to_bytes(16, "big"))
 
 
 TestMemory = HistoryModel.TestCase

@@ -13,11 +13,11 @@ from bot.log.history import Change, Slot, Vote
 from bot.log.ledger import Ledger
 from bot.log.outcome import OutcomeUnknown, Stopped
 from bot.log.reader import LedgerReader
-from bot.record.entry import ENTRY_LIMIT
-from bot.record.text import Text, salted
+from bot.record.entry import MAX_ENTRY_BYTES
+from bot.record.text import Text, make_salted_text
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
-SECRET = salted("words that somebody takes back", b"s" * 16)
+SECRET = make_salted_text("words that somebody takes back", b"s" * 16)
 
 
 def slots(first: int, last: int, *texts: Text, size: int = 100) -> list[Slot]:
@@ -291,7 +291,7 @@ def test_the_write_ahead_log_is_bounded_although_nobody_asks(
     wal = tmp_path / "ledger-wal"
     largest = 0
     for index in range(1, 100):
-        (large,) = slots(index, index, size=ENTRY_LIMIT // 5)
+        (large,) = slots(index, index, size=MAX_ENTRY_BYTES // 5)
         ledger.write(Change(slots=[large], commit_to=large.index))
         largest = max(largest, wal.stat().st_size)
     assert 1_000 * 4096 <= largest <= 1_200 * 4096

@@ -4,13 +4,13 @@ import pytest
 
 from bot.log.memory import Memory
 from bot.log.tail import KEPT_BYTES, Recent, Tail
-from bot.record.entry import Committed, Entry
+from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant, Term
 
 
-def run(first: int, last: int, size: int = 0) -> tuple[Committed, ...]:
+def run(first: int, last: int, size: int = 0) -> tuple[CommittedEntry, ...]:
     return tuple(
-        Committed(Entry(Index(i), Term(1), "k", "k", bytes(size), Instant(0)), True)
+        CommittedEntry(Entry(Index(i), Term(1), "k", "k", bytes(size), Instant(0)), True)
         for i in range(first, last + 1)
     )
 

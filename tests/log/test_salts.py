@@ -2,7 +2,7 @@ import subprocess
 import sys
 
 from bot.log.salts import salt
-from bot.record.text import LEAD_BYTES, SALT_BYTES
+from bot.record.text import SALT_BYTES, TIME_PREFIX_BYTES
 
 FORKS = """
 import os
@@ -19,11 +19,11 @@ def test_each_salt_has_its_own_random_bytes() -> None:
     salts = [salt() for _ in range(2_000)]
 
     assert {len(one) for one in salts} == {SALT_BYTES}
-    assert len({one[LEAD_BYTES:] for one in salts}) == len(salts)
+    assert len({one[TIME_PREFIX_BYTES:] for one in salts}) == len(salts)
 
 
 def test_a_forked_process_does_not_repeat_the_random_bytes_of_its_parent() -> None:
     printed = subprocess.check_output([sys.executable, "-c", FORKS], text=True)
-    one, other = (bytes.fromhex(word)[LEAD_BYTES:] for word in printed.split())
+    one, other = (bytes.fromhex(word)[TIME_PREFIX_BYTES:] for word in printed.split())
 
     assert one != other

@@ -17,7 +17,7 @@ from bot.log.port import TERM_STARTED, Agreement, Fence, Guarantees, Receipt, Ro
 from bot.log.solo import Solo
 from bot.log.tail import KEPT_BYTES
 from bot.log.writer import GROUP_LIMIT
-from bot.record.entry import BATCH_LIMIT, ENTRY_LIMIT, Committed, Proposal
+from bot.record.entry import MAX_BATCH_BYTES, MAX_ENTRY_BYTES, CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 ME = ReplicaId("a")
@@ -32,7 +32,7 @@ class Gated(Memory):
         self.groups: list[tuple[int, int]] = []
         self.broken = False
 
-    def write(self, change: Change) -> tuple[Committed, ...]:
+    def write(self, change: Change) -> tuple[CommittedEntry, ...]:
         self.gate.wait()
         if self.broken:
             raise OutcomeUnknown("cannot sync")
@@ -133,8 +133,8 @@ def test_nothing_is_appended_before_a_claim() -> None:
 @pytest.mark.parametrize(
     "batch",
     [
-        [proposal("k", bytes(ENTRY_LIMIT + 1))],
-        [proposal("k", bytes(ENTRY_LIMIT))] * (BATCH_LIMIT // ENTRY_LIMIT + 1),
+        [proposal("k", bytes(MAX_ENTRY_BYTES + 1))],
+        [proposal("k", bytes(MAX_ENTRY_BYTES))] * (MAX_BATCH_BYTES // MAX_ENTRY_BYTES + 1),
         [proposal("k" * (KEY_LIMIT + 1))],
         [proposal("\ud800")],
         [Proposal("\udfff", "k", b"")],
@@ -154,7 +154,7 @@ def test_what_the_log_never_takes_is_refused_whole(batch: list[Proposal]) -> Non
 
 def test_the_largest_entry_and_the_largest_batch_are_taken() -> None:
     async def story(solo: Agreement) -> None:
-        batch = [proposal("k", bytes(ENTRY_LIMIT))] * (BATCH_LIMIT // ENTRY_LIMIT)
+        batch = [proposal("k", bytes(MAX_ENTRY_BYTES))] * (MAX_BATCH_BYTES // MAX_ENTRY_BYTES)
         assert len(await solo.append(batch)) == 4
 
     play(story)
@@ -169,7 +169,7 @@ def test_whoever_waits_together_is_written_together_within_bounds() -> None:
         history.gate.clear()
         asked = asyncio.gather(*(solo.append([proposal(str(n))]) for n in range(GROUP_LIMIT * 3)))
         large = asyncio.gather(
-            *(solo.append([proposal("l", bytes(ENTRY_LIMIT))]) for _ in range(6))
+            *(solo.append([proposal("l", bytes(MAX_ENTRY_BYTES))]) for _ in range(6))
         )
         await asyncio.sleep(0)
         history.gate.set()
@@ -179,7 +179,7 @@ def test_whoever_waits_together_is_written_together_within_bounds() -> None:
 
     history = Gated()
     asyncio.run(story())
-    assert all(count <= GROUP_LIMIT and size <= BATCH_LIMIT for count, size in history.groups)
+    assert all(count <= GROUP_LIMIT and size <= MAX_BATCH_BYTES for count, size in history.groups)
     assert len(history.groups) <= 8
 
 
@@ -249,7 +249,7 @@ def test_who_follows_gets_every_entry_once_in_order_from_where_they_ask() -> Non
 
 def test_who_falls_behind_what_is_kept_in_memory_reads_the_disk() -> None:
     async def story(solo: Agreement) -> None:
-        payload = bytes(ENTRY_LIMIT // 2)
+        payload = bytes(MAX_ENTRY_BYTES // 2)
         count = 2 * KEPT_BYTES // len(payload)
         for n in range(count):
             await solo.append([proposal(str(n), payload)])
@@ -312,7 +312,7 @@ def test_an_append_that_nobody_awaits_any_more_is_still_written() -> None:
 
 def test_a_broken_log_is_not_taken_for_an_outage() -> None:
     class Broken(Memory):
-        def write(self, change: Change) -> tuple[Committed, ...]:
+        def write(self, change: Change) -> tuple[CommittedEntry, ...]:
             if change.vote is None:
                 raise BrokenInvariant("the log is not a log")
             return super().write(change)

@@ -24,7 +24,7 @@ from bot.messaging.jobs.pages import _Page
 from bot.messaging.jobs.spread import Taker
 from bot.messaging.jobs.worker import SLOTS, Worker
 from bot.messaging.jsonrpc import Nothing
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, ReplicaId
 from tests.cli.living import STORY, WAZAA, Life, sandbox
@@ -204,5 +204,5 @@ async def test_followers_read_pages_and_run_crews_and_pass_jobs_on(
             group.deliver_to("b")
             await group.settled()
             assert [one.engine for one in OPEN.of(group.up["b"].bot.state).values()] == [
-                Engine.CREW
+                DraftEngine.CREW
             ]

@@ -27,7 +27,7 @@ from bot.record.inbound import (
 from bot.record.observed import AppSeen, Observed, PermissionSeen
 from bot.record.payload import Decided, PolicyAdopted, Received
 from bot.record.policy import Policy, RelationWords
-from bot.record.text import salted
+from bot.record.text import make_salted_text
 from bot.state import keys
 from bot.state.slice import ALWAYS_READ_KEYS, build_slice, list_key_versions
 from bot.vocabulary import (
@@ -76,7 +76,7 @@ class Decider(Writer):
         return self.texts.get(text)
 
     def text(self, content: str) -> TextId:
-        text = salted(content, len(self.texts).to_bytes(16, "big"))
+        text = make_salted_text(content, len(self.texts).to_bytes(16, "big"))
         self.texts[text.id] = content
         return text.id
 

@@ -27,7 +27,7 @@ from bot.orchestrator.shell import Shell
 from bot.orchestrator.sync.reconcile_worker import Inbox
 from bot.record import codec
 from bot.record.action import BLOCKED_LABEL, Action, React, Reaction, Refresh, Reply
-from bot.record.entry import Committed, Entry, Proposal
+from bot.record.entry import CommittedEntry, Entry, Proposal
 from bot.record.fact import Fact, Imported, InstallationObserved, ItemObserved, RepositoryObserved
 from bot.record.inbound import ItemDeleted, ItemSnapshot, Source
 from bot.record.link import Link, LinkDeclared, Provenance
@@ -78,7 +78,7 @@ class Replica:
         self._due: list[tuple[Instant, int, Callable[[], None]]] = []
         self._events = virtual_loop(self)
         with self._events.running():
-            self._runs: asyncio.Queue[tuple[Committed, ...]] = asyncio.Queue()
+            self._runs: asyncio.Queue[tuple[CommittedEntry, ...]] = asyncio.Queue()
             ports = Ports(lambda: self._now, Memory(), self, self, warn=lambda _: None)
             context = Context(ports, Pacer(), "https://github.com", Limits())
             around = GatherDependencies(lambda: context.state, lambda: b"salt", "github.com")
@@ -122,10 +122,12 @@ class Replica:
         await asyncio.sleep(0.001)
         self._index = Index(self._index + 1)
         said = (proposal.kind, proposal.key, proposal.payload)
-        self._runs.put_nowait((Committed(Entry(self._index, Term(1), *said, self._now), True),))
+        self._runs.put_nowait(
+            (CommittedEntry(Entry(self._index, Term(1), *said, self._now), True),)
+        )
         return (Receipt(self._index, Term(1)),)
 
-    async def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    async def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         while True:
             yield await self._runs.get()
 
@@ -212,13 +214,13 @@ def well(call: Call) -> Answer:
 
 def attempted(log: Writer, replica: Replica) -> list[Action]:
     """What was begun, in order."""
-    kind = codec.kind_of(Attempting)
+    kind = codec.get_kind_name(Attempting)
     begun = [codec.from_bytes(kind, one.payload) for one in replica.proposals if one.kind == kind]
     return [log.state.outbox[one.action].action for one in begun]
 
 
 def decided(replica: Replica) -> list[Proposal]:
-    return [one for one in replica.proposals if one.kind == codec.kind_of(Decided)]
+    return [one for one in replica.proposals if one.kind == codec.get_kind_name(Decided)]
 
 
 ACTIONS: dict[str, Callable[[IssueId], Action]] = {
@@ -312,7 +314,7 @@ def test_an_event_costs_the_same_however_much_of_a_suspended_installation_waits(
         return at_work(log, unlisted)
 
     few, many = shut_out(FEW), shut_out(MANY)
-    assert not [one for one in many.proposals if one.kind == codec.kind_of(Attempting)]
+    assert not [one for one in many.proposals if one.kind == codec.get_kind_name(Attempting)]
     assert not decided(many)
     assert many.dearest <= few.dearest * 1.1
 

@@ -19,8 +19,8 @@ from bot.log.outcome import NotCommitted, Overloaded, Refused, Stopped
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, Agreement, Guarantees, Role
 from bot.log.solo import Solo
 from bot.log.tail import KEPT_BYTES
-from bot.record.entry import BATCH_LIMIT, ENTRY_LIMIT, Committed, Proposal
-from bot.record.text import salted
+from bot.record.entry import MAX_BATCH_BYTES, MAX_ENTRY_BYTES, CommittedEntry, Proposal
+from bot.record.text import make_salted_text
 from bot.vocabulary import Index, Instant, ReplicaId
 from tests.cluster.etcd_group import founded
 from tests.cluster.etcd_servers import EtcdCluster
@@ -29,7 +29,7 @@ from tests.cluster.raft_group import ONCE, Group
 
 Story = Callable[[Agreement], Awaitable[Any]]
 NOW = Instant(7)
-WORDS = salted("words \ud83d", b"s" * 16)
+WORDS = make_salted_text("words \ud83d", b"s" * 16)
 
 
 @asynccontextmanager
@@ -99,9 +99,9 @@ def proposal(key: str, payload: bytes = b"") -> Proposal:
     return Proposal("received", key, payload)
 
 
-async def follow(agreement: Agreement, after: int, key: str) -> list[Committed]:
+async def follow(agreement: Agreement, after: int, key: str) -> list[CommittedEntry]:
     """What stands in the log after ``after``, up to the entry under ``key``."""
-    found: list[Committed] = []
+    found: list[CommittedEntry] = []
     async for run in agreement.tail(Index(after)):
         found += run
         if any(one.entry.key == key for one in run):
@@ -151,8 +151,8 @@ def test_the_second_of_a_key_is_in_the_log_and_not_the_first(play: Callable[[Sto
 @pytest.mark.parametrize(
     "batch",
     [
-        [proposal("k", bytes(ENTRY_LIMIT + 1))],
-        [proposal("k", bytes(ENTRY_LIMIT))] * (BATCH_LIMIT // ENTRY_LIMIT + 1),
+        [proposal("k", bytes(MAX_ENTRY_BYTES + 1))],
+        [proposal("k", bytes(MAX_ENTRY_BYTES))] * (MAX_BATCH_BYTES // MAX_ENTRY_BYTES + 1),
         [proposal("k" * (KEY_LIMIT + 1))],
         [proposal("\ud800")],
         [Proposal("\udfff", "k", b"")],
@@ -176,7 +176,7 @@ def test_what_the_log_never_takes_is_refused_whole(
 
 def test_the_largest_entry_and_the_largest_batch_are_taken(play: Callable[[Story], Any]) -> None:
     async def story(agreement: Agreement) -> None:
-        batch = [proposal("k", bytes(ENTRY_LIMIT))] * (BATCH_LIMIT // ENTRY_LIMIT)
+        batch = [proposal("k", bytes(MAX_ENTRY_BYTES))] * (MAX_BATCH_BYTES // MAX_ENTRY_BYTES)
         assert len(await agreement.append(batch)) == 4
 
     play(story)
@@ -213,7 +213,7 @@ def test_who_falls_behind_what_is_kept_in_memory_reads_the_disk(
     play: Callable[[Story], Any],
 ) -> None:
     async def story(agreement: Agreement) -> None:
-        payload = bytes(ENTRY_LIMIT // 2)
+        payload = bytes(MAX_ENTRY_BYTES // 2)
         for n in range(2 * KEPT_BYTES // len(payload)):
             await agreement.append([proposal(str(n), payload)])
         await agreement.append([proposal("end")])

@@ -58,9 +58,9 @@ from bot.orchestrator.act.write_table import writes
 from bot.record.action import (
     BLOCKED_LABEL,
     Action,
+    ActionKind,
     Aspect,
     CleanUp,
-    Kind,
     React,
     Reaction,
     Refresh,
@@ -70,7 +70,7 @@ from bot.record.action import (
     Withdraw,
 )
 from bot.record.detail import CheckKept
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.inbound import Actor
 from bot.record.leaving import DeleteReplies
 from bot.record.link import Link
@@ -104,7 +104,7 @@ CRASHED_IN_FLIGHT = Duration(24_000)
 class Case:
     """``write`` is the method of the call on which the faults strike. ``anew``: what goes is no twin."""
 
-    kind: Kind
+    kind: ActionKind
     write: str
     task: Callable[[Stage], Task]
     shown: Callable[[Stage], object]
@@ -175,7 +175,7 @@ def brought_along(stage: Stage) -> Task:
 
 def a_closed_proposal(stage: Stage) -> Task:
     stage.do(replace(a_reply(stage), text=f"{TEXT}\n\n<sub>`/ecos approve 1f0c7a2e`</sub>"))
-    action = CloseProposal(stage.item, DraftId("1f0c7a2e"), Purpose.SUMMARY, approved=True)
+    action = CloseProposal(stage.item, DraftId("1f0c7a2e"), DraftPurpose.SUMMARY, approved=True)
     return stage.task(action, text="Approved.")
 
 

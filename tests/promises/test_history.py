@@ -13,8 +13,8 @@ from bot.log.exchange import verify_export
 from bot.log.history import RETENTION, Change, History, LogCheck, Slot, Snapshot, Tip, Vote
 from bot.log.ledger import Ledger
 from bot.log.memory import Memory
-from bot.record.entry import Committed, Entry
-from bot.record.text import Place, Text, salted
+from bot.record.entry import CommittedEntry, Entry
+from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import (
     CommentId,
     Index,
@@ -27,7 +27,7 @@ from bot.vocabulary import (
     TextId,
 )
 
-HELLO = salted("hello \ud83d", b"s" * 16)
+HELLO = make_salted_text("hello \ud83d", b"s" * 16)
 
 
 def erases(entry: Entry) -> list[TextId]:
@@ -59,7 +59,7 @@ def erased(index: int, *texts: Text) -> Slot:
     return Slot(Index(index), Term(1), "erased", "erased", payload, Instant(0))
 
 
-def commit(history: History, *slots: Slot) -> tuple[Committed, ...]:
+def commit(history: History, *slots: Slot) -> tuple[CommittedEntry, ...]:
     return history.write(Change(slots=slots, commit_to=slots[-1].index))
 
 
@@ -182,7 +182,7 @@ def test_the_vote_is_kept(history: History) -> None:
 
 
 def test_texts_come_with_their_entry_and_go_without_breaking_the_chain(history: History) -> None:
-    other = salted("other", b"t" * 16)
+    other = make_salted_text("other", b"t" * 16)
     commit(history, slot(1, 0, HELLO, other))
     assert history.text(HELLO.id) == HELLO.content
     history.write(Change(slots=[erased(2, HELLO, HELLO)]))
@@ -209,7 +209,7 @@ def test_an_erasure_that_is_cut_off_erases_nothing(history: History) -> None:
 def test_texts_are_found_by_where_they_stand(history: History) -> None:
     def text(*where: int) -> Text:
         repo, number, comment = where
-        return salted(
+        return make_salted_text(
             str(where), bytes((*where, *b"salt")), Place(RepoId(repo), number, CommentId(comment))
         )
 
@@ -237,7 +237,9 @@ def test_texts_are_found_by_where_they_stand(history: History) -> None:
 
 def test_texts_are_found_by_words(history: History) -> None:
     contents = ("Uses A_b#1", "Uses Axb#1 100%", "\ud800 a_B")
-    named, other, odd = (salted(text, bytes((nth, *b"salt"))) for nth, text in enumerate(contents))
+    named, other, odd = (
+        make_salted_text(text, bytes((nth, *b"salt"))) for nth, text in enumerate(contents)
+    )
     commit(history, slot(1, 0, named), slot(2, 0, other), slot(3, 0, odd))
 
     def holding(*words: str, after: int = 0, upto: int = 3) -> list[TextId]:
@@ -251,7 +253,7 @@ def test_texts_are_found_by_words(history: History) -> None:
 
 
 def test_slots_are_read_back_as_a_peer_would_be_sent_them(history: History) -> None:
-    slots = (slot(1, 5, HELLO), slot(2, 3), slot(3, 9, salted("x", b"1" * 16)))
+    slots = (slot(1, 5, HELLO), slot(2, 3), slot(3, 9, make_salted_text("x", b"1" * 16)))
     commit(history, *slots[:2])
     history.write(Change(slots=slots[2:]))
     assert history.slots(Index(0)) == slots

@@ -16,7 +16,7 @@ from bot.log.ledger import Ledger
 from bot.log.memory import Memory
 from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.log.solo import Solo
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
 from tests.conftest import LONG
 
@@ -38,7 +38,7 @@ class Hasty:
         self._twin = Memory(ONCE)
         self._late: Change | None = None
 
-    def write(self, change: Change) -> tuple[Committed, ...]:
+    def write(self, change: Change) -> tuple[CommittedEntry, ...]:
         if self._late is not None:
             self._ledger.write(self._late)
         self._late = change

@@ -39,7 +39,7 @@ from bot.messaging.jobs import board, crews, pages
 from bot.operations import OPERATIONS
 from bot.record.clients import Grant
 from bot.record.group import Seat
-from bot.record.kind import NOUNS
+from bot.record.kind import CLASS_BY_KIND
 from bot.record.leaving import ThreadLeft
 from bot.state import snapshot, tables
 from bot.vocabulary import Language
@@ -172,7 +172,7 @@ def test_what_is_stored() -> None:
     for table in tables.FEATURE_TABLES.rows:
         lines += shape(f"table {table.name} key", table.key)
         lines += shape(f"table {table.name} value", table.value)
-    for kind, noun in NOUNS.items():
+    for kind, noun in CLASS_BY_KIND.items():
         lines += [f"log {kind}", *(x for x in shape(f"log {kind}", noun) if " one of " in x)]
 
     compare(stored=lines)

@@ -15,7 +15,7 @@ from bot.features.claims.tools import arguments as tools
 from bot.features.drafts.table import OPEN
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from tests.features.claims.harness import AgentHarness, grant_of
 from tests.replica.harness import place
 
@@ -59,7 +59,9 @@ def fill_runs(harness: AgentHarness, text: str) -> list[Values]:
         assert token
         if slot == 1:
             assert harness.call("coder/laptop-1", tools.Ask(item, text, token))["ok"]
-            harness.call("terminal", runs.End("coder", token, Ending.ASKED, 9, 0.5, output=text))
+            harness.call(
+                "terminal", runs.End("coder", token, AttemptEnding.ASKED, 9, 0.5, output=text)
+            )
         examples.append(of_item(item))
     return examples
 

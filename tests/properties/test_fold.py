@@ -8,9 +8,9 @@ from hypothesis import strategies as st
 from immutables import Map
 
 from bot.features.native.facts import MirrorEnded
-from bot.record.action import Action, Aspect, Desired, Refresh, action_id
+from bot.record.action import Action, Aspect, DesiredAction, Refresh, make_action_id
 from bot.record.detail import Details
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.record.fact import EvidenceStated, Fact, ItemRemoved
 from bot.record.link import Evidence, Link, LinkDeclined, LinkVouched, MirrorEnd, Origin, Provenance
 from bot.record.payload import Attempting, Done, Settled
@@ -73,12 +73,14 @@ def test_an_old_state_stays_as_it_was(log: Writer) -> None:
 def test_a_snapshot_on_the_way_changes_nothing(log: Writer, data: st.DataObject) -> None:
     upto = Index(data.draw(st.integers(0, len(log.entries))))
     half = snapshot.deserialize_state(
-        snapshot.serialize_state(evolve.fold_entries_up_to(map(Committed.row, log.entries), upto))
+        snapshot.serialize_state(
+            evolve.fold_entries_up_to(map(CommittedEntry.to_row, log.entries), upto)
+        )
     )
 
     assert half == log.states[upto]
     whole = evolve.fold_entries_up_to(
-        map(Committed.row, log.entries[upto:]), Index(len(log.entries)), half
+        map(CommittedEntry.to_row, log.entries[upto:]), Index(len(log.entries)), half
     )
     assert whole == log.state
     assert snapshot.compute_state_hash(whole) == snapshot.compute_state_hash(log.state)
@@ -90,7 +92,7 @@ def test_a_run_of_entries_folds_like_one_after_the_other(log: Writer, data: st.D
     upto, last = data.draw(st.integers(0, len(log.entries))), Index(len(log.entries))
     start = log.states[upto]
     spelled = snapshot.serialize_state(start)
-    state = evolve.fold_entries_up_to(map(Committed.row, log.entries[upto:]), last, start)
+    state = evolve.fold_entries_up_to(map(CommittedEntry.to_row, log.entries[upto:]), last, start)
 
     assert state == log.state
     assert snapshot.serialize_state(start) == spelled
@@ -145,7 +147,7 @@ def test_a_receipt_writes_what_it_was_seen_to_write_on_trial(
 ) -> None:
     log.receive("1/new")
     log.decide("1/new", do=(do,))
-    action, term = action_id("1/new", 0), log.state.term
+    action, term = make_action_id("1/new", 0), log.state.term
     log.write(Attempting("1/new", action, term, (REPOS[0],)), "1/new")
     details = Details(*([] if mirror is None else [MirrorEnded(mirror)]))
     done = Done("1/new", action, term, 201, comment, "0f", log.state.applied, details=details)
@@ -162,7 +164,11 @@ def test_a_second_look_writes_what_it_was_seen_to_write_on_trial(
 ) -> None:
     log.receive("1/new")
     log.decide("1/new", do=(Refresh(ITEMS[0], aspect),))
-    action, term, later = action_id("1/new", 0), log.state.term, Instant(log.state.recorded_at + 9)
+    action, term, later = (
+        make_action_id("1/new", 0),
+        log.state.term,
+        Instant(log.state.recorded_at + 9),
+    )
     log.write(Attempting("1/new", action, term, ()), "1/new")
     done = Done("1/new", action, term, 200, None, "0f", log.state.applied, settle_at=later)
     before = log.write(done, "1/new")
@@ -220,9 +226,9 @@ def test_the_outbox_is_in_order(log: Writer) -> None:
     assert len(set(places)) == len(places)
     assert all(pending.first_attempt for pending in outbox.values() if pending.attempting)
     untouched = [
-        ((pending.action.item, pending.action.what), action)
+        ((pending.action.item, pending.action.desired_key), action)
         for action, pending in outbox.items()
-        if isinstance(pending.action, Desired)
+        if isinstance(pending.action, DesiredAction)
         and not pending.attempting
         and pending.settle_at is None
     ]

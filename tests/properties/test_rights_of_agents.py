@@ -38,7 +38,7 @@ from bot.messaging.events.formats import timestamp
 from bot.messaging.tokens import OPERATOR
 from bot.operations import TOOLS
 from bot.orchestrator.say.audience import Audience
-from bot.record.clients import Ending, Grant
+from bot.record.clients import AttemptEnding, Grant
 from bot.record.payload import Received
 from bot.record.plain import to_plain
 from bot.record.policy import Agent
@@ -203,7 +203,7 @@ class World:
         self.operate(PREVIEW, asked)
         if job := getattr(self.operate(NEXT, asked), "job", None):
             self.operate(BEAT, runs.Beat("eve", job.token, 1))
-            self.operate(END, runs.End("eve", job.token, Ending.CRASHED, 1))
+            self.operate(END, runs.End("eve", job.token, AttemptEnding.CRASHED, 1))
         self.operate(SET, runs.Set("insider", runs.Limits(daily_attempts=9)))
         self.operate(LIST, runs.List((self.case.hidden, f"Crypt#{self.hidden.number}", CHORE)))
 

@@ -13,11 +13,11 @@ from bot.record.action import Action, Actions
 from bot.record.detail import Detail, Details
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound
-from bot.record.kind import KINDS
+from bot.record.kind import KIND_BY_CLASS
 from bot.record.message import Message
 
 register_features()
-NOUNS = tuple(KINDS)
+NOUNS = tuple(KIND_BY_CLASS)
 """Those of all features among them."""
 OPEN = (Fact, Message, Action, Detail, FeatureInbound)
 """What features add to."""

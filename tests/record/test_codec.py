@@ -26,7 +26,7 @@ from bot.record.codec import Tagged
 from bot.record.detail import Details
 from bot.record.entry import Entry
 from bot.record.inbound import Inbound
-from bot.record.kind import KINDS, kind
+from bot.record.kind import KIND_BY_CLASS, kind
 from bot.record.link import MirrorEnd
 from bot.record.observed import Lacks, Observed, RelationSeen
 from bot.record.payload import Decided, Parked, Payload, TermStarted
@@ -62,34 +62,34 @@ def entry(kind: str, payload: bytes) -> Entry:
     return Entry(Index(7), Term(1), kind, "key", payload, Instant(0))
 
 
-@pytest.mark.parametrize("noun", NOUNS, ids=codec.kind_of)
+@pytest.mark.parametrize("noun", NOUNS, ids=codec.get_kind_name)
 @settings(max_examples=settings().max_examples // 4)
 @given(data=st.data())
 def test_every_noun_comes_back_as_it_was(noun: type, data: st.DataObject) -> None:
     value = data.draw(drawn(noun))
     written = codec.to_bytes(value)
 
-    assert codec.from_bytes(codec.kind_of(noun), written) == value
-    assert codec.untag(codec.tag(value)) == value
-    assert codec.to_bytes(codec.from_bytes(codec.kind_of(noun), written)) == written
+    assert codec.from_bytes(codec.get_kind_name(noun), written) == value
+    assert codec.untag_record(codec.tag_record(value)) == value
+    assert codec.to_bytes(codec.from_bytes(codec.get_kind_name(noun), written)) == written
 
 
 def test_every_kind_has_a_golden_file() -> None:
     there = {file.stem for file in GOLDEN.glob("*.json") if "." not in file.stem}
     if os.environ.get("REWRITE"):
         for noun in NOUNS:
-            if (kind := codec.kind_of(noun)) not in there:
+            if (kind := codec.get_kind_name(noun)) not in there:
                 written = codec.to_bytes(filled(noun))
                 (GOLDEN / f"{kind}.json").write_bytes(written + b"\n")
         return
-    assert there == set(KINDS.values())
+    assert there == set(KIND_BY_CLASS.values())
 
 
-@pytest.mark.parametrize("noun", NOUNS, ids=codec.kind_of)
+@pytest.mark.parametrize("noun", NOUNS, ids=codec.get_kind_name)
 def test_a_filled_noun_leaves_nothing_out(noun: type) -> None:
     value = filled(noun)
 
-    assert codec.from_bytes(codec.kind_of(noun), codec.to_bytes(value)) == value
+    assert codec.from_bytes(codec.get_kind_name(noun), codec.to_bytes(value)) == value
     assert None not in [getattr(value, field.name) for field in fields(noun)]
 
 
@@ -100,7 +100,7 @@ def test_what_is_in_the_log_already_is_written_the_same_today(file: Path) -> Non
     written = file.read_bytes().rstrip(b"\n")
     noun = codec.from_bytes(kind, written)
 
-    assert codec.kind_of(type(noun)) == kind
+    assert codec.get_kind_name(type(noun)) == kind
     assert before or codec.to_bytes(noun) == written
 
 
@@ -125,11 +125,11 @@ def test_what_single_features_had_fields_for_is_read_as_their_details() -> None:
 def test_an_old_entry_without_any_of_them_reads_the_same_at_once_and_step_by_step(
     kind: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    written = codec.to_bytes(replace(filled(kinds.NOUNS[kind]), **BARE[kind]))
-    plain, (head, tail) = upcasters.PLAIN[kind, 1], written.split(b'"details":[]')
+    written = codec.to_bytes(replace(filled(kinds.CLASS_BY_KIND[kind]), **BARE[kind]))
+    plain, (head, tail) = upcasters.NO_OP_MARKERS[kind, 1], written.split(b'"details":[]')
     old = head.replace(b'{"version":2,', b"{") + plain + tail
     at_once = codec.from_bytes(kind, old)
-    monkeypatch.setattr(upcasters, "PLAIN", {})
+    monkeypatch.setattr(upcasters, "NO_OP_MARKERS", {})
 
     assert codec.to_bytes(at_once) == written
     assert codec.from_bytes(kind, old) == at_once
@@ -150,7 +150,7 @@ def test_an_old_entry_without_any_of_them_reads_the_same_at_once_and_step_by_ste
 def test_a_kind_with_new_values_of_an_enum_has_a_version_that_the_last_release_lacks(
     kind: str, released: int
 ) -> None:
-    assert codec.tag(filled(kinds.NOUNS[kind])).version > released
+    assert codec.tag_record(filled(kinds.CLASS_BY_KIND[kind])).version > released
 
 
 def test_every_noun_has_a_name_and_no_two_share_one() -> None:
@@ -231,7 +231,7 @@ def test_a_proposal_carries_kind_key_and_payload() -> None:
 def later(monkeypatch: pytest.MonkeyPatch) -> None:
     """An ecos whose ``react`` and ``parked`` changed twice: both were spelled otherwise in versions 1 and 2."""
 
-    def renamed(old: str, new: str) -> upcasters.Step:
+    def renamed(old: str, new: str) -> upcasters.UpcastStep:
         def step(document: dict[str, Any]) -> dict[str, Any]:
             return {new if name == old else name: value for name, value in document.items()}
 
@@ -271,7 +271,7 @@ def test_an_old_entry_is_lifted_step_by_step(spelled: bytes) -> None:
 
 @pytest.mark.usefixtures("later")
 def test_a_later_noun_says_its_version() -> None:
-    assert codec.tag(ROCKET).version == 3
+    assert codec.tag_record(ROCKET).version == 3
     assert codec.to_bytes(Parked("c", "r")) == b'{"version":3,"cause":"c","reason":"r"}'
     assert codec.decode(entry("parked", codec.to_bytes(Parked("c", "r")))) == Parked("c", "r")
 
@@ -280,7 +280,7 @@ def test_a_version_that_only_a_newer_ecos_writes_stops_us() -> None:
     with pytest.raises(BrokenInvariant, match="parked version 2 was written by a newer ecos"):
         codec.decode(entry("parked", b'{"version":2,"cause":"c","why":"r"}'))
     with pytest.raises(BrokenInvariant, match="newer ecos"):
-        codec.untag(Tagged("react", codec.tag(ROCKET).data, 2))
+        codec.untag_record(Tagged("react", codec.tag_record(ROCKET).data, 2))
 
 
 def test_no_noun_has_a_field_that_could_be_taken_for_its_version() -> None:

@@ -8,7 +8,7 @@ from bot.errors import BrokenInvariant, NewerLedger
 from bot.record import codec
 from bot.record.inbound import CommentDeleted, CommentWritten, ItemWritten
 from bot.record.link import Origin
-from bot.record.partial import CommentPlace, place_in
+from bot.record.partial import CommentPlace, decode_comment_place
 from bot.record.payload import Parked, Payload, Received
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.vocabulary import Index, Instant, Term
@@ -22,9 +22,9 @@ def test_the_place_of_a_comment_is_read() -> None:
     nowhere = replace(WRITTEN, source=replace(WRITTEN.source, repository=None))
     assert WRITTEN.source.repository is not None
 
-    place = place_in(codec.to_bytes(Received(WRITTEN)))
+    place = decode_comment_place(codec.to_bytes(Received(WRITTEN)))
     assert place == CommentPlace(WRITTEN.source.repository.id, origin)
-    assert place_in(codec.to_bytes(Received(nowhere))) == CommentPlace(None, origin)
+    assert decode_comment_place(codec.to_bytes(Received(nowhere))) == CommentPlace(None, origin)
 
 
 @pytest.mark.parametrize(
@@ -32,7 +32,7 @@ def test_the_place_of_a_comment_is_read() -> None:
     [Received(filled(CommentDeleted)), Received(filled(ItemWritten)), Parked("cause", "reason")],
 )
 def test_all_else_is_left_to_the_codec(payload: Payload) -> None:
-    assert place_in(codec.to_bytes(payload)) is None
+    assert decode_comment_place(codec.to_bytes(payload)) is None
 
 
 @pytest.mark.parametrize(("old", "new"), [(b"}}}", b'},"version":2}}'), (b'"item":', b'"at":')])

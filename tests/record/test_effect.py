@@ -10,7 +10,7 @@ from bot.errors import BrokenInvariant, NewerLedger
 from bot.record import codec
 from bot.record.detail import Details
 from bot.record.observed import Observed
-from bot.record.partial import effect_in
+from bot.record.partial import decode_decision_effect
 from bot.record.payload import Decided
 from bot.state.fold.evolve import fold_entries_up_to
 from bot.vocabulary import Index, Instant, Term
@@ -26,8 +26,8 @@ BARE = replace(
 @settings(max_examples=40)
 def test_the_effect_is_that_of_the_whole_decision(decided: Decided) -> None:
     decided = replace(decided, observed=replace(decided.observed, details=Details()))
-    found = effect_in(codec.to_bytes(decided))
-    versions = {codec.tag(one).version for one in (*decided.facts, *decided.actions)}
+    found = decode_decision_effect(codec.to_bytes(decided))
+    versions = {codec.tag_record(one).version for one in (*decided.facts, *decided.actions)}
 
     assert (found is not None) is (versions <= {1})
     if found is None:
@@ -50,7 +50,7 @@ def test_the_effect_is_that_of_the_whole_decision(decided: Decided) -> None:
 def test_a_newer_or_damaged_decision_is_refused(old: bytes, new: bytes) -> None:
     payload = codec.to_bytes(BARE)
     assert old in payload
-    assert effect_in(payload) is not None
+    assert decode_decision_effect(payload) is not None
 
     with pytest.raises((BrokenInvariant, NewerLedger)):
         fold_entries_up_to(
@@ -62,4 +62,4 @@ def test_a_newer_or_damaged_decision_is_refused(old: bytes, new: bytes) -> None:
 def test_an_older_version_is_decoded_whole() -> None:
     payload = (GOLDEN / "decided.before.json").read_bytes()
 
-    assert effect_in(payload) is None
+    assert decode_decision_effect(payload) is None

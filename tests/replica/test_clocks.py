@@ -7,7 +7,7 @@ from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DAY as DAY_BUDGET
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status, TimeoutAfter
 from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
-from bot.record.draft import Engine, Spent
+from bot.record.draft import DraftEngine, ModelUsage
 from bot.record.payload import Done
 from bot.vocabulary import DAY, HOUR
 from tests.features.drafts.test_drafts import DOCS, planned
@@ -138,10 +138,10 @@ def writes(harness: ReplicaHarness) -> int:
 
 
 def test_each_day_has_its_own_budget_for_models() -> None:
-    spent = Spent(calls=DAY_BUDGET.calls // 2)
+    spent = ModelUsage(calls=DAY_BUDGET.calls // 2)
 
     def crew(job: Job) -> tuple[tuple[Step, ...], Finished]:
-        return (Step("research", "words", spent),), Finished(alike(job.brief), Engine.TEMPLATE)
+        return (Step("research", "words", spent),), Finished(alike(job.brief), DraftEngine.TEMPLATE)
 
     harness = wrong(planned(Course(crew=crew)))
     set_right(harness, restarted=True)

@@ -9,7 +9,7 @@ from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.replay import Outcome, replay
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.record.inbound import CommentDeleted
 from bot.record.payload import Erased
 from bot.record.text import Place
@@ -141,7 +141,7 @@ def test_what_crews_were_told_of_it_goes_too(whole: bool, until: str) -> None:
 def wordy(job: Job) -> tuple[tuple[Step, ...], Finished]:
     """Each agent says again what it was told."""
     steps = tuple(Step(name, f"{name}: {job.brief.work}") for name in ("matching", "review"))
-    return steps, Finished(alike(job.brief), Engine.TEMPLATE)
+    return steps, Finished(alike(job.brief), DraftEngine.TEMPLATE)
 
 
 @pytest.mark.long

@@ -68,7 +68,7 @@ def test_receipts_and_decisions_of_one_hub_never_overtake_each_other_on_a_slow_d
 def test_a_decision_too_large_for_an_entry_is_parked(monkeypatch: pytest.MonkeyPatch) -> None:
     harness = ReplicaHarness()
     harness.flow()
-    monkeypatch.setattr(decision_worker, "ENTRY_LIMIT", 100)
+    monkeypatch.setattr(decision_worker, "MAX_ENTRY_BYTES", 100)
     harness.say("tom", "WAZAA#29", "/ecos help")
     harness.flow()
 

@@ -12,7 +12,7 @@ from bot.lab.sandbox.model.records import Comment
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.orchestrator.decide.replay import Outcome, replay
 from bot.record import codec
-from bot.record.action import Reply, Withdraw, action_id
+from bot.record.action import Reply, Withdraw, make_action_id
 from bot.record.payload import Decided, Done, Received
 from bot.state.fold import evolve
 from bot.state.model import State
@@ -120,7 +120,7 @@ def test_nothing_is_lost_doubled_or_decided_otherwise(seed: int) -> None:
 
 def undecided(harness: ReplicaHarness) -> set[str]:
     entries = [one for one in harness.history.read() if one.first]
-    received = {one.entry.key for one in entries if one.entry.kind == codec.kind_of(Received)}
+    received = {one.entry.key for one in entries if one.entry.kind == codec.get_kind_name(Received)}
     decided = {one.cause for one in harness.payloads() if isinstance(one, Decided)}
     return received - decided
 
@@ -143,7 +143,7 @@ def promised(harness: ReplicaHarness) -> list[str]:
     receipts = (one for one in harness.payloads() if isinstance(one, Done))
     gone = {reply_marker(one.action) for one in receipts if one.comment in {None, *taken_back}}
     replies = {
-        reply_marker(action_id(decided.cause, nth))
+        reply_marker(make_action_id(decided.cause, nth))
         for decided in decisions
         for nth, action in enumerate(decided.actions)
         if isinstance(action, Reply)

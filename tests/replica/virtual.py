@@ -39,8 +39,8 @@ from bot.orchestrator.runtime.library import Library
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports, SessionReader
 from bot.record import codec
-from bot.record.draft import Engine
-from bot.record.entry import Committed, Proposal
+from bot.record.draft import DraftEngine
+from bot.record.entry import CommittedEntry, Proposal
 from bot.record.inbound import Inbound
 from bot.record.message import Message
 from bot.record.payload import Payload, Received
@@ -63,7 +63,7 @@ Crew = Callable[[Job], Outcomes | Awaitable[Outcomes]]
 
 def plainly(job: Job) -> tuple[tuple[Step, ...], Finished]:
     """What is called alike, without any step on the way."""
-    return (), Finished(alike(job.brief), Engine.TEMPLATE)
+    return (), Finished(alike(job.brief), DraftEngine.TEMPLATE)
 
 
 @dataclass(frozen=True)
@@ -106,7 +106,7 @@ class VirtualReplica:
         self.policy = policy
         self.now = now
         self.ahead = 0
-        self.history = Memory(ONCE_KINDS, codec.erased_by)
+        self.history = Memory(ONCE_KINDS, codec.list_erased_texts)
         self.own_writes: Database | None = None
         self.words: dict[TextId, str] = {}
         self.told: dict[str, tuple[Message, ...]] = {}
@@ -314,7 +314,7 @@ class Life:
     async def confirm(self, fence: Fence) -> None:
         """It is alone."""
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
 
     async def send(self, call: Call) -> Outcome:

@@ -8,7 +8,7 @@ from bot.cli.main import main
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.freshness import UNREAD, Freshness
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.runner import claim, judge
 from bot.runner.git.workspace import Workspace
 from bot.vocabulary import RepoName
@@ -83,7 +83,7 @@ async def test_a_push_waits_for_the_bot_and_needs_an_open_issue(machine, night, 
     assert not night.is_pushed()
 
     night.end(closes=closes)
-    assert ((await running).ending is Ending.PULL_REQUEST) is not closes
+    assert ((await running).ending is AttemptEnding.PULL_REQUEST) is not closes
     assert night.is_pushed() is not closes
 
 

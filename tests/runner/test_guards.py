@@ -10,7 +10,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import BEAT, LIST, SET
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.runner import claim
 from bot.runner.slots import Runner
 from bot.system.tasks import cancel
@@ -37,7 +37,7 @@ async def test_resumed_attempt_of_unknown_cost_starts_no_agent(machine: Machine)
 
 async def test_work_that_fails_the_tests_is_not_pushed(machine: Machine) -> None:
     attempt = await machine.claim_issue("echo new > table.txt", test="test ! -e table.txt")
-    assert (await attempt.run()).ending is Ending.TESTS_FAILED
+    assert (await attempt.run()).ending is AttemptEnding.TESTS_FAILED
     assert {ref.name for ref in machine.lab.stage.world.store.tips} == {"main"}
 
 
@@ -52,7 +52,7 @@ async def test_pause_between_the_last_beat_and_the_push_prevents_the_push(
     await machine.lab.until(lambda: testing.exists() or running.done())
     await machine.parts.bot.call(SET, runs.Set(PROFILE, paused=True))
     testing.unlink()
-    assert (await running).ending is Ending.STOPPED
+    assert (await running).ending is AttemptEnding.STOPPED
     assert machine.lab.pulls() == {}
 
 
@@ -96,16 +96,16 @@ async def test_edit_during_the_tests_reaches_the_agent_before_the_push(
     await lab.stage.rest()
     testing.unlink()
     await attempt.claim.end(await running)
-    assert (running.result().ending, lab.pulls()) == (Ending.STOPPED, {})
+    assert (running.result().ending, lab.pulls()) == (AttemptEnding.STOPPED, {})
 
     attempt = await machine.claim_issue(f"{report}; exit 1")
     result = await attempt.run()
     await attempt.claim.end(result)
-    assert (result.ending, lab.pulls()) == (Ending.CRASHED, {})
+    assert (result.ending, lab.pulls()) == (AttemptEnding.CRASHED, {})
 
     agent = f"cat >> '{tmp_path}/prompt'; [ -e table.txt ] || touch ecos-trial.txt; {report}"
     attempt = await machine.claim_issue(agent)
-    assert (await attempt.run()).ending is Ending.PULL_REQUEST
+    assert (await attempt.run()).ending is AttemptEnding.PULL_REQUEST
     prompt = (tmp_path / "prompt").read_text("utf-8")
     assert "> With an index." in prompt
     assert "## The issue was edited" in prompt
@@ -118,7 +118,7 @@ async def test_agent_that_runs_no_commands_asks_in_its_summary(machine: Machine)
     result = await attempt.run()
     await attempt.claim.end(result)
     await machine.lab.stage.rest()
-    assert result.ending is Ending.ASKED
+    assert result.ending is AttemptEnding.ASKED
     (question,) = (text for text in machine.lab.comments("shop/api#1") if " asks:" in text)
     assert "Already done: see ./table" in question
 

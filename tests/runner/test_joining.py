@@ -12,7 +12,7 @@ from bot.features.claims.runs.operations import TOGETHER
 from bot.features.claims.tools.arguments import AgentRow
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.runner import judge
 from bot.runner.description import Report, add_section
 from bot.runner.folder import Folder
@@ -102,7 +102,7 @@ async def test_two_repositories_get_one_pull_request_each_and_test_with_the_sibl
     agent = f"{OWN_FILE}; test ! -d ../api || echo exit 1 > ../api/issue-1.txt"
     test = "! grep -q shop/web issue-1.txt || grep -q shop/api ../api/issue-1.txt"
 
-    assert await machine.run_once(agent, test) == [Ending.PULL_REQUEST] * 3
+    assert await machine.run_once(agent, test) == [AttemptEnding.PULL_REQUEST] * 3
 
     pull = get_pull(lab, page)
     assert pull == get_pull(lab, link)
@@ -131,10 +131,10 @@ async def test_conflict_goes_back_to_the_agent_and_uses_no_attempt(machine):
     agent = "echo $ECOS_ITEM > same.txt"
     releases = [await start_held(machine, agent, slot) for slot in (1, 2)]
     endings = [(await release()).ending for release in releases]
-    assert endings == [Ending.PULL_REQUEST, Ending.STOPPED]
+    assert endings == [AttemptEnding.PULL_REQUEST, AttemptEnding.STOPPED]
 
     resolve = "grep -q '## Conflicts' && sed -i '/^[<=>]/d' same.txt"
-    assert await machine.run_once(resolve, attempts=1) == [Ending.PULL_REQUEST]
+    assert await machine.run_once(resolve, attempts=1) == [AttemptEnding.PULL_REQUEST]
     assert sorted(read_file(machine.lab, first, "same.txt").split()) == [first, second]
     assert sorted(list_subjects(machine.lab, second)) == ["Add a table", "Add an index"]
 
@@ -156,7 +156,7 @@ async def test_kill_between_push_and_description_leaves_one_commit_and_one_secti
         await asyncio.wait([running])
     assert len(machine.lab.pulls()) == 1
 
-    assert await machine.run_once("exit 1") == [Ending.PULL_REQUEST]
+    assert await machine.run_once("exit 1") == [AttemptEnding.PULL_REQUEST]
     assert sorted(list_subjects(machine.lab, first)) == ["Add a table", "Add an index"]
     assert get_pull(machine.lab, second).body.count("Closes #") == 2
 
@@ -200,7 +200,7 @@ async def test_conflict_with_the_base_is_resolved_on_the_branch_of_the_plan(mach
     lab.act(acts.MergePull(USER, api, other.number))
 
     resolve = "grep -q '## Conflicts' && sed -i '/^[<=>]/d' issue-2.txt"
-    assert await machine.run_once(resolve) == [Ending.PULL_REQUEST]
+    assert await machine.run_once(resolve) == [AttemptEnding.PULL_REQUEST]
     assert read_file(lab, first, "issue-2.txt") == f"{second}\na person\n"
     assert list_subjects(lab, second)[2:] == ["Resolve the conflicts: Add a table"]
 
@@ -219,7 +219,7 @@ async def test_two_machines_test_each_result_on_the_newest_tip(machine, tmp_path
             await other.claim_issue(OWN_FILE, test, slot=2),
         ]
         results = await asyncio.gather(*(finish(machine, attempt) for attempt in attempts))
-    assert [result.ending for result in results] == [Ending.PULL_REQUEST] * 2
+    assert [result.ending for result in results] == [AttemptEnding.PULL_REQUEST] * 2
     assert tested.read_text().splitlines()[2:] == ["issue-1.txt issue-2.txt"]
     assert get_pull(machine.lab, first) == get_pull(machine.lab, second)
     assert len(list_subjects(machine.lab, first)) == 2
@@ -252,7 +252,7 @@ async def test_changed_dependency_brings_an_agent_only_if_the_tests_fail(machine
     same_length = "test $(cat ../api/issue-* | wc -l) = $(cat issue-* | wc -l)"
     test = f"test ! -d ../api || {same_length}" if breaks else "true"
 
-    assert await machine.run_once(OWN_FILE, test) == [Ending.PULL_REQUEST] * 2
+    assert await machine.run_once(OWN_FILE, test) == [AttemptEnding.PULL_REQUEST] * 2
 
     assert list_subjects(lab, table) == ["Add a table", "Address the review: Add a table"]
     repairs = ["Follow a changed dependency: Show it"] if breaks else []
@@ -267,8 +267,8 @@ async def test_stop_ends_the_wait_for_another_result(machine):
     async with workspace.joining(attempt.job.joint.branch):
         running = asyncio.create_task(attempt.run())
         await machine.lab.until(lambda: attempt.claim.activity == "waiting" or running.done())
-        attempt.claim.stop(Ending.STOPPED, "a person stopped it")
-        assert (await running).ending is Ending.STOPPED
+        attempt.claim.stop(AttemptEnding.STOPPED, "a person stopped it")
+        assert (await running).ending is AttemptEnding.STOPPED
     assert machine.lab.pulls() == {}
 
 

@@ -3,19 +3,19 @@
 import json
 from pathlib import Path
 
-from bot.record.entry import Committed, Entry
+from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant, Term
 
 GOLDEN = Path(__file__).parent / "golden"
 HASHES: dict[str, str] = json.loads((GOLDEN / "hashes.json").read_text("utf-8"))
 
 
-def golden_log() -> list[Committed]:
+def golden_log() -> list[CommittedEntry]:
     lines = (GOLDEN / "log.jsonl").read_text("utf-8").splitlines()
     return [_committed(*json.loads(line)) for line in lines]
 
 
-def _committed(*row: object) -> Committed:
+def _committed(*row: object) -> CommittedEntry:
     index, term, kind, key, payload, recorded_at, first = row
     assert isinstance(index, int)
     assert isinstance(term, int)
@@ -23,4 +23,4 @@ def _committed(*row: object) -> Committed:
     entry = Entry(
         Index(index), Term(term), str(kind), str(key), str(payload).encode(), Instant(recorded_at)
     )
-    return Committed(entry, bool(first))
+    return CommittedEntry(entry, bool(first))

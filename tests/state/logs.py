@@ -22,9 +22,9 @@ from bot.record.action import (
     Withdraw,
 )
 from bot.record.detail import Details
-from bot.record.entry import Committed, Entry
+from bot.record.entry import CommittedEntry, Entry
 from bot.record.fact import (
-    GONE,
+    DELETED_TEXT_TIME,
     BodySeen,
     CommandsHandled,
     EvidenceStated,
@@ -136,7 +136,7 @@ def statements(
     """A text and what it proves: each link has the text's own item at one end."""
     origin, text = draw(origins), draw(st.none() | texts)
     if text is None:
-        return EvidenceStated(origin, None, draw(provenances), GONE, ())
+        return EvidenceStated(origin, None, draw(provenances), DELETED_TEXT_TIME, ())
     ours = [link for link in LINKS if origin.item in (link.source, link.target)]
     spans = st.builds(Span, st.just(text), st.integers(0, 2), st.integers(3, 4))
     evidence = draw(st.lists(st.builds(Evidence, some(ours), spans), max_size=3))
@@ -218,7 +218,7 @@ actions: st.SearchStrategy[Action] = st.one_of(
 class Writer:
     """Appends entries as the agreement would, and folds them as it goes."""
 
-    entries: list[Committed] = field(default_factory=list)
+    entries: list[CommittedEntry] = field(default_factory=list)
     states: list[State] = field(default_factory=lambda: [State()], repr=False)
 
     @property
@@ -233,7 +233,7 @@ class Writer:
         at = Instant(last + wait)
         term = payload.term if isinstance(payload, TermStarted) else self.state.term
         self.entries.append(
-            Committed(Entry(index, term, proposal.kind, key, proposal.payload, at), first)
+            CommittedEntry(Entry(index, term, proposal.kind, key, proposal.payload, at), first)
         )
         self.states.append(evolve.fold_entry(self.state, self.entries[-1]))
         return self.state

@@ -6,8 +6,8 @@ import pytest
 
 from bot.errors import BrokenInvariant
 from bot.features.rollup.comment import ROLL_UP
-from bot.record.action import BLOCKED_LABEL, Refresh, Reply, Withdraw, action_id
-from bot.record.entry import Committed
+from bot.record.action import BLOCKED_LABEL, Refresh, Reply, Withdraw, make_action_id
+from bot.record.entry import CommittedEntry
 from bot.record.fact import (
     CommandsHandled,
     InstallationObserved,
@@ -55,12 +55,16 @@ def log() -> Writer:
 
 def test_a_gap_in_the_log_stops_the_replica() -> None:
     with pytest.raises(BrokenInvariant, match="entry 2 after 0"):
-        evolve.fold_entries_up_to(map(Committed.row, golden_log()[1:]), Index(9))
+        evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()[1:]), Index(9))
 
 
 def test_time_travel_stops_at_the_entry_asked_for() -> None:
-    assert evolve.fold_entries_up_to(map(Committed.row, golden_log()), Index(0)).applied == 0
-    assert evolve.fold_entries_up_to(map(Committed.row, golden_log()), Index(7)).applied == 7
+    assert (
+        evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(0)).applied == 0
+    )
+    assert (
+        evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(7)).applied == 7
+    )
 
 
 def test_a_term_is_known_by_its_number(log: Writer) -> None:
@@ -140,7 +144,7 @@ def test_a_newer_refresh_takes_the_place_of_one_that_waits(log: Writer) -> None:
 
 def test_a_newer_refresh_inherits_what_may_already_show(log: Writer) -> None:
     log.find(do=(ROLLED_UP,))
-    older = action_id("1/0", 0)
+    older = make_action_id("1/0", 0)
     log.write(Attempting("1/0", older, Term(1)))
     log.write(Failed("1/0", older, "timed out", LATER, uncertain=True))
     (pending,) = log.find(do=(ROLLED_UP,)).outbox.values()
@@ -151,7 +155,7 @@ def test_a_newer_refresh_inherits_what_may_already_show(log: Writer) -> None:
 
 def test_a_refresh_that_fails_while_a_newer_one_waits_makes_way_for_it(log: Writer) -> None:
     log.find(do=(ROLLED_UP,))
-    older = action_id("1/0", 0)
+    older = make_action_id("1/0", 0)
     log.write(Attempting("1/0", older, Term(1)))
     assert len(log.find(do=(ROLLED_UP,)).outbox) == 2, "what was begun is finished"
     (pending,) = log.write(Failed("1/0", older, "timed out", LATER, uncertain=True)).outbox.values()
@@ -161,7 +165,7 @@ def test_a_refresh_that_fails_while_a_newer_one_waits_makes_way_for_it(log: Writ
 
 def test_a_second_look_is_taken_again_when_it_fails(log: Writer) -> None:
     log.find(do=(Reply(ITEMS[0], (HelpShown(),)),))
-    reply = action_id("1/0", 0)
+    reply = make_action_id("1/0", 0)
     done = Done("1/0", reply, Term(1), 201, CommentId(3), settle_at=LATER)
     log.write(done)
     assert log.write(replace(done, comment=None)).outbox[reply].comment == 3
@@ -179,16 +183,20 @@ def test_ecos_takes_off_only_the_label_it_put_there(
 ) -> None:
     """A label that a person put on (``already``, nothing of ours) stays a person's."""
     log.find(do=(LABEL,))
-    log.write(Done("1/0", action_id("1/0", 0), Term(1), 200, text="blocked"))
+    log.write(Done("1/0", make_action_id("1/0", 0), Term(1), 200, text="blocked"))
     log.find(do=(LABEL,))
-    state = log.write(Done("1/3", action_id("1/3", 0), Term(1), 200, text=text, already=already))
+    state = log.write(
+        Done("1/3", make_action_id("1/3", 0), Term(1), 200, text=text, already=already)
+    )
 
     assert ((ITEMS[0], BLOCKED_LABEL) in state.own) is ours
 
 
 def test_nothing_of_ours_is_left_at_an_item_that_is_gone(log: Writer) -> None:
     log.find(do=(ROLLED_UP,))
-    kept = log.write(Done("1/0", action_id("1/0", 0), Term(1), 201, CommentId(3), "0f", Index(2)))
+    kept = log.write(
+        Done("1/0", make_action_id("1/0", 0), Term(1), 201, CommentId(3), "0f", Index(2))
+    )
     assert kept.own[ITEMS[0], ROLL_UP].comment == 3
 
     assert not log.find(ItemRemoved(ITEMS[0])).own
@@ -198,7 +206,7 @@ def test_whom_a_comment_names_is_known_of_every_attempt_and_of_all_it_ever_was(
     log: Writer,
 ) -> None:
     def write(cause: str, comment: int, *attempts: tuple[int, ...]) -> tuple[int, ...]:
-        action = action_id(cause, 0)
+        action = make_action_id(cause, 0)
         log.find(do=(ROLLED_UP,))
         for names in attempts:
             log.write(Attempting(cause, action, Term(1), tuple(map(RepoId, names))))
@@ -217,8 +225,8 @@ def test_a_reply_that_names_others_is_known_for_ninety_days_or_until_it_is_taken
     def reply(comment: int, wait: int = 1_000) -> set[int]:
         cause = f"1/{len(log.entries)}"
         log.find(do=(Reply(ITEMS[0], (HelpShown(),)),))
-        log.write(Attempting(cause, action_id(cause, 0), Term(1), (RepoId(2),)), wait=wait)
-        log.write(Done(cause, action_id(cause, 0), Term(1), 201, CommentId(comment)))
+        log.write(Attempting(cause, make_action_id(cause, 0), Term(1), (RepoId(2),)), wait=wait)
+        log.write(Done(cause, make_action_id(cause, 0), Term(1), 201, CommentId(comment)))
         return known()
 
     def known() -> set[int]:
@@ -229,5 +237,5 @@ def test_a_reply_that_names_others_is_known_for_ninety_days_or_until_it_is_taken
     assert reply(5, wait=2 * 24 * 3_600_000) == {4, 5}
     cause = f"1/{len(log.entries)}"
     log.find(do=(Withdraw(ITEMS[0], CommentId(4)),))
-    log.write(Done(cause, action_id(cause, 0), Term(1), 204))
+    log.write(Done(cause, make_action_id(cause, 0), Term(1), 204))
     assert known() == {5}

@@ -13,7 +13,7 @@ from immutables import Map
 from bot.errors import BrokenInvariant
 from bot.record import codec
 from bot.record.clients import InboxRead, TokenChanged
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.record.group import GroupChanged
 from bot.record.payload import Payload
 from bot.state import graph, snapshot
@@ -29,14 +29,14 @@ from bot.feature_list import register_features
 register_features()
 from bot.state.fold import evolve
 from bot.state import snapshot
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from tests.state.golden_log import golden_log
-print(snapshot.state_hash(evolve.fold_to(map(Committed.row, golden_log()), len(golden_log()))))
+print(snapshot.state_hash(evolve.fold_to(map(CommittedEntry.row, golden_log()), len(golden_log()))))
 """
 
 
 def golden_state() -> State:
-    return evolve.fold_entries_up_to(map(Committed.row, golden_log()), LAST)
+    return evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), LAST)
 
 
 def test_a_fold_that_changes_raises_its_version() -> None:

@@ -11,7 +11,7 @@ from bot.features.drafts.facts import (
     SectionEnded,
 )
 from bot.record.detail import Details
-from bot.record.draft import Engine, Purpose
+from bot.record.draft import DraftEngine, DraftPurpose
 from bot.record.link import Provenance
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
@@ -29,8 +29,8 @@ def approve(own: WrittenAspect, *, by_hand: bool) -> WrittenAspect:
     branch.own = branch.own.set(PLACE, own)
     name, body, at = DraftId("1f0c7a2e"), TextId("text"), Instant(1)
     anna = Provenance(UserId(5), "anna", Permission.MAINTAIN)
-    asked = DraftAsked(name, PLAN, Purpose.LINK_THEORY, anna, at, anew=not by_hand)
-    for fact in (asked, Drafted(name, Engine.CREW, body), DraftApproved(name, body, anna, at)):
+    asked = DraftAsked(name, PLAN, DraftPurpose.LINK_THEORY, anna, at, anew=not by_hand)
+    for fact in (asked, Drafted(name, DraftEngine.CREW, body), DraftApproved(name, body, anna, at)):
         apply_fact(branch, fact, Index(1), at)
     return branch.own[PLACE]
 

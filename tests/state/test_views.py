@@ -1,6 +1,6 @@
 """What people are shown of the state, over the golden log."""
 
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.record.fact import InstallationObserved
 from bot.record.link import Origin
 from bot.state import views
@@ -26,7 +26,7 @@ DONE, OTHER = IssueId(RepoId(2), 20), IssueId(RepoId(2), 21)
 
 
 def state() -> State:
-    return evolve.fold_entries_up_to(map(Committed.row, golden_log()), Index(99))
+    return evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(99))
 
 
 def test_the_overview_counts() -> None:
@@ -67,7 +67,7 @@ def test_a_link_shows_who_said_so_and_where() -> None:
         Origin(PLAN),
         TEXTS[1],
     )
-    declared = evolve.fold_entries_up_to(map(Committed.row, golden_log()), Index(14))
+    declared = evolve.fold_entries_up_to(map(CommittedEntry.to_row, golden_log()), Index(14))
     (link,) = [one for one in views.build_item_status(declared, OTHER, {}).links if one.outward]
     assert [reason.words for reason in link.reasons] == [None]
 

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.record.comment import CommentKind, comment_id
+from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import (
     Actor,
     CommentDeleted,
@@ -28,7 +28,7 @@ from bot.record.inbound import (
     Source,
 )
 from bot.record.link import Link
-from bot.record.text import salted
+from bot.record.text import make_salted_text
 from bot.text.section import with_section
 from bot.vocabulary import (
     CommentId,
@@ -76,7 +76,7 @@ def inbound(event: str, document: Any) -> Any:
 
 def nth(ordinal: int, content: str) -> Any:
     """The id of ``content`` when it was the ``ordinal``-th text to be salted."""
-    return salted(content, ordinal.to_bytes(16)).id
+    return make_salted_text(content, ordinal.to_bytes(16)).id
 
 
 def plan(**changed: Any) -> ItemSnapshot:
@@ -145,9 +145,9 @@ def test_a_review_and_a_comment_at_a_line_are_comments_of_their_own() -> None:
     item = plan(id=IssueId(RepoId(100), 30), kind=ItemKind.PULL_REQUEST)
     for kind, written in told.items():
         assert (written.item, written.edited, written.comment.author) == (item, False, MAYA)
-        assert written.comment.id == comment_id(kind, 555)
+        assert written.comment.id == make_comment_id(kind, 555)
         assert written.comment.body == nth(2, "/ecos help")
-    assert gone == CommentDeleted(SOURCE, item, comment_id(CommentKind.REVIEW_COMMENT, 555))
+    assert gone == CommentDeleted(SOURCE, item, make_comment_id(CommentKind.REVIEW_COMMENT, 555))
 
 
 def test_an_edit_of_a_review_tells_what_it_replaced_and_when() -> None:

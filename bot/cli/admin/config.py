@@ -11,7 +11,7 @@ from bot.config.document import Mistake, Mistakes, contents, read_document
 from bot.config.file_keys import NOWHERE
 from bot.config.policy import doubts, policy_in
 from bot.config.repository_file import read_file
-from bot.record.policy import OWNERS_HOME, PATHS, FileKind
+from bot.record.policy import CONFIG_FILE_PATHS, OWNER_CONFIG_REPOSITORY, FileKind
 from bot.vocabulary import RepoName
 
 _ABOUT = {
@@ -67,7 +67,7 @@ def kind_of(file: Path) -> FileKind:
     if path.stem.casefold() == "ecos":
         return FileKind.REPOSITORY
     if path.stem.casefold() == "ecosystem":
-        return FileKind.OWNER if path.parent.name == OWNERS_HOME else FileKind.SERVER
+        return FileKind.OWNER if path.parent.name == OWNER_CONFIG_REPOSITORY else FileKind.SERVER
     raise click.UsageError(
         f"the name {file.name} does not say which kind of file this is: add --kind server, owner or repository"
     )
@@ -92,7 +92,7 @@ def _error(mistake: Mistake) -> Remark:
 
 
 def _misnamed(file: Path, kind: FileKind) -> list[Remark]:
-    path = PATHS[kind]
+    path = CONFIG_FILE_PATHS[kind]
     if file.name == Path(path).name:
         return []
     return [Remark(0, "warning", f"ecos reads this file only under the name {path}")]

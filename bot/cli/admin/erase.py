@@ -19,7 +19,7 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.runtime.recovery import recover
 from bot.orchestrator.why.cause_history import find_cause, life_of
 from bot.orchestrator.why.sentences import Sentences
-from bot.record.comment import ANCHORS, CommentKind, comment_id, spelled
+from bot.record.comment import ANCHOR_PREFIXES, CommentKind, describe_comment, make_comment_id
 from bot.record.payload import Received
 from bot.record.text import Place
 from bot.state.feature_tables.sessions import SESSIONS
@@ -144,12 +144,12 @@ def _meant(subject: str, history: LedgerReader) -> Selection:
             name, tuple(sorted(texts_at(place, found.state, history))), tuple(sessions)
         )
 
-    for kind, anchor in (*ANCHORS.items(), (CommentKind.REVIEW_COMMENT, _AMONG_CHANGES)):
+    for kind, anchor in (*ANCHOR_PREFIXES.items(), (CommentKind.REVIEW_COMMENT, _AMONG_CHANGES)):
         words, _, number = subject.partition(anchor)
         if number.isdecimal():
             item = found.meant(words)
-            comment = comment_id(kind, int(number))
-            name = f"{spelled(comment)} of {say.item(item)}{audience.title(item)}"
+            comment = make_comment_id(kind, int(number))
+            name = f"{describe_comment(comment)} of {say.item(item)}{audience.title(item)}"
             return at(name, Place(item.repo, item.number, comment))
     if "#" in subject or "://" in subject:
         item = found.meant(subject)

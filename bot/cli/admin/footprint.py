@@ -24,7 +24,7 @@ from bot.record.action import (
     Refresh,
     Unreact,
     Withdraw,
-    action_id,
+    make_action_id,
 )
 from bot.record.entry import Entry
 from bot.record.leaving import DeleteReplies, RepliesKept
@@ -36,7 +36,7 @@ from bot.vocabulary import CommentId, Index, IssueId, Relation
 EDITED = "a person edited it"
 FILED = "it is somebody's work"
 UNREACHABLE = "ecos may not write there: the repository is archived or out of reach, or the App is removed or suspended"
-_KINDS = {codec.kind_of(one) for one in (Decided, Done, Failed)}
+_KINDS = {codec.get_kind_name(one) for one in (Decided, Done, Failed)}
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,7 +88,7 @@ class Footprint:
     def _note(self, payload: object) -> None:
         if isinstance(payload, Decided):
             for nth, decided in enumerate(payload.actions):
-                self._actions[action_id(payload.cause, nth)] = decided
+                self._actions[make_action_id(payload.cause, nth)] = decided
         elif isinstance(payload, Done) and (action := self._actions.pop(payload.action, None)):
             self._done(action, payload)
         elif (
@@ -155,7 +155,7 @@ def _kept(state: State) -> Iterator[Thing]:
     for item, marked in MARKS.of(state).items():
         refused = {one.what for one in state.refused.get(item, ())}
         for login in {*marked.ours} & {*marked.marks.assignees}:
-            what = Assign(item, login).what
+            what = Assign(item, login).desired_key
             if item in CLAIMS.of(state) or what in refused or (item, what) in state.desired:
                 yield Thing("assignment", item, login)
 

@@ -29,9 +29,9 @@ from bot.orchestrator.inputs.admission import admitted
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.sentences import Sentences
 from bot.record import codec
-from bot.record.action import action_id
+from bot.record.action import make_action_id
 from bot.record.inbound import Inbound
-from bot.record.payload import Decided, cause_of
+from bot.record.payload import Decided, make_webhook_cause
 from bot.record.text import SALT_BYTES
 from bot.state.model import State
 from bot.system.clock import wall_clock
@@ -120,7 +120,7 @@ def _rehearse(environment: Environment, options: Options, delivery: DeliveryId, 
     settings = _settings(environment, options.offline)
     with opened_or_empty(environment) as found, _asking(settings) as ask:
         rehearsal = _rehearsal(found, settings, ask)
-        cause = cause_of(settings.app_id, delivery)
+        cause = make_webhook_cause(settings.app_id, delivery)
         notes = list(_notes(found, rehearsal.state, cause, meaning))
         if not isinstance(ask, OfflineGitHub):
             rehearsal.survey(meaning.inbound)
@@ -213,7 +213,7 @@ def _lines(inbound: Inbound, decided: Decided, audience: Audience, ask: Ask) -> 
         yield from (f"GitHub said: {line}" for line in say.asked(decided.observed, inbound))
     yield from (f"found: {say.fact(fact)}" for fact in decided.facts)
     for place, action in enumerate(decided.actions):
-        name = action_id(decided.cause, place)
+        name = make_action_id(decided.cause, place)
         yield f"to do: {say.action(action)} ({name})"
         yield from (f"    | {line}" for line in texts.get(name, "").splitlines())
     if not decided.facts and not decided.actions:

@@ -31,7 +31,7 @@ from bot.config.variables import GITHUB_API, texts_of
 from bot.errors import Misconfigured, UserMistake
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, SET
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
 from bot.runner.folder import Folder
@@ -50,28 +50,28 @@ _LIMITS = {
     "open_pull_requests": "Start no new issue while so many wait for review.",
 }
 _ENDINGS: dict[str | None, str] = {
-    Ending.PULL_REQUEST: "its work is in the pull request",
-    Ending.NO_CHANGE: "the agent changed nothing",
-    Ending.TESTS_FAILED: "the tests failed",
-    Ending.REFUSED: "the changes could not be published as they were",
-    Ending.CRASHED: "the agent crashed",
-    Ending.SILENT: "the agent was silent for too long",
-    Ending.LIMIT: "stopped at a limit",
-    Ending.VANISHED: "its runner stopped answering",
-    Ending.WORKFLOW_FILES: "it changed workflow files",
-    Ending.FOREIGN_COMMITS: "other commits could not be merged",
-    Ending.STOPPED: "the agent was stopped",
-    Ending.ASKED: "the agent asked a question",
-    Ending.BLOCKED: "the issue was blocked",
-    Ending.AGENT_FAILED: "the agent failed even on a trivial task",
-    Ending.BASE_FAILED: "the tests fail on the base branch too",
-    Ending.SIGN_IN: "the agent was not signed in",
-    Ending.QUOTA: "the agent's quota was used up",
-    Ending.SIGNING: "the commit could not be signed",
-    Ending.NO_PROGRAM: "a program was missing",
-    Ending.CLONE_FAILED: "the clone failed",
-    Ending.SETUP_FAILED: "the set-up failed",
-    Ending.PUSH_FAILED: "the push or the pull request failed",
+    AttemptEnding.PULL_REQUEST: "its work is in the pull request",
+    AttemptEnding.NO_CHANGE: "the agent changed nothing",
+    AttemptEnding.TESTS_FAILED: "the tests failed",
+    AttemptEnding.REFUSED: "the changes could not be published as they were",
+    AttemptEnding.CRASHED: "the agent crashed",
+    AttemptEnding.SILENT: "the agent was silent for too long",
+    AttemptEnding.LIMIT: "stopped at a limit",
+    AttemptEnding.VANISHED: "its runner stopped answering",
+    AttemptEnding.WORKFLOW_FILES: "it changed workflow files",
+    AttemptEnding.FOREIGN_COMMITS: "other commits could not be merged",
+    AttemptEnding.STOPPED: "the agent was stopped",
+    AttemptEnding.ASKED: "the agent asked a question",
+    AttemptEnding.BLOCKED: "the issue was blocked",
+    AttemptEnding.AGENT_FAILED: "the agent failed even on a trivial task",
+    AttemptEnding.BASE_FAILED: "the tests fail on the base branch too",
+    AttemptEnding.SIGN_IN: "the agent was not signed in",
+    AttemptEnding.QUOTA: "the agent's quota was used up",
+    AttemptEnding.SIGNING: "the commit could not be signed",
+    AttemptEnding.NO_PROGRAM: "a program was missing",
+    AttemptEnding.CLONE_FAILED: "the clone failed",
+    AttemptEnding.SETUP_FAILED: "the set-up failed",
+    AttemptEnding.PUSH_FAILED: "the push or the pull request failed",
 }
 _USED_UP = ("attempts", "turns", "minutes", "dollars")
 _NAMES = [name.replace("_", "-") for name in get_args(runs.LimitName)]

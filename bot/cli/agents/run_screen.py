@@ -15,7 +15,7 @@ from rich.table import Table
 from bot.cli.output.formatting import one_line, plain, visible, wants_json
 from bot.cli.output.markdown import on_terminal
 from bot.cli.output.styled import cell, console
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.runner.attempt import Attempt
 from bot.runner.parts import Event
 from bot.runner.slots import Runner
@@ -27,9 +27,14 @@ _MARGIN = 4
 """Room for the ``^C`` that a terminal prints. If that wraps, rich erases one line too few."""
 _HEAD = ("slot", "item", "attempt", "state", "time", "cost")
 _SEE_LOG = (
-    *(Ending.NO_CHANGE, Ending.TESTS_FAILED, Ending.CRASHED, Ending.SILENT),
-    *(Ending.SIGN_IN, Ending.QUOTA, Ending.SETUP_FAILED),
-    *(Ending.AGENT_FAILED, Ending.BASE_FAILED),
+    *(
+        AttemptEnding.NO_CHANGE,
+        AttemptEnding.TESTS_FAILED,
+        AttemptEnding.CRASHED,
+        AttemptEnding.SILENT,
+    ),
+    *(AttemptEnding.SIGN_IN, AttemptEnding.QUOTA, AttemptEnding.SETUP_FAILED),
+    *(AttemptEnding.AGENT_FAILED, AttemptEnding.BASE_FAILED),
 )
 
 

@@ -12,7 +12,7 @@ from bot.cli.output.markdown import show_table
 from bot.features.claims.teams.model import ProfileChange, RosterRow
 from bot.features.claims.teams.operations import LIST, RESET, SET
 from bot.messaging.jsonrpc import Nothing
-from bot.record.policy import TOP_LEVEL, Profile
+from bot.record.policy import MAX_SKILL_LEVEL, Profile
 
 NOBODY = (
     "There are no agents or people to give work to.\n"
@@ -58,5 +58,7 @@ def list_command(_: Nothing, roster: list[RosterRow]) -> None:
 
 
 def skill_words(skills: Mapping[str, int]) -> str:
-    words = (name if level == TOP_LEVEL else f"{name}={level}" for name, level in skills.items())
+    words = (
+        name if level == MAX_SKILL_LEVEL else f"{name}={level}" for name, level in skills.items()
+    )
     return ", ".join(words) or "none"

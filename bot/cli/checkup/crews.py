@@ -104,7 +104,7 @@ def _key(model: Model) -> Finding:
 def _budget(crew_settings: CrewSettings, state: State, now: Instant) -> Finding:
     """From the use of today (UTC) that is in the log."""
     spent = get_model_usage_today(state, now)
-    left = crew_settings.day.less(spent)
+    left = crew_settings.day.subtract(spent)
     money = (
         "" if crew_settings.day.micros == UNBOUNDED else f", {left.micros / 1_000_000:.2f} dollars"
     )

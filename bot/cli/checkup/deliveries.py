@@ -15,7 +15,7 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.recovery import recorded_at
 from bot.orchestrator.say.log_text import when
 from bot.record import codec
-from bot.record.payload import DeliveryMissed, cause_of
+from bot.record.payload import DeliveryMissed, make_webhook_cause
 from bot.state.deliveries import get_redelivery_window
 from bot.state.model import State
 from bot.vocabulary import Index, Instant
@@ -56,7 +56,7 @@ def listed(ask: Ask, app: int, history: Reading, state: State) -> Iterator[Findi
         cause: one
         for one in sent.values()
         if one.delivery not in ignored and handles(one.event, one.action)
-        if not _arrived(cause := cause_of(app, one.delivery), history)
+        if not _arrived(cause := make_webhook_cause(app, one.delivery), history)
     }
     if not sent:
         yield skip(
@@ -82,7 +82,9 @@ def _absent(new: Mapping[str, Attempt], now: Instant) -> Iterator[Finding]:
 
 
 def _arrived(cause: str, history: Reading) -> bool:
-    return any(one.entry.kind != codec.kind_of(DeliveryMissed) for one in history.by_key(cause))
+    return any(
+        one.entry.kind != codec.get_kind_name(DeliveryMissed) for one in history.by_key(cause)
+    )
 
 
 def _named(missing: Sequence[tuple[Instant, str, str]]) -> str:

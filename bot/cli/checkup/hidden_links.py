@@ -6,14 +6,16 @@ from itertools import permutations
 
 from bot.features.readers.short_names import find_short_named
 from bot.record.policy import Policy
-from bot.record.text import Words
+from bot.record.text import TextLookup
 from bot.state.fold.away import apply_policy
 from bot.state.model import Repository, State
 from bot.state.visibility import is_in_trust_group, may_readers_know_if_reachable
 from bot.vocabulary import ItemState, Relation, RepoId, UserId, Visibility
 
 
-def list_privacy_warnings(state: State, words: Words, policy: Policy | None = None) -> list[str]:
+def list_privacy_warnings(
+    state: State, words: TextLookup, policy: Policy | None = None
+) -> list[str]:
     """List the warnings for the terminal, each with its remedy. ``policy`` replaces the one in force."""
     if policy is not None:
         state = state.create_branch()
@@ -21,7 +23,7 @@ def list_privacy_warnings(state: State, words: Words, policy: Policy | None = No
     return [*_describe_hidden_links(state, words), *_describe_public_trust(state)]
 
 
-def _describe_hidden_links(state: State, words: Words) -> Iterator[str]:
+def _describe_hidden_links(state: State, words: TextLookup) -> Iterator[str]:
     """Describe the hidden pairs. Those with the same remedy share a line."""
     # The log does not say which owners are organizations, but those never write an issue.
     people = {item.author.id for item in state.items.values()}
@@ -34,7 +36,7 @@ def _describe_hidden_links(state: State, words: Words) -> Iterator[str]:
         yield f"links between {', between '.join(sorted(names))} are hidden on GitHub{remedy}"
 
 
-def _find_references(state: State, words: Words) -> Iterator[tuple[RepoId, RepoId]]:
+def _find_references(state: State, words: TextLookup) -> Iterator[tuple[RepoId, RepoId]]:
     """Find which repository would be named in which, if nothing were hidden."""
     public = {repo for repo, home in state.repositories.items() if _is_public(home)}
     if len(public) == len(state.repositories):

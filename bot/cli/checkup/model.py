@@ -10,7 +10,7 @@ from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
 from bot.features.drafts.texts import why_failed
-from bot.record.draft import CrewFault, Purpose
+from bot.record.draft import CrewFault, DraftPurpose
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import (
     DraftId,
@@ -25,7 +25,7 @@ from bot.vocabulary import (
 
 _RIGHT = Pair(FactId("T2"), FactId("W1"))
 _QUESTION = Brief(
-    purpose=Purpose.LINK_THEORY,
+    purpose=DraftPurpose.LINK_THEORY,
     target=IssueId(RepoId(1), 1),
     ref="shop#1",
     title="Roadmap",

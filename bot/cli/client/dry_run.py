@@ -23,7 +23,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.survey import news, survey
 from bot.record.action import (
     ActionId,
-    action_id,
+    make_action_id,
 )
 from bot.record.inbound import Inbound, InstallationChanged
 from bot.record.observed import AppSeen
@@ -161,4 +161,4 @@ def says(decided: Decided, audience: Audience) -> Iterator[tuple[ActionId, str]]
         )
         text = row_of(action).shown(action, here)
         if text is not None:
-            yield action_id(decided.cause, place), text
+            yield make_action_id(decided.cause, place), text

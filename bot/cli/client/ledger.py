@@ -103,7 +103,7 @@ def pbft_member(environment: Mapping[str, str]) -> str | None:
 
 def is_scanned(environment: Mapping[str, str]) -> bool:
     """Whether a scan filled the data folder, and no server has gone on with it."""
-    return (app := _last_app(environment)) is not None and app.scans
+    return (app := _last_app(environment)) is not None and app.is_scanning
 
 
 def is_served_as_user(environment: Mapping[str, str]) -> bool:

@@ -31,7 +31,7 @@ from bot.config.settings import read_settings
 from bot.config.user_token import SIGN_IN
 from bot.errors import Misconfigured, UserMistake
 from bot.orchestrator.inputs import name_lookup
-from bot.record.policy import Selection, selects
+from bot.record.policy import RepositorySelection, is_selected
 from bot.system.terminal import has_terminal, program_name, this_program
 from bot.vocabulary import IssueRef
 
@@ -73,7 +73,7 @@ def set_up(terminal: Terminal, options: Options) -> Outcome:
     login = _login(reader, options)
 
     def wanted(repository: Found) -> bool:
-        return not repository.read_only and selects(selection, repository.candidate)
+        return not repository.read_only and is_selected(selection, repository.candidate)
 
     with reader.folder() as folder:
         session = _of_owners(options, reader, login, lambda some: reader.scan(folder, some, wanted))
@@ -109,9 +109,9 @@ def set_up(terminal: Terminal, options: Options) -> Outcome:
     return Outcome(answers, file, warnings, result)
 
 
-def _read_selection(options: Options) -> Selection:
+def _read_selection(options: Options) -> RepositorySelection:
     """Raises Misconfigured."""
-    return Selection(
+    return RepositorySelection(
         tuple(map(pattern_of, options.name)),
         tuple(map(topic_of, options.topic)),
         tuple(map(pattern_of, options.exclude)),

@@ -16,7 +16,7 @@ from bot.config.saved import renewed_text
 from bot.config.settings import Settings
 from bot.config.variables import GITHUB_API
 from bot.errors import Misconfigured
-from bot.record.policy import Policy, Selection
+from bot.record.policy import Policy, RepositorySelection
 from bot.system.files import remove_file, replace_file
 from bot.system.private_files import write_private
 from bot.vocabulary import IssueRef
@@ -70,7 +70,7 @@ class Answers:
     """What the user chose."""
 
     owners: tuple[str, ...]
-    selection: Selection
+    selection: RepositorySelection
     masters: tuple[IssueRef, ...] = ()
     adopted: bool = False
     organizations: tuple[str, ...] = ()
@@ -101,7 +101,7 @@ class Answers:
         return policy_in(parse_document(self.text(), NAME))
 
 
-def _selection(selection: Selection) -> Iterator[str]:
+def _selection(selection: RepositorySelection) -> Iterator[str]:
     lists = (
         ("names", selection.names, "api-*"),
         ("topics", selection.topics, "backend"),

@@ -35,7 +35,14 @@ from bot.record.inbound import (
 )
 from bot.record.link import Link
 from bot.record.payload import FilesRead
-from bot.record.policy import OWNERS_HOME, PATHS, ConfigFile, FileKind, FilePlace, Levels
+from bot.record.policy import (
+    CONFIG_FILE_PATHS,
+    OWNER_CONFIG_REPOSITORY,
+    ConfigFile,
+    FileKind,
+    FilePlace,
+    Levels,
+)
 from bot.record.text import SALT_BYTES, Place
 from bot.state.repo_settings import resolve_settings
 from bot.vocabulary import (
@@ -94,14 +101,14 @@ class ThreadReader:
         if level is not None:
             own = replace(own, settings=replace(own.settings, checks=Levels(level)))
         files = [(FilePlace(home.id, FileKind.REPOSITORY), own)]
-        shared = self.repository(RepoName(home.name.owner, OWNERS_HOME))
+        shared = self.repository(RepoName(home.name.owner, OWNER_CONFIG_REPOSITORY))
         if shared is not None:
             files.append((FilePlace(shared.id, FileKind.OWNER), self._file(shared, FileKind.OWNER)))
         self.rehearsal.record("files", FilesRead(tuple(files)))
         return [place.path for place, file in files if file.wrong]
 
     def _file(self, home: RepositorySnapshot, kind: FileKind) -> ConfigFile:
-        call = contents_call(_installation(home), home.name, PATHS[kind])
+        call = contents_call(_installation(home), home.name, CONFIG_FILE_PATHS[kind])
         data = read_contents(self._ask(call))
         return ConfigFile() if data is None else config_file(data, kind, home.name, None)
 

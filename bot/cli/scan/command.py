@@ -32,7 +32,7 @@ from bot.config.values import whole_number
 from bot.config.variables import DATA_DIR, data_dir, texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator.say.audience import Audience
-from bot.record.policy import Policy, selects
+from bot.record.policy import Policy, is_selected
 from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
@@ -93,7 +93,7 @@ def _is_selected(policy: Policy | None, repository: Found) -> bool:
         return True
     owners = {owner.casefold() for owner in policy.owners}
     is_other = bool(owners) and repository.snapshot.name.owner.casefold() not in owners
-    return is_other or selects(policy.selection, repository.candidate)
+    return is_other or is_selected(policy.selection, repository.candidate)
 
 
 def _worth_showing(session: Session) -> bool:

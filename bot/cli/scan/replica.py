@@ -33,7 +33,7 @@ from bot.orchestrator.runtime.recovery import recover, refuse_newer, snapshot_of
 from bot.orchestrator.shell import Shell
 from bot.orchestrator.sync.erase_worker import EraseWorker
 from bot.record import codec
-from bot.record.observed import SCANNER, AppSeen
+from bot.record.observed import SCANNER_USER_ID, AppSeen
 from bot.record.payload import Payload, Received, Unparked
 from bot.replica import ONCE_KINDS
 from bot.state.fold.evolve import FOLD_VERSION
@@ -112,7 +112,9 @@ async def scanning(
         refuse_newer(ledger.newest_fold(), ledger.newest("decided"))
         with resting_collector():
             state = recover(ledger)
-        if ledger.meta("group") is not None or (state.app is not None and not state.app.scans):
+        if ledger.meta("group") is not None or (
+            state.app is not None and not state.app.is_scanning
+        ):
             raise _of_an_app(folder)
         if state.app is not None and state.app.host != host:
             raise Misconfigured(
@@ -126,7 +128,7 @@ async def scanning(
         context: Context = Context(ports, Pacer(UNPACED), "", LIMITS)
         context.resume(state, waiting_inbounds(ledger, state))
         around = GatherDependencies(
-            lambda: context.state, salt, host, AppSeen("ecos", SCANNER, host)
+            lambda: context.state, salt, host, AppSeen("ecos", SCANNER_USER_ID, host)
         )
         deciding = _Deciding(context, around)
         shell = Shell(context, deciding, logs=False)
@@ -150,7 +152,7 @@ def _opened(folder: Path) -> Ledger:
         names = (ignored.name, f"{ledger_in(folder).name}*", "replica.id", settings_in(folder).name)
         own = "".join(f"/{name}\n" for name in names)  # other files stay visible
         write_private(ignored, own if any(folder.iterdir()) else "*\n")
-    return Ledger(ledger_in(folder), ONCE_KINDS, erases=codec.erased_by)
+    return Ledger(ledger_in(folder), ONCE_KINDS, erases=codec.list_erased_texts)
 
 
 def _of_an_app(folder: Path) -> Misconfigured:

@@ -13,7 +13,7 @@ from bot.github import reader
 from bot.github.objects import Owner, Repository, instant, parse
 from bot.github.port import Answer, Call
 from bot.github.user_token import is_read_only
-from bot.record.policy import Candidate
+from bot.record.policy import RepositoryCandidate
 from bot.record.snapshots import RepositorySnapshot
 from bot.vocabulary import FOREVER, InstallationId, Instant, RepoName
 
@@ -45,7 +45,7 @@ class Found:
     host: str
     pushed_at: Instant
     unused: bool
-    candidate: Candidate
+    candidate: RepositoryCandidate
     read_only: bool
     is_personal: bool
     """Whether its owner is a person, not an organization."""

@@ -34,7 +34,7 @@ from bot.record.inbound import (
     RepositorySnapshot,
 )
 from bot.record.payload import FilesRead, ParkedChoice, Received, Unparked
-from bot.record.policy import OWNERS_HOME, FileKind, FilePlace
+from bot.record.policy import OWNER_CONFIG_REPOSITORY, FileKind, FilePlace
 from bot.state.deliveries import MAX_WEBHOOK_DELAY
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.imports import SCANS, Scan, make_scan_installation_id
@@ -181,7 +181,7 @@ class Scanner:
         if scan is not None and self._scanned[repo].pushed_at < scan.complete:
             return
         name = work.home.snapshot.name
-        shared = (FileKind.OWNER,) if name.name.casefold() == OWNERS_HOME else ()
+        shared = (FileKind.OWNER,) if name.name.casefold() == OWNER_CONFIG_REPOSITORY else ()
         for kind in (*shared, FileKind.REPOSITORY):
             place = FilePlace(repo, kind)
             try:
@@ -274,7 +274,7 @@ class Scanner:
     async def _list(self, importer: Importer) -> None:
         await importer.list_items()
         work = importer.work
-        shared = work.home.snapshot.name.name.casefold() == OWNERS_HOME
+        shared = work.home.snapshot.name.name.casefold() == OWNER_CONFIG_REPOSITORY
         if shared or any(one.repo == work.repo for one in self.state.items):
             await self.read_files(work.repo)
 

@@ -16,7 +16,7 @@ from bot.log.admission import admit, term_of
 from bot.log.history import History
 from bot.log.outcome import NoLeader, Stopped
 from bot.log.port import Electorate, Fence, Guarantees, Receipt, Role, Status
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.system.tasks import cancel
 from bot.vocabulary import Index, Instant, ReplicaId
 
@@ -81,7 +81,7 @@ class Etcd:
             return ()
         return await self._sender.append(Batch.of(batch, self._now()), term_of(batch))
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
 
     async def barrier(self) -> Index:

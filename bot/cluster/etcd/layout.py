@@ -24,7 +24,7 @@ import msgspec
 from bot.cluster import frame
 from bot.errors import BrokenInvariant
 from bot.log.history import NO_TERM, START
-from bot.record.codec import erased_by
+from bot.record.codec import list_erased_texts
 from bot.record.entry import Entry, Proposal
 from bot.record.text import Text
 from bot.vocabulary import Index, Instant, Term, TextId
@@ -60,7 +60,9 @@ class Row(msgspec.Struct, array_like=True, frozen=True):
 
     @property
     def erases(self) -> tuple[TextId, ...]:
-        return erased_by(Entry(START, NO_TERM, self.kind, self.key, self.payload, self.stamped_at))
+        return list_erased_texts(
+            Entry(START, NO_TERM, self.kind, self.key, self.payload, self.stamped_at)
+        )
 
 
 class Position(msgspec.Struct, array_like=True, frozen=True):

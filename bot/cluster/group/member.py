@@ -18,7 +18,7 @@ from bot.errors import Misconfigured, NewerLedger, Outage
 from bot.log.port import Engine, Fence
 from bot.messaging.peers import Peers, Removed
 from bot.record import codec
-from bot.record.group import GroupChanged, Version
+from bot.record.group import GroupChanged, ReleaseVersion
 from bot.record.payload import Payload
 from bot.replica import Replica
 from bot.state.model import State
@@ -43,7 +43,7 @@ class Member:
         engine: Engine,
         peers: Peers,
         roster: Roster,
-        version: Version,
+        version: ReleaseVersion,
         digest: Digest = in_thread,
     ) -> None:
         self.engine = engine
@@ -206,16 +206,16 @@ class Member:
             (one.serial, one.replica)
             for one in (self.peers.me, *self.peers.connected)
             if one.serial in serials and roster.replicas.get(one.serial) != one.replica
-            if one.replica in up and up[one.replica].version.covers(roster.version)
+            if one.replica in up and up[one.replica].version.can_read(roster.version)
         )
 
-    def _next_version(self) -> Version | None:
+    def _next_version(self) -> ReleaseVersion | None:
         """Not while a removed member is needed: it would stop if it is old."""
         members, up, agreed = self.roster.joined, self.reports.current, self.roster.version
         if not members.keys() <= up.keys() or any(map(self.needs, self.roster.revoked)):
             return None
         common = oldest([up[one].version for one in members])
-        return common if common and common != agreed and common.covers(agreed) else None
+        return common if common and common != agreed and common.can_read(agreed) else None
 
     async def _reach(self, index: Index) -> None:
         await self._until(lambda: self._state.applied >= index)
@@ -226,6 +226,6 @@ class Member:
             await self._moved.wait()
 
 
-def refuse_older(own: Version, roster: Roster) -> None:
-    if not own.covers(roster.version):
+def refuse_older(own: ReleaseVersion, roster: Roster) -> None:
+    if not own.can_read(roster.version):
         raise NewerLedger("the log of this group is", f"{roster.version}; this one has {own}")

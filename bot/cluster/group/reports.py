@@ -7,7 +7,7 @@ from bot.config.settings import Settings
 from bot.frozen import dataclass
 from bot.messaging.peers import Identity, Peers
 from bot.record import codec
-from bot.record.group import Version
+from bot.record.group import ReleaseVersion
 from bot.vocabulary import Index, ReplicaId
 
 TOPIC = "report"
@@ -38,7 +38,7 @@ class Report:
     """
 
     release: str
-    version: Version
+    version: ReleaseVersion
     applied: Index
     starting: bool
     able: bool

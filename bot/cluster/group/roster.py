@@ -2,7 +2,7 @@
 
 from bot.log.history import Reading
 from bot.record import codec
-from bot.record.group import GroupChanged, Seat, Version
+from bot.record.group import GroupChanged, ReleaseVersion, Seat
 from bot.vocabulary import ReplicaId
 
 KEY = "group"
@@ -17,7 +17,7 @@ class Roster:
         self.seats: dict[str, Seat] = {}
         self.replicas: dict[str, ReplicaId] = {}
         self.revoked: dict[str, Seat] = {}
-        self.version: Version | None = None
+        self.version: ReleaseVersion | None = None
         for one in history.by_key(KEY):
             change = codec.decode(one.entry)
             if isinstance(change, GroupChanged):
@@ -35,7 +35,7 @@ class Roster:
         if any(one.serial in self.replicas for one in left.values()):
             self.revoked |= {one.serial: one for one in self.seats.values() if one.name not in left}
             self.seats = left
-        if change.agreed and change.agreed.covers(self.version):
+        if change.agreed and change.agreed.can_read(self.version):
             self.version = change.agreed
 
     @property

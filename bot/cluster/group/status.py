@@ -152,7 +152,7 @@ def _row(member: Member, seat: Seat, problems: Mapping[str, str]) -> Row:
     same_app = theirs.secrets == own.secrets or bool(theirs.secrets & own.secrets)
     notes = {
         f"its ECOS_APP_ID or ECOS_WEBHOOK_SECRET differs from that of {me.name}": not same_app,
-        "its ecos is too old for this group": not report.version.covers(agreed),
+        "its ecos is too old for this group": not report.version.can_read(agreed),
         f"its state differs from that of {me.name}": same is False,
         "has a new disk, and cannot vote before a leader admits it": not (votes or member.leader),
         "waits for a leader": not (joined or member.leader),

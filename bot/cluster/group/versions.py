@@ -9,21 +9,21 @@ from bot.log.outcome import NotCommitted
 from bot.log.port import Fence, Log, Receipt
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import upcasters
-from bot.record.entry import Committed, Proposal
-from bot.record.group import Version
+from bot.record.entry import CommittedEntry, Proposal
+from bot.record.group import ReleaseVersion
 from bot.record.kind import ALL_KINDS
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import Index
 
 
-def own_version() -> Version:
-    kinds = tuple((kind, upcasters.current(kind)) for kind in sorted(ALL_KINDS.rows))
-    return Version(FOLD_VERSION, RULES_VERSION, kinds)
+def own_version() -> ReleaseVersion:
+    kinds = tuple((kind, upcasters.get_current_version(kind)) for kind in sorted(ALL_KINDS.rows))
+    return ReleaseVersion(FOLD_VERSION, RULES_VERSION, kinds)
 
 
-def oldest(versions: Collection[Version]) -> Version | None:
+def oldest(versions: Collection[ReleaseVersion]) -> ReleaseVersion | None:
     """The one that all support."""
-    return next((one for one in versions if all(other.covers(one) for other in versions)), None)
+    return next((one for one in versions if all(other.can_read(one) for other in versions)), None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,7 +32,7 @@ class AgreedLog:
 
     log: Log
     roster: Roster
-    own: Version
+    own: ReleaseVersion
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         agreed = self.roster.version
@@ -45,7 +45,7 @@ class AgreedLog:
                     raise NotCommitted(f"{kind} needs the newer ecos on all members")
         return await self.log.append(batch)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self.log.tail(after)
 
     async def confirm(self, fence: Fence) -> None:
@@ -54,7 +54,7 @@ class AgreedLog:
 
 def kinds_in(proposal: Proposal) -> Iterator[tuple[str, int]]:
     """Its own kind and those of its parts, each with its version."""
-    yield proposal.kind, upcasters.current(proposal.kind)
+    yield proposal.kind, upcasters.get_current_version(proposal.kind)
     values = [json.loads(proposal.payload)]
     for value in values:
         if isinstance(value, dict):

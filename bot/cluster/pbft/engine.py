@@ -10,7 +10,7 @@ from bot.log.history import History
 from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.log.port import Fence, Guarantees, Receipt, Role, Status
 from bot.messaging.peers import Peers
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant
 
 __all__ = ["Check", "Pace", "Pbft"]
@@ -75,7 +75,7 @@ class Pbft:
             return ()
         return await self._runner.ask(batch, no_deadline=term_of(batch) is not None)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
 
     async def barrier(self) -> Index:

@@ -21,7 +21,7 @@ from bot.record.entry import Proposal
 from bot.record.payload import Received
 from bot.vocabulary import Index, Instant, Term
 
-_RECEIVED = codec.kind_of(Received)
+_RECEIVED = codec.get_kind_name(Received)
 _Stored = tuple[int, int, Batch]
 """The entries of a batch are after the first index, up to the second. The batch has no attachments."""
 Placed = dict[Digest, tuple[Receipt, ...] | None]

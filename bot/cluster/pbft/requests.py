@@ -9,7 +9,7 @@ from bot.consensus.pbft.messages import Malformed, Request, decode, encode, hash
 from bot.consensus.quorum import NodeId
 from bot.errors import BrokenInvariant
 from bot.record.entry import Proposal
-from bot.record.text import Text, salted
+from bot.record.text import Text, make_salted_text
 from bot.vocabulary import ReplicaId, Term
 
 _Body = list[tuple[str, str, bytes, int | None, int]]
@@ -51,4 +51,6 @@ def is_sound(text: Text) -> bool:
     """Whether its id is its digest, and the ledger can store its place."""
     at = text.place
     numbers = () if at is None else (at.repo, at.number, at.comment)
-    return text == salted(text.content, text.salt, at) and all(one < 2**63 for one in numbers)
+    return text == make_salted_text(text.content, text.salt, at) and all(
+        one < 2**63 for one in numbers
+    )

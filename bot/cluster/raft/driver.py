@@ -18,7 +18,7 @@ from bot.frozen import dataclass, field
 from bot.log.admission import term_of
 from bot.log.outcome import NoLeader, OutcomeUnknown, Refused
 from bot.log.port import Receipt
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, Term
 
 Ticket = int
@@ -56,7 +56,7 @@ class Settled:
     """To do after the write: send ``late``, pass ``run`` to those who follow the log, and deliver ``answers``."""
 
     late: tuple[Peer, ...]
-    run: tuple[Committed, ...]
+    run: tuple[CommittedEntry, ...]
     answers: tuple[Answer, ...]
 
 
@@ -193,7 +193,7 @@ class Driver:
         self._doing = ready = self.node.ready()
         return Turn(ready.early, ready.persist)
 
-    def written(self, committed: tuple[Committed, ...]) -> Settled:
+    def written(self, committed: tuple[CommittedEntry, ...]) -> Settled:
         """The write of the last turn is on disk, and committed ``committed``."""
         ready, self._doing = self._doing, None
         assert ready is not None

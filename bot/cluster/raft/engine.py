@@ -14,7 +14,7 @@ from bot.log.history import History
 from bot.log.outcome import NotCommitted, OutcomeUnknown, Overloaded, Stopped
 from bot.log.port import Electorate, Fence, Guarantees, Receipt, Role, Status
 from bot.messaging.peers import Peers
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, ReplicaId
 
 __all__ = ["Membership", "Pace", "Raft"]
@@ -97,7 +97,7 @@ class Raft:
         answer = await self._runner.answer(self._driver.append(batch, self._now()))
         return answer.receipts
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._tail.follow(after)
 
     async def barrier(self) -> Index:

@@ -34,7 +34,7 @@ from bot.log.history import START, History, Slot, Vote
 from bot.log.history import Change as Write
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.record.payload import MembershipChanged
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
@@ -147,7 +147,7 @@ class Journal:
             at = found[-1].index
         return tuple(found)
 
-    def write(self, wanted: Persist) -> tuple[Committed, ...]:
+    def write(self, wanted: Persist) -> tuple[CommittedEntry, ...]:
         """Make ``wanted`` durable in one atomic step; returns what it committed. Raises as ``History.write``."""
         committed = self._history.write(self.change(wanted))
         self.wrote(wanted)

@@ -19,7 +19,7 @@ from bot.log.history import History
 from bot.log.outcome import OutcomeUnknown
 from bot.log.port import Fence
 from bot.messaging.peers import Identity, Peers
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.vocabulary import Instant, ReplicaId
 
 ROUNDS = 8
@@ -114,7 +114,7 @@ class Runner(Turns):
         if (turn := self.driver.turn()) is None:
             return False
         self._send(turn.early)
-        committed: tuple[Committed, ...] = ()
+        committed: tuple[CommittedEntry, ...] = ()
         if turn.write:
             if self._journal.needs_checkpoint(self.driver.applied, self._pace.checkpoint):
                 self._journal.checkpoint(self.driver.node.snapshot(b""))

@@ -19,7 +19,7 @@ from bot.github.reconcile import Attempt
 from bot.log.outcome import OutcomeUnknown, Overloaded
 from bot.log.port import Log
 from bot.record.entry import Proposal
-from bot.record.payload import cause_of
+from bot.record.payload import make_webhook_cause
 from bot.replica import Replica
 from bot.vocabulary import Instant
 from bot.webhooks.endpoint import WebhookEndpoint
@@ -98,7 +98,7 @@ class Sweeper:
 
     async def _tried(self, attempt: Attempt, tries: int) -> bool:
         """False if there is nothing to do: it is in the log, ecos ignores it, or ``CatchUp`` gets it."""
-        cause = cause_of(self._replica.app_id, attempt.delivery)
+        cause = make_webhook_cause(self._replica.app_id, attempt.delivery)
         if self._replica.accounted_for(cause) or cause in self._replica.state.missed:
             return False
         if tries:

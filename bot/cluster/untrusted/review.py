@@ -82,7 +82,7 @@ class Review:
 
     def _note(self, origin: NodeId, proposal: Proposal, refusal: str | None) -> None:
         """An outage says something about this replica, and nothing about the origin."""
-        kind = proposal.kind.replace(codec.kind_of(Parked), codec.kind_of(Decided))
+        kind = proposal.kind.replace(codec.get_kind_name(Parked), codec.get_kind_name(Decided))
         if refusal is None:
             self._troubles.pop(kind, None)
             return

@@ -37,7 +37,7 @@ from bot.log.history import History
 from bot.log.outcome import Refused
 from bot.log.port import Fence, Log, Receipt
 from bot.record import codec
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.record.payload import Decided, Parked, Payload
 from bot.record.plain import to_plain
 from bot.replica import Duty, Replica
@@ -55,11 +55,14 @@ class _DecisionsOnly:
     log: Log
 
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
-        if any(one.kind not in (codec.kind_of(Decided), codec.kind_of(Parked)) for one in batch):
+        if any(
+            one.kind not in (codec.get_kind_name(Decided), codec.get_kind_name(Parked))
+            for one in batch
+        ):
             raise Refused("a replica of a PBFT group takes no commands: run this at the executor")
         return await self.log.append(batch)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self.log.tail(after)
 
     async def confirm(self, fence: Fence) -> None:

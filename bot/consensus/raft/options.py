@@ -3,7 +3,7 @@
 from dataclasses import dataclass
 
 from bot.consensus.raft.progress import Window
-from bot.record.entry import BATCH_LIMIT
+from bot.record.entry import MAX_BATCH_BYTES
 
 
 @dataclass(frozen=True, slots=True)
@@ -18,11 +18,11 @@ class Options:
 
     election_ticks: int = 10
     heartbeat_ticks: int = 1
-    entry_size: int = BATCH_LIMIT
-    message_size: int = BATCH_LIMIT
-    apply_size: int = BATCH_LIMIT
-    uncommitted_size: int = 64 * BATCH_LIMIT
-    window: Window = Window(256, 8 * BATCH_LIMIT)
+    entry_size: int = MAX_BATCH_BYTES
+    message_size: int = MAX_BATCH_BYTES
+    apply_size: int = MAX_BATCH_BYTES
+    uncommitted_size: int = 64 * MAX_BATCH_BYTES
+    window: Window = Window(256, 8 * MAX_BATCH_BYTES)
     lease_reads: bool = False
     pre_vote: bool = True
     check_quorum: bool = True

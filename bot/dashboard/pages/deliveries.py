@@ -19,7 +19,7 @@ from bot.orchestrator.why.sentences import Sentences
 from bot.orchestrator.why.story import Story
 from bot.record import codec
 from bot.record.entry import Entry
-from bot.record.payload import Received, cause_of
+from bot.record.payload import Received, make_webhook_cause
 from bot.record.snapshots import RepositorySnapshot
 from bot.vocabulary import DeliveryId, Index, RepoId
 
@@ -73,7 +73,7 @@ def _listed(viewer: Viewer, request: Request) -> Data:
     while index > end and len(found) < ROWS:
         index -= 1
         one = parts.ledger.entry(Index(index))
-        if one is not None and one.first and one.entry.kind == codec.kind_of(Received):
+        if one is not None and one.first and one.entry.kind == codec.get_kind_name(Received):
             found.append(one)
     writing = {one.cause for one in state.outbox.values() if one.settle_at is None}
 
@@ -82,7 +82,11 @@ def _listed(viewer: Viewer, request: Request) -> Data:
         status = "writing" if entry.key in writing else "handled"
         if isinstance(payload := codec.decode(entry), Received):
             shown = detailed and _within(payload, viewer.sees)
-            what = say.received(payload.inbound) if shown else codec.kind_of(type(payload.inbound))
+            what = (
+                say.received(payload.inbound)
+                if shown
+                else codec.get_kind_name(type(payload.inbound))
+            )
         if (waiting := state.waiting.get(entry.key)) is not None:
             status = "waiting" if waiting.parked is None else "parked"
         return {
@@ -103,7 +107,9 @@ def _listed(viewer: Viewer, request: Request) -> Data:
 
 def _cause(words: str, parts: Parts) -> str:
     """``words``: a cause, or the GUID of a delivery."""
-    return words if ":" in words else cause_of(parts.calls.replica.app_id, DeliveryId(words))
+    return (
+        words if ":" in words else make_webhook_cause(parts.calls.replica.app_id, DeliveryId(words))
+    )
 
 
 def _traced(viewer: Viewer, request: Request) -> Data:

@@ -20,7 +20,7 @@ from bot.features.drafts.split import comment
 from bot.features.drafts.split.inheritance import inherit_needs
 from bot.features.drafts.table import OPEN
 from bot.features.drafts.texts import can_be_approved
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.vocabulary import DraftId
 
 _LAYOUT = re.compile(r"</?(?:details|summary|sub|b)>|<!-- -->")
@@ -41,7 +41,7 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
     )
     item = viewer.item(draft.item)
     text = audience.words(draft.body) if shown else None
-    is_split = draft.purpose is Purpose.SPLIT
+    is_split = draft.purpose is DraftPurpose.SPLIT
     return {
         "draft": name,
         "item": item,
@@ -57,9 +57,9 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
     }
 
 
-def _shown(text: str, purpose: Purpose, pages: str) -> Data:
+def _shown(text: str, purpose: DraftPurpose, pages: str) -> Data:
     """Of a split: what made it, the issues as the approval reads them, and what gets no issue."""
-    if purpose is not Purpose.SPLIT:
+    if purpose is not DraftPurpose.SPLIT:
         return {
             "html": as_html(text, pages),
             "issues": [],

@@ -16,7 +16,7 @@ from bot.features.claims.runs.service.issue_text import digest_text, is_vouched
 from bot.features.claims.runs.service.requesting import is_plan
 from bot.github.own.attribution import ANOTHER, SLUG
 from bot.github.own.seal import seal_in
-from bot.record.observed import STAND_IN
+from bot.record.observed import STAND_IN_USER_ID
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import ClaimStage, find_closing_pull
@@ -99,7 +99,7 @@ def _name_author(author: Actor) -> str | None:
     """Name the author. With a personal token ecos has no account, and anybody can pose as another ecos."""
     if author.id == ANOTHER["id"]:
         return None
-    return SLUG if author.id == STAND_IN else author.login
+    return SLUG if author.id == STAND_IN_USER_ID else author.login
 
 
 async def _needs_approval(viewer: Viewer, item: IssueId, parts: Parts) -> bool:

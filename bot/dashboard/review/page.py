@@ -54,7 +54,7 @@ async def _prepare_row(row: Data, pull: IssueId, viewer: Viewer) -> None:
     """Add what the viewer may do, and the fields that stay empty if GitHub does not answer."""
     state = viewer.audience.state
     home = state.repositories[pull.repo]
-    is_scan = state.app is not None and state.app.scans  # Its pages ask GitHub nothing.
+    is_scan = state.app is not None and state.app.is_scanning  # Its pages ask GitHub nothing.
     is_served = home.installation is not None and not is_scan
     # A dashboard that shows every repository to everybody still shows no private code.
     is_public = home.snapshot.visibility is Visibility.PUBLIC

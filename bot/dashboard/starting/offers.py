@@ -9,7 +9,7 @@ from bot.features.claims.runs.service.requesting import is_plan, list_issues_to_
 from bot.features.drafts.table import OPEN, find_progress, open_at
 from bot.messaging.access import Access
 from bot.messaging.tokens import OPERATOR
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.state.feature_tables.run_requests import is_run_requested
 from bot.vocabulary import IssueId, Permission, RepoId
@@ -55,7 +55,7 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
     """
     state = viewer.audience.state
     may_act = is_workable(item, state) and await viewer.may(Permission.TRIAGE, item.repo)
-    splits = [*open_at(item, state, Purpose.SPLIT)]
+    splits = [*open_at(item, state, DraftPurpose.SPLIT)]
     shown = [row["draft"] for row in drafts(item, viewer) if row["draft"] in splits]
     unwritten = [OPEN.of(state)[name] for name in splits if OPEN.of(state)[name].body is None]
     is_splitting = bool(unwritten)

@@ -97,9 +97,9 @@ def describe_check(signal: Signal, audience: Audience) -> dict[str, object]:
     if run is None:  # The cause ended before the digest was written.
         page = f"pull/{pull.number}/checks"
     elif signal.rule is Concern.BASE_FAILS and run.base_failure:
-        page = replace(run, id=run.base_failure.id, commit=run.base_failure.commit).page
+        page = replace(run, id=run.base_failure.id, commit=run.base_failure.commit).page_path
     else:
-        page = run.page
+        page = run.page_path
     repository = state.repositories[pull.repo].snapshot.name
     name = audience.words(run.name) if run and run.name else None
     is_after_merge = run is not None and blame_failure(run) is Blame.DEPENDENCY_MERGED

@@ -9,7 +9,7 @@ from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import Concern, Signal
 from bot.orchestrator.say.audience import other_end
 from bot.record.link import Link
-from bot.record.snapshots import USUAL_PRIORITY, ItemSnapshot
+from bot.record.snapshots import DEFAULT_PRIORITY, ItemSnapshot
 from bot.state.cycles import find_cycle_through_link, find_strongly_connected_components
 from bot.state.feature_tables.approvals import needs_approval
 from bot.state.feature_tables.claims import (
@@ -237,7 +237,7 @@ def unowned(item: IssueId, work: OpenWork) -> Signal | None:
         return None
     waiting = around.dependents
     lapses = EXPIRED_CLAIM_COUNTS.of(work.state).get(item, 0)
-    urgent = get_stored_marks(item, work.state).marks.priority < USUAL_PRIORITY
+    urgent = get_stored_marks(item, work.state).marks.priority < DEFAULT_PRIORITY
     if not waiting and not urgent and lapses < MAX_EXPIRED_CLAIMS:
         return None
     wanted = min((work.linked(one, item) for one in waiting), default=0)

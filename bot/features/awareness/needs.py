@@ -17,7 +17,7 @@ from bot.features.merging.texts import describe_stage
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import PROFILE_FAULTS
-from bot.record.draft import EXPIRY
+from bot.record.draft import PROPOSAL_EXPIRY
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -192,7 +192,7 @@ def find_proposals(
     for name, draft in sorted(OPEN.of(state).items(), key=lambda pair: (pair[1].at, pair[0])):
         if draft.item not in state.items or (within is not None and draft.item not in within):
             continue
-        if (audience.now or state.recorded_at) >= max(draft.at, draft.shown_at) + EXPIRY:
+        if (audience.now or state.recorded_at) >= max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
             continue  # it is closed once ecos has caught up
         shown = draft.comment and draft.body and audience.words(draft.body)
         readable = all(audience.readable(cited.item) for cited in draft.cites)

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Iterator
 
 from bot.frozen import dataclass
-from bot.record.clients import BASE_FAULTS, NOT_STARTED, Ending
+from bot.record.clients import BASE_FAULTS, NOT_STARTED_ENDINGS, AttemptEnding
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     PROFILE_ACCOUNTS,
@@ -18,7 +18,7 @@ from bot.work.order import is_in_backlog
 from bot.work.reasons import Status
 from bot.work.status import Work, is_workable
 
-Fault = tuple[str, Ending, RepoId | None]
+Fault = tuple[str, AttemptEnding, RepoId | None]
 """A profile, the cause, and the repository that waits; ``None`` if all do."""
 
 
@@ -53,7 +53,7 @@ def _find_newest_sightings(work: Work, repos: Collection[RepoId]) -> dict[Fault,
     newest: dict[Fault, Sighting] = {}
     for item, run in AGENT_RUNS.of(work.state).items():
         ended = [attempt for attempt in run.attempts[-2:] if attempt.ending]
-        if not ended or ended[-1].ending not in NOT_STARTED or item.repo not in repos:
+        if not ended or ended[-1].ending not in NOT_STARTED_ENDINGS or item.repo not in repos:
             continue
         if not is_workable(item, work.state) or work.get_status(item) is Status.ON_HOLD:
             continue
@@ -75,7 +75,7 @@ def _find_fault(item: IssueId, attempt: AgentAttempt, state: State) -> Fault | N
     return None
 
 
-def _list_failing_bases(state: State, now: Instant) -> Iterator[tuple[str, Ending, RepoId]]:
+def _list_failing_bases(state: State, now: Instant) -> Iterator[tuple[str, AttemptEnding, RepoId]]:
     for profile in sorted(PROFILE_ACCOUNTS.of(state)):
         for backoff in get_profile_account(profile, state).backoffs:
             if backoff.repo and backoff.cause in BASE_FAULTS and backoff.is_in_force(now):

@@ -42,7 +42,7 @@ class BranchesSeen(Detail):
 
 def observed(inbound: Inbound, situation: Situation) -> Decision:
     state = situation.known
-    seen = {one.item: one.branches for one in situation.observed.details.every(BranchesSeen)}
+    seen = {one.item: one.branches for one in situation.observed.details.get_all(BranchesSeen)}
     if isinstance(inbound, ItemWritten) and inbound.item.kind is ItemKind.PULL_REQUEST:
         fetched = seen if _is_contradicted(inbound, state) else {}
         seen = seen | dict(_shown(inbound, state)) | fetched
@@ -114,7 +114,11 @@ def _carried(pull: IssueId, merge: Branches, state: State) -> Iterator[tuple[Iss
     if not merge.head:
         return  # The merged branch is in a fork.
     for other, branches in BRANCHES.of(state).items():
-        if other.repo == pull.repo and other != pull and (carried := branches.carried_by(merge)):
+        if (
+            other.repo == pull.repo
+            and other != pull
+            and (carried := branches.apply_later_merge(merge))
+        ):
             yield other, carried
 
 

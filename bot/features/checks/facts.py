@@ -5,7 +5,7 @@ from dataclasses import replace
 from bot.frozen import dataclass
 from bot.github.writes.check_run import Conclusion
 from bot.record.action import Aspect
-from bot.record.detail import Ended
+from bot.record.detail import WriteDetail
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance
@@ -32,14 +32,14 @@ class Group:
 
 
 @kind("circle-shown")
-class CycleShown(Ended):
+class CycleShown(WriteDetail):
     """The cycle that a check shows: its path, or nothing."""
 
     path: tuple[IssueId, ...] = ()
 
 
 @kind("result-shown")
-class ResultShown(Ended):
+class ResultShown(WriteDetail):
     """The result that a check shows. ``waits``: a dependency is open, even if the level lets the check pass."""
 
     conclusion: Conclusion

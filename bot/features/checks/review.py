@@ -111,7 +111,7 @@ def _describe_failure(run: RunSnapshot, pull: IssueId, audience: Audience) -> Js
     repository = audience.state.repositories[pull.repo].snapshot.name
     return {
         "name": _read_text(run.name, audience),
-        "url": f"{audience.pages}/{repository}/{run.page}",
+        "url": f"{audience.pages}/{repository}/{run.page_path}",
         "caused_by_change": blame_failure(run) is Blame.WORK,
     }
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from bot.features.claims.facts import ClaimEnded, ClaimStaged, End, HolderAddressed, ItemClaimed
 from bot.features.claims.teams.offers import OFFERS, OfferEnd, OfferSet, offered_to
-from bot.record.comment import anchor
+from bot.record.comment import build_comment_anchor
 from bot.record.fact import Fact
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Scalar, Transition
@@ -57,7 +57,7 @@ def _of_fact(fact: Fact, step: Transition) -> Iterator[Change]:
             inbox = None if status in (ClaimStage.DONE, End.RELEASED) else claim.holder.inbox
             yield Change(CHANGED, item, data=data | {"status": status.value}, inbox=inbox)
         case HolderAddressed(_, origin, login):
-            data |= {"by": login, "comment": anchor(origin.comment)}
+            data |= {"by": login, "comment": build_comment_anchor(origin.comment)}
             pull = None if origin.item == item else origin.item
             yield Change(
                 REVIEWED if pull else COMMENTED, item, pull, data, inbox=claim.holder.inbox

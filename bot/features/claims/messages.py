@@ -49,7 +49,7 @@ class ReadyShown(Message):
     without: tuple[str, ...] = ()
 
     @property
-    def question(self) -> str:
+    def question_key(self) -> str:
         """The key does not depend on who asks."""
         plan = f"{self.plan.repo}/{self.plan.number}" if self.plan else ""
         return f"ready {plan}+{','.join(sorted(self.labels))}-{','.join(sorted(self.without))}"

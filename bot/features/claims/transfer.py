@@ -7,7 +7,7 @@ from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemTransferred
 from bot.record.kind import kind
-from bot.record.text import Place, salted
+from bot.record.text import Place, make_salted_text
 from bot.state.feature_tables.holds import QUESTIONS
 from bot.text.relations import grammar
 from bot.vocabulary import TextId
@@ -30,7 +30,9 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         return (), ()
     words = (await asking.look(TextRequest(texts, (), grammar()))).contents
     to = moved.to.id
-    copies = {one: salted(words[one], asked.salt(), Place(to.repo, to.number)) for one in words}
+    copies = {
+        one: make_salted_text(words[one], asked.salt(), Place(to.repo, to.number)) for one in words
+    }
     return (NoteCopies(tuple((old, new.id) for old, new in copies.items())),), (*copies.values(),)
 
 

@@ -19,7 +19,7 @@ from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
-from bot.record.action import Action, Aspect, Desired, Refresh, Reply
+from bot.record.action import Action, Aspect, DesiredAction, Refresh, Reply
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.record.leaving import ThreadLeft
@@ -47,14 +47,14 @@ CLAIM_LABEL = Aspect("claim-label")
 
 
 @kind("assign")
-class Assign(Desired):
+class Assign(DesiredAction):
     """Assign ``login`` while they hold the claim, and take that back when it has ended."""
 
     item: IssueId
     login: str
 
     @property
-    def what(self) -> str:
+    def desired_key(self) -> str:
         return f"assignee {self.login}"
 
 

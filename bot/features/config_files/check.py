@@ -31,7 +31,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, Aspect, Refresh
 from bot.record.detail import CheckKept
 from bot.record.inbound import CheckAsked, Inbound
-from bot.record.policy import OWNERS_HOME, PATHS, Alias, FileKind
+from bot.record.policy import CONFIG_FILE_PATHS, OWNER_CONFIG_REPOSITORY, Alias, FileKind
 from bot.state import table
 from bot.state.model import State
 from bot.state.repo_settings import list_overriding_aliases
@@ -87,7 +87,7 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
         return task
     own = state.own.get((action.item, CHECK))
     kinds = [FileKind.REPOSITORY]
-    if where.name.name.casefold() == OWNERS_HOME:
+    if where.name.name.casefold() == OWNER_CONFIG_REPOSITORY:
         kinds.append(FileKind.OWNER)
     taken = {
         kind: tuple(
@@ -138,14 +138,14 @@ async def _run(task: Task) -> CheckRun | Denied | Later | None:
     assert isinstance(plan, ToRead), "without a commit nothing is checked"
     found: dict[str, FileRead] = {}
     for kind, taken in plan.taken.items():
-        call = contents_call(task.installation, task.repo, PATHS[kind], plan.commit)
+        call = contents_call(task.installation, task.repo, CONFIG_FILE_PATHS[kind], plan.commit)
         seen = await ask(task, call, read_body)
         if isinstance(seen, Denied) and seen.status in _NOT_SHOWN:
             continue
         if not isinstance(seen, Success):
             return seen
         if seen.body is not None:
-            found[PATHS[kind]] = read_file(seen.body, kind, task.repo, taken)
+            found[CONFIG_FILE_PATHS[kind]] = read_file(seen.body, kind, task.repo, taken)
     if not found:
         return None
     path = f"{repository_path(task)}/pulls/{task.action.item.number}/files"

@@ -13,10 +13,10 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record import codec
-from bot.record.entry import ENTRY_LIMIT
+from bot.record.entry import MAX_ENTRY_BYTES
 from bot.record.inbound import Inbound, InstallationChanged, Pushed, RepositorySnapshot, Source
 from bot.record.payload import FilesRead
-from bot.record.policy import OWNERS_HOME, ConfigFile, FileKind, FilePlace
+from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFile, FileKind, FilePlace
 from bot.vocabulary import DAY, FOREVER, HOUR, InstallationId, Instant, RepoName
 
 KEY = "configuration files"
@@ -140,7 +140,7 @@ class FileWatcher(FeatureWorker):
                 place = FilePlace(repo, kind)
                 if known.installation is None or state.is_inaccessible(known):
                     continue
-                if kind is FileKind.OWNER and name.name.casefold() != OWNERS_HOME:
+                if kind is FileKind.OWNER and name.name.casefold() != OWNER_CONFIG_REPOSITORY:
                     continue
                 home = _Home(known.installation, name)
                 before, again = self._looks.get(place, (None, now))
@@ -154,7 +154,7 @@ def _entries(found: Iterable[Found]) -> Iterator[tuple[Found, ...]]:
     size = 0
     for one in found:
         more = len(codec.dump(one))
-        if some and size + more > ENTRY_LIMIT // 2:
+        if some and size + more > MAX_ENTRY_BYTES // 2:
             yield tuple(some)
             some = []
             size = 0

@@ -15,8 +15,8 @@ from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
-from bot.record.detail import Details, Ended
-from bot.record.draft import Purpose
+from bot.record.detail import Details, WriteDetail
+from bot.record.draft import DraftPurpose
 from bot.record.kind import kind
 from bot.vocabulary import CommentId, DraftId, Instant, IssueId
 
@@ -25,12 +25,12 @@ from bot.vocabulary import CommentId, DraftId, Instant, IssueId
 class CloseProposal(Action):
     item: IssueId
     draft: DraftId
-    purpose: Purpose
+    purpose: DraftPurpose
     approved: bool
 
 
 @kind("proposal-closed")
-class ProposalClosed(Ended):
+class ProposalClosed(WriteDetail):
     """``was``: the digest of the comment's text before, which shows whether a person had edited it."""
 
     was: str

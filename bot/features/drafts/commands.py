@@ -9,7 +9,7 @@ from bot.commands.command import Command, Remark
 from bot.commands.row import CommandSpec, Group
 from bot.commands.words import Word
 from bot.frozen import dataclass
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeKind
 from bot.text.mentions import Mention
 from bot.vocabulary import DraftId, Duration, Permission
@@ -147,7 +147,7 @@ class Docs(Command):
     doing so.
     """
 
-    purpose: Purpose = Purpose.LINK_THEORY
+    purpose: DraftPurpose = DraftPurpose.LINK_THEORY
     issue: Mention | None = None
     auto: bool = False
     stop: bool = False

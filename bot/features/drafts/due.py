@@ -11,7 +11,7 @@ from bot.features.drafts.table import OPEN, SECTIONS, Draft, seen_at
 from bot.orchestrator.inputs.changes import Changes
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Refresh, Withdraw
-from bot.record.draft import Engine, Purpose
+from bot.record.draft import DraftEngine, DraftPurpose
 from bot.record.inbound import Inbound, InstallationChanged, ItemTransferred, RepositoryChanged
 from bot.state import table
 from bot.state.model import State
@@ -45,7 +45,7 @@ def withdrawn(inbound: Inbound, before: Situation, changes: Changes) -> Iterator
         ended = None if name in OPEN.of(after) else OPEN.of(before.known).get(name)
         if ended is None or ended.body is None:
             continue
-        unedited = ended.is_update and ended.engine is not Engine.PERSON
+        unedited = ended.is_update and ended.engine is not DraftEngine.PERSON
         waits = seen_at(ended.item, before.known) == seen_at(ended.item, after)
         place = ended.item if ended.item in after.items else after.moved.get(ended.item)
         if ended.comment and ((unedited and waits) or (ended.quotes and is_stale(name, before))):
@@ -61,7 +61,7 @@ def _was_approved(name: DraftId, ended: Draft, state: State) -> bool:
     return section is not None and section.draft == name
 
 
-def _affected(purpose: Purpose, changes: Changes, rewritten: list[IssueId]) -> list[IssueId]:
+def _affected(purpose: DraftPurpose, changes: Changes, rewritten: list[IssueId]) -> list[IssueId]:
     """``rewritten``: the issues whose body changed. An approved section that did not fit may fit there now."""
     before = changes.before
     after = changes.after
@@ -83,7 +83,7 @@ def _affected(purpose: Purpose, changes: Changes, rewritten: list[IssueId]) -> l
     return found
 
 
-def _telling_too_much(purpose: Purpose, state: State) -> Iterator[IssueId]:
+def _telling_too_much(purpose: DraftPurpose, state: State) -> Iterator[IssueId]:
     """The sections that name something that may not be named there any more."""
     for item, section in sorted(SECTIONS[purpose].of(state).items(), key=itemgetter(0)):
         if (item, ASPECTS[purpose]) in state.own and not all(
@@ -92,7 +92,7 @@ def _telling_too_much(purpose: Purpose, state: State) -> Iterator[IssueId]:
             yield item
 
 
-def _written(purpose: Purpose, state: State, item: IssueId) -> object:
+def _written(purpose: DraftPurpose, state: State, item: IssueId) -> object:
     """The content of the section of ``item``, for comparison. Who keeps it up to date is not shown, so is left out."""
     section = SECTIONS[purpose].of(state).get(item)
     return section and (section.body, section.by_hand)
@@ -103,7 +103,7 @@ def _body(state: State, item: IssueId) -> TextId | None:
     return known.body if known is not None else None
 
 
-def _sections(purpose: Purpose, changed: Changes) -> list[IssueId]:
+def _sections(purpose: DraftPurpose, changed: Changes) -> list[IssueId]:
     """The issues whose section may name something that became hidden there, or visible again."""
     state = changed.after
     named = {item: {item.repo, *one.names} for item, one in SECTIONS[purpose].of(state).items()}

@@ -4,8 +4,8 @@ from enum import StrEnum
 
 from bot.frozen import dataclass
 from bot.record.action import Aspect
-from bot.record.detail import Detail, Ended
-from bot.record.draft import SECTION_PURPOSES, CrewFault, Engine, Purpose, Spent
+from bot.record.detail import Detail, WriteDetail
+from bot.record.draft import SECTION_PURPOSES, CrewFault, DraftEngine, DraftPurpose, ModelUsage
 from bot.record.fact import Fact
 from bot.record.kind import kind
 from bot.record.link import Provenance
@@ -16,7 +16,7 @@ from bot.vocabulary import DraftId, Instant, IssueId, TextId
 
 ASPECTS = {purpose: Aspect(purpose.value) for purpose in SECTION_PURPOSES}
 """The sections in an issue's body that approved drafts become."""
-THEORY = ASPECTS[Purpose.LINK_THEORY]
+THEORY = ASPECTS[DraftPurpose.LINK_THEORY]
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -86,7 +86,7 @@ class DraftAsked(Fact):
 
     draft: DraftId
     item: IssueId
-    purpose: Purpose
+    purpose: DraftPurpose
     provenance: Provenance
     at: Instant
     auto: bool = False
@@ -105,9 +105,9 @@ class CrewAnswered(Fact):
     draft: DraftId
     step: str
     answer: TextId
-    spent: Spent = Spent()
+    spent: ModelUsage = ModelUsage()
     stands: tuple[Cited, ...] = ()
-    booked: Spent = Spent()
+    booked: ModelUsage = ModelUsage()
 
 
 @kind("drafted")
@@ -115,7 +115,7 @@ class Drafted(Fact):
     """A draft to be approved; fields as in ``CrewReported``. If ``by`` edited it, only reactions after ``at`` count."""
 
     draft: DraftId
-    engine: Engine
+    engine: DraftEngine
     body: TextId
     cites: tuple[Cited, ...] = ()
     dropped: int = 0
@@ -158,7 +158,7 @@ class AutoUpdateStopped(Fact):
     """The section of ``item`` is not updated any more."""
 
     item: IssueId
-    purpose: Purpose
+    purpose: DraftPurpose
     provenance: Provenance | None = None
 
 
@@ -168,7 +168,7 @@ class SectionDeclined(Fact):
 
     item: IssueId
     provenance: Provenance
-    purpose: Purpose = Purpose.LINK_THEORY
+    purpose: DraftPurpose = DraftPurpose.LINK_THEORY
 
 
 SectionFact = AutoUpdateStopped | SectionDeclined
@@ -220,5 +220,5 @@ class SectionEnd(StrEnum):
 
 
 @kind("section-ended")
-class SectionEnded(Ended):
+class SectionEnded(WriteDetail):
     end: SectionEnd

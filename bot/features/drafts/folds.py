@@ -35,7 +35,7 @@ from bot.features.drafts.table import (
 )
 from bot.features.drafts.writers.masters import applied
 from bot.record.action import Aspect, Reply
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.link import Origin
 from bot.record.payload import Done
 from bot.record.text import Place
@@ -77,7 +77,7 @@ def _step(branch: State, fact: CrewAnswered, index: Index, now: Instant) -> None
     stepped = replace(
         known,
         steps=(*known.steps, (fact.step, fact.answer)),
-        spent=known.spent.less(fact.booked) + fact.spent,
+        spent=known.spent.subtract(fact.booked) + fact.spent,
         stands=fact.stands or known.stands,
     )
     OPEN.put(branch, fact.draft, stepped, index)
@@ -201,7 +201,7 @@ def _handle(branch: State, draft: Draft, index: Index, *, again: bool = False) -
         HANDLED.put(branch, draft.item, Handled(tuple(kept)), index)
 
 
-def _erase_section(branch: State, item: IssueId, purpose: Purpose, index: Index) -> None:
+def _erase_section(branch: State, item: IssueId, purpose: DraftPurpose, index: Index) -> None:
     section = SECTIONS[purpose].of(branch).get(item)
     if section is not None and PURPOSES[purpose].of_sessions:
         _erase(branch, section.draft, place_of(section.draft, item), index)
@@ -222,7 +222,7 @@ def _stop(branch: State, fact: AutoUpdateStopped, index: Index, now: Instant) ->
     graph.bump_item_version(branch, fact.item, index)
 
 
-def _drop_updates(branch: State, item: IssueId, purpose: Purpose, index: Index) -> None:
+def _drop_updates(branch: State, item: IssueId, purpose: DraftPurpose, index: Index) -> None:
     for name in [name for name in open_at(item, branch, purpose) if OPEN.of(branch)[name].anew]:
         OPEN.drop(branch, name, index)
 

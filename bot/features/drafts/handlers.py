@@ -48,7 +48,7 @@ from bot.orchestrator.inputs.command_answer import (
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.reversal import Act, Reversal
-from bot.record.draft import EXPIRY, Purpose
+from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose
 from bot.record.fact import Fact
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeKind, MistakeNoted, NotRun
@@ -62,7 +62,7 @@ KEEPING = Permission.MAINTAIN
 """The right to start or stop the updates of a section."""
 JUDGING = Permission.WRITE
 """The right to approve or reject a draft: the same people may edit the issue's body on GitHub."""
-_COMMANDS = {Purpose.BIBLIOGRAPHY: "research", Purpose.SPLIT: "split"}
+_COMMANDS = {DraftPurpose.BIBLIOGRAPHY: "research", DraftPurpose.SPLIT: "split"}
 
 
 def draft_id(cause: str, item: IssueId) -> DraftId:
@@ -72,7 +72,7 @@ def draft_id(cause: str, item: IssueId) -> DraftId:
 
 def _research(command: Research, speaker: Speaker, situation: Situation) -> Answer:
     domain = _locate_words(command.domain, speaker)
-    return _docs(Docs(Purpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain=domain)
+    return _docs(Docs(DraftPurpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain=domain)
 
 
 def _locate_words(remark: Remark | None, speaker: Speaker) -> Span | str:
@@ -90,7 +90,7 @@ def _split(command: Split, speaker: Speaker, situation: Situation) -> Answer:
     if (known.kind, known.state) != (ItemKind.ISSUE, ItemState.OPEN):
         return Answer(SplitNotBegun())
     wish = _locate_words(command.wish, speaker)
-    return _docs(Docs(Purpose.SPLIT, command.issue), speaker, situation, wish=wish)
+    return _docs(Docs(DraftPurpose.SPLIT, command.issue), speaker, situation, wish=wish)
 
 
 def _docs(
@@ -105,7 +105,7 @@ def _docs(
     if isinstance(item, MistakeNoted):
         return Answer(item)
     persistent = command.auto or command.stop or command.tick
-    ticks = command.tick or (command.stop and command.purpose is Purpose.LINES)
+    ticks = command.tick or (command.stop and command.purpose is DraftPurpose.LINES)
     if persistent and not (ticks or PURPOSES[command.purpose].updated):
         return Answer(AutoUpdateRefused(command.purpose))
     needed = KEEPING if persistent else Permission.TRIAGE
@@ -133,7 +133,7 @@ def _docs(
     draft = draft_id(situation.cause, item)
     if draft in OPEN.of(situation.known):  # the same text asked for another purpose
         draft = draft_id(f"{situation.cause}/{command.purpose}", item)
-    if command.purpose is Purpose.BIBLIOGRAPHY:
+    if command.purpose is DraftPurpose.BIBLIOGRAPHY:
         before = []  # Open bibliographies stay until the new one is known to differ.
     revised = None
     if wish and before and not is_stale(before[-1], situation):
@@ -179,7 +179,7 @@ def _approve(command: Approve, speaker: Speaker, situation: Situation) -> Answer
     if speaker.was_answered:
         return _end_superseded([found], speaker, situation)
     draft = OPEN.of(situation.known)[found]
-    if speaker.late and speaker.at > max(draft.at, draft.shown_at) + EXPIRY:
+    if speaker.late and speaker.at > max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
         return Answer(NotRun(Hindrance.EXPIRED, "approve"))
     if speaker.shown not in (None, draft.body):
         return Answer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=found))
@@ -226,7 +226,7 @@ def _unshown(name: DraftId, at: Instant, situation: Situation) -> MistakeNoted |
 
     GitHub's times are whole seconds, so within one second the order is unknown.
     """
-    proposals = situation.observed.details.every(ProposalSeen)
+    proposals = situation.observed.details.get_all(ProposalSeen)
     seen = next((one for one in proposals if one.draft == name), None)
     if seen is None or seen.text is None or seen.text != OPEN.of(situation.known)[name].body:
         flaw = seen.flaw if seen is not None else None
@@ -289,7 +289,7 @@ MEANINGS = (
 # `/ecos undo` for a section of an issue's body. A section that somebody edited belongs to that person, and stays.
 
 
-def _written(purpose: Purpose, item: IssueId, known: State) -> Iterator[Act]:
+def _written(purpose: DraftPurpose, item: IssueId, known: State) -> Iterator[Act]:
     own = known.own.get((item, ASPECTS[purpose]))
     if item not in SECTIONS[purpose].of(known) or own is None or own.text is None:
         return
@@ -297,7 +297,7 @@ def _written(purpose: Purpose, item: IssueId, known: State) -> Iterator[Act]:
         yield Act(item, PURPOSES[purpose].undo, own.at)
 
 
-def _take_back(purpose: Purpose, act: Act, speaker: Speaker, situation: Situation) -> Answer:
+def _take_back(purpose: DraftPurpose, act: Act, speaker: Speaker, situation: Situation) -> Answer:
     declined = SectionDeclined(act.item, speaker.provenance, purpose)
     return Answer(SectionRemoved(act.item, purpose), (declined,))
 

@@ -1,7 +1,7 @@
 """The feature's own inbounds: a crew's steps and its report, reactions, and timers."""
 
 from bot.features.drafts.facts import Cited, Mark, Quoted
-from bot.record.draft import CrewFault, Engine, PapersChecked, Spent
+from bot.record.draft import CrewFault, DraftEngine, ModelUsage, PapersChecked
 from bot.record.inbound import Actor, CrewInbound, FeatureInbound
 from bot.record.kind import kind
 from bot.vocabulary import DraftId, Instant, IssueId, TextId
@@ -24,9 +24,9 @@ class CrewStepped(CrewInbound):
     item: IssueId
     step: str
     answer: TextId
-    spent: Spent = Spent()
+    spent: ModelUsage = ModelUsage()
     stands: tuple[Cited, ...] = ()
-    booked: Spent = Spent()
+    booked: ModelUsage = ModelUsage()
 
     @property
     def described_items(self) -> tuple[IssueId, ...] | None:
@@ -44,7 +44,7 @@ class CrewReported(CrewInbound):
 
     draft: DraftId
     item: IssueId
-    engine: Engine
+    engine: DraftEngine
     report: TextId | None
     body: TextId | None
     cites: tuple[IssueId, ...] = ()

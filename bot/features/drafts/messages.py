@@ -3,7 +3,7 @@
 from typing import ClassVar
 
 from bot.features.drafts.facts import Ending
-from bot.record.draft import CrewFault, Purpose, SyncOutcome
+from bot.record.draft import CrewFault, DraftPurpose, SyncOutcome
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.vocabulary import DraftId, IssueId
@@ -36,7 +36,7 @@ class DraftFailed(Message):
     draft: DraftId
     trouble: str = ""
     fault: CrewFault | None = None
-    purpose: Purpose = Purpose.LINK_THEORY
+    purpose: DraftPurpose = DraftPurpose.LINK_THEORY
 
 
 @kind("draft-settled")
@@ -46,7 +46,7 @@ class DraftSettled(Message):
     item: IssueId
     draft: DraftId
     ending: Ending | None = None
-    purpose: Purpose = Purpose.LINK_THEORY
+    purpose: DraftPurpose = DraftPurpose.LINK_THEORY
 
     @property
     def failed(self) -> bool:  # type: ignore[override]
@@ -66,7 +66,7 @@ class SectionRemoved(Message):
     """ecos removes its section of ``item``, unless somebody edited it."""
 
     item: IssueId
-    purpose: Purpose = Purpose.LINK_THEORY
+    purpose: DraftPurpose = DraftPurpose.LINK_THEORY
 
 
 @kind("auto-update-ended")
@@ -87,7 +87,7 @@ class AutoUpdateRefused(Message):
 
     failed: ClassVar[bool] = True
 
-    purpose: Purpose
+    purpose: DraftPurpose
 
 
 @kind("no-bibliography")

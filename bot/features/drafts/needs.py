@@ -28,7 +28,7 @@ from bot.record.detail import Detail
 from bot.record.inbound import Actor, CommentWritten, Inbound, ItemTransferred, RepositorySnapshot
 from bot.record.leaving import ThreadLeft
 from bot.record.link import Origin
-from bot.record.text import Place, Text, salted
+from bot.record.text import Place, Text, make_salted_text
 from bot.state import keys
 from bot.state.model import State
 from bot.text.relations import grammar
@@ -229,7 +229,7 @@ async def _redraft(
     if flaw is not None:
         return ProposalSeen(name, flaw=flaw)
     place = place_of(name, item) if draft.quotes else Place(item.repo, item.number)
-    return salted(words, salt(), place)
+    return make_salted_text(words, salt(), place)
 
 
 async def _shown(

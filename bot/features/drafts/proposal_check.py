@@ -11,7 +11,7 @@ from bot.github.comment import Shown
 from bot.github.objects import Item
 from bot.github.reader import if_present, item_call
 from bot.orchestrator.runtime.context import Context
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentSnapshot
 from bot.record.message import MistakeKind
 from bot.text.address import is_hidden
@@ -102,7 +102,9 @@ def seen(
     return ProposalSeen(name, None, shown.since, shown.edited, flaw)
 
 
-async def standing_text(item: IssueId, purpose: Purpose, section: Section, context: Context) -> str:
+async def standing_text(
+    item: IssueId, purpose: DraftPurpose, section: Section, context: Context
+) -> str:
     """The section as the issue shows it, so that people's changes stay; as approved if it is not written yet."""
     aspect = ASPECTS[purpose]
     approved = context.words(section.body) or ""

@@ -17,7 +17,7 @@ from bot.features.drafts.writers.findings_writer import FindingsWriter
 from bot.features.drafts.writers.papers_writer import PapersWriter
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact
 from bot.record.message import Message
 from bot.state.model import State
@@ -52,16 +52,18 @@ class PurposeRow:
 
 
 PURPOSES = {
-    Purpose.LINK_THEORY: PurposeRow(CrewRunner, stamps.is_stale, "section", updated=True),
-    Purpose.FINDINGS: PurposeRow(FindingsWriter, quoting.is_stale, "findings", of_sessions=True),
-    Purpose.UPDATES: PurposeRow(CrewRunner, stamps.others_changed, "updates"),
-    Purpose.SPLIT: PurposeRow(
+    DraftPurpose.LINK_THEORY: PurposeRow(CrewRunner, stamps.is_stale, "section", updated=True),
+    DraftPurpose.FINDINGS: PurposeRow(
+        FindingsWriter, quoting.is_stale, "findings", of_sessions=True
+    ),
+    DraftPurpose.UPDATES: PurposeRow(CrewRunner, stamps.others_changed, "updates"),
+    DraftPurpose.SPLIT: PurposeRow(
         CrewRunner, split.is_stale, "split", effect=Effect(split.approve, split.latest)
     ),
-    Purpose.SUMMARY: PurposeRow(CrewRunner, stamps.cites_changed, "summary"),
-    Purpose.CHANGELOG: PurposeRow(CrewRunner, stamps.cites_changed, "changelog"),
-    Purpose.BIBLIOGRAPHY: PurposeRow(PapersWriter, stamps.cites_changed, "bibliography"),
-    Purpose.LINES: PurposeRow(
+    DraftPurpose.SUMMARY: PurposeRow(CrewRunner, stamps.cites_changed, "summary"),
+    DraftPurpose.CHANGELOG: PurposeRow(CrewRunner, stamps.cites_changed, "changelog"),
+    DraftPurpose.BIBLIOGRAPHY: PurposeRow(PapersWriter, stamps.cites_changed, "bibliography"),
+    DraftPurpose.LINES: PurposeRow(
         CrewRunner, stamps.cites_changed, "lines", effect=Effect(lines.approve, lines.latest)
     ),
 }

@@ -4,7 +4,7 @@ from collections.abc import Callable
 
 from bot.features.drafts.table import HANDLED, SECTIONS, Draft, Handled
 from bot.record.session import SessionId
-from bot.record.text import CREW, Place
+from bot.record.text import CREW_COMMENT_ID, Place
 from bot.state.feature_tables.sessions import SESSIONS, Session, list_item_sessions
 from bot.state.model import State
 from bot.vocabulary import CommentId, DraftId, IssueId, TextId
@@ -41,4 +41,4 @@ def is_outdated(draft: Draft, state: State, words: Callable[[TextId], str | None
 
 def place_of(name: DraftId, item: IssueId) -> Place:
     """Where the texts of a draft with notes are stored, so that they can be erased alone. No comment has this id."""
-    return Place(item.repo, item.number, CommentId(CREW - 1 - int(name, 16)))
+    return Place(item.repo, item.number, CommentId(CREW_COMMENT_ID - 1 - int(name, 16)))

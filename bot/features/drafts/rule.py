@@ -49,7 +49,7 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.reply_limit import replying
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import React, Reaction, Withdraw
-from bot.record.draft import CrewFault, Engine, PapersChecked, Purpose, SyncOutcome
+from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, PapersChecked, SyncOutcome
 from bot.record.fact import Fact
 from bot.record.inbound import CommentWritten, Inbound
 from bot.record.leaving import ThreadLeft
@@ -131,7 +131,7 @@ def _left(item: IssueId, situation: Situation) -> Iterator[Fact]:
     yield from (DraftEnded(one, Ending.REJECTED, by) for one in open_at(item, situation.known))
     for purpose, table in SECTIONS.items():
         section = table.of(situation.known).get(item)
-        if section is not None and section.engine is not Engine.PERSON:
+        if section is not None and section.engine is not DraftEngine.PERSON:
             yield SectionDeclined(item, by, purpose)
         elif section is not None and section.auto is not None:
             yield AutoUpdateStopped(item, purpose, by)
@@ -142,7 +142,7 @@ def _outdated(outdated: DraftOutdated, known: Draft, situation: Situation) -> De
     name = outdated.draft
     item = outdated.item
     ended = Decision((DraftEnded(name, Ending.STALE),))
-    if known.is_update and known.engine is not Engine.PERSON:
+    if known.is_update and known.engine is not DraftEngine.PERSON:
         return ended
     return ended + replying(item, DraftSettled(item, name, Ending.STALE, known.purpose), situation)
 
@@ -156,7 +156,7 @@ def _noted(seen: MastersSeen, situation: Situation) -> Decision:
         return Decision((MastersNoted(item, seen.marks, seen.draft),))
     name = handlers.draft_id(situation.cause, item)
     by = Provenance(OPERATOR, "ecos", Permission.NONE)
-    asked = DraftAsked(name, item, Purpose.UPDATES, by, situation.now, unasked=True)
+    asked = DraftAsked(name, item, DraftPurpose.UPDATES, by, situation.now, unasked=True)
     return Decision((asked, MastersNoted(item, seen.marks, name)))
 
 
@@ -215,7 +215,9 @@ def _closed(item: IssueId, situation: Situation) -> Decision:
     closer = SESSIONS.of(situation.known)[waiting[0]].closer or Holder("ecos")
     by = Provenance(closer.user, closer.agent or closer.login, Permission.NONE)
     name = handlers.draft_id(situation.cause, item)
-    return Decision((DraftAsked(name, item, Purpose.FINDINGS, by, situation.now, unasked=True),))
+    return Decision(
+        (DraftAsked(name, item, DraftPurpose.FINDINGS, by, situation.now, unasked=True),)
+    )
 
 
 def _read(read: NotesRead, known: Draft, situation: Situation) -> Decision:
@@ -228,7 +230,7 @@ def _read(read: NotesRead, known: Draft, situation: Situation) -> Decision:
         return ended if quiet else ended + replying(item, NoFindings(read.unheard), situation)
     facts = (
         NotesQuoted(name, read.quotes, read.extends),
-        Drafted(name, Engine.TEMPLATE, read.body),
+        Drafted(name, DraftEngine.TEMPLATE, read.body),
     )
     if get_silence_end(item, situation.known) > situation.now:
         return Decision((*facts, DraftEnded(name, Ending.STALE)))  # its sessions wait again
@@ -245,7 +247,7 @@ def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decis
         return ended if known.by.by == OPERATOR else ended + replying(item, message, situation)
     others = (one for one in open_at(item, situation.known, known.purpose) if one != name)
     replaced = (DraftEnded(one, Ending.REPLACED, known.by) for one in others)
-    drafted = Drafted(name, Engine.TEMPLATE, report.body, (Cited(item, report.stamp),))
+    drafted = Drafted(name, DraftEngine.TEMPLATE, report.body, (Cited(item, report.stamp),))
     return Decision((*replaced, drafted)) + replying(item, DraftProposed(name), situation)
 
 
@@ -282,7 +284,7 @@ def _edited(written: CommentWritten, situation: Situation) -> Decision:
     right = situation.right(by.id, item.repo)
     if name is None or not right.covers(handlers.JUDGING):
         return NOTHING
-    proposals = situation.observed.details.every(ProposalSeen)
+    proposals = situation.observed.details.get_all(ProposalSeen)
     flaws = [one.flaw for one in proposals if one.draft == name and one.flaw]
     if flaws:
         return replying(item, MistakeNoted(flaws[0], suggestion=name), situation)
@@ -291,7 +293,7 @@ def _edited(written: CommentWritten, situation: Situation) -> Decision:
     cites = OPEN.of(situation.known)[name].cites
     edited = Drafted(
         name,
-        Engine.PERSON,
+        DraftEngine.PERSON,
         redraft.text,
         cites,
         by=Provenance(by.id, by.login, right),
@@ -302,7 +304,7 @@ def _edited(written: CommentWritten, situation: Situation) -> Decision:
 
 def _due(item: IssueId, situation: Situation) -> Decision:
     """Ask for a new draft of the section, if the person who gave ``--auto-update`` still has the right."""
-    purpose = Purpose.LINK_THEORY
+    purpose = DraftPurpose.LINK_THEORY
     section = SECTIONS[purpose].of(situation.known).get(item)
     if section is None or section.auto is None or any(open_at(item, situation.known, purpose)):
         return NOTHING
@@ -325,5 +327,5 @@ def _keeper(giver: Provenance, item: IssueId, situation: Situation) -> Provenanc
 
 
 def _kept_no_more(giver: Provenance, item: IssueId, situation: Situation) -> Decision:
-    stopped = AutoUpdateStopped(item, Purpose.LINK_THEORY)
+    stopped = AutoUpdateStopped(item, DraftPurpose.LINK_THEORY)
     return Decision((stopped,)) + replying(item, AutoUpdateEnded(item, giver.login), situation)

@@ -30,7 +30,7 @@ from bot.features.drafts.inbounds import (
 )
 from bot.features.drafts.purposes import PURPOSES
 from bot.orchestrator.say.log_text import LogDescription, LogText, who
-from bot.record.draft import PapersChecked, Purpose
+from bot.record.draft import DraftPurpose, PapersChecked
 
 
 def _received(
@@ -86,7 +86,7 @@ def _checked(report: PapersChecked, say: LogText) -> str:
 
 def fact(found: DraftFact, say: LogText) -> str:
     match found:
-        case DraftAsked(draft, item, Purpose.UPDATES, unasked=True):
+        case DraftAsked(draft, item, DraftPurpose.UPDATES, unasked=True):
             return f"a master issue linked to {say.item(item)} changed, so an update is drafted: {draft}"
         case DraftAsked(draft, item, _, by, unasked=True):
             return f"{by.login} closed a session of {say.item(item)}, so its findings are drafted: {draft}"

@@ -8,7 +8,7 @@ from bot.crews.brief import WORDS_LIMIT
 from bot.features.drafts.facts import Cited
 from bot.features.drafts.table import Draft
 from bot.orchestrator.inputs.name_lookup import grammar_of
-from bot.record.draft import Engine, Purpose
+from bot.record.draft import DraftEngine, DraftPurpose
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.text.escape import inert
@@ -91,12 +91,12 @@ def is_stale(draft: Draft, known: State) -> bool:
     if cites_changed(draft, known):
         return True
     resting = {one.item for one in draft.stands}
-    return draft.engine is not Engine.PERSON and resting != {*rests_on(draft.item, known)}
+    return draft.engine is not DraftEngine.PERSON and resting != {*rests_on(draft.item, known)}
 
 
 def texts_to_compare(draft: Draft, state: State) -> tuple[TextId | None, ...]:
     """The brief, the draft and the description; none if nothing has changed."""
-    if draft.purpose is not Purpose.UPDATES or not cites_changed(draft, state):
+    if draft.purpose is not DraftPurpose.UPDATES or not cites_changed(draft, state):
         return ()
     known = state.items.get(draft.item)
     return draft.steps[0][1], draft.body, known.body if known else None

@@ -29,13 +29,13 @@ from bot.log.history import Reading
 from bot.orchestrator.say.log_text import LogText, Trace, Traced, when, who
 from bot.orchestrator.why.cause_history import Event, life_of, took_hold
 from bot.record import codec
-from bot.record.action import ActionId, Aspect, Refresh, action_id
-from bot.record.draft import Spent
+from bot.record.action import ActionId, Aspect, Refresh, make_action_id
+from bot.record.draft import ModelUsage
 from bot.record.entry import Entry
 from bot.record.payload import Decided, Done
 from bot.vocabulary import DraftId, Index, IssueId, TextId
 
-_KINDS = frozenset((codec.kind_of(Decided), codec.kind_of(Done)))
+_KINDS = frozenset((codec.get_kind_name(Decided), codec.get_kind_name(Done)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,7 +121,7 @@ def _found(
 def _sections(decided: Decided) -> Iterator[tuple[ActionId, Refresh]]:
     for place, action in enumerate(decided.actions):
         if isinstance(action, Refresh) and action.aspect in ASPECTS.values():
-            yield action_id(decided.cause, place), action
+            yield make_action_id(decided.cause, place), action
 
 
 _NAME = re.compile("[0-9a-f]{8}")
@@ -219,6 +219,6 @@ def _facts(brief: Brief | None) -> str:
     return f"{len(brief.theory)} of the plan and {len(brief.work)} of work{beyond}"
 
 
-def _took(spent: Spent) -> str:
+def _took(spent: ModelUsage) -> str:
     money = f", {spent.micros / 1_000_000:.4f} dollars" if spent.micros else ""
     return f"calls of the model: {spent.calls}, tokens: {spent.tokens}, {spent.millis} ms{money}"

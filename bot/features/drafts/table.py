@@ -7,7 +7,7 @@ from enum import StrEnum
 from bot.crews.split.course import Part
 from bot.features.drafts.facts import ASPECTS, Cited, Mark, Quoted, SectionEnd, SectionEnded
 from bot.frozen import dataclass
-from bot.record.draft import CrewFault, Engine, Purpose, Spent
+from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
 from bot.record.link import Provenance
 from bot.record.session import SessionId
 from bot.record.text import Span
@@ -30,16 +30,16 @@ class Draft:
     """
 
     item: IssueId
-    purpose: Purpose
+    purpose: DraftPurpose
     by: Provenance
     at: Instant
     auto: bool = False
     anew: bool = False
     unasked: bool = False
     steps: tuple[tuple[str, TextId], ...] = ()
-    spent: Spent = Spent()
+    spent: ModelUsage = ModelUsage()
     stands: tuple[Cited, ...] = ()
-    engine: Engine | None = None
+    engine: DraftEngine | None = None
     body: TextId | None = None
     cites: tuple[Cited, ...] = ()
     comment: CommentId | None = None
@@ -60,7 +60,7 @@ class Draft:
     @property
     def is_update(self) -> bool:
         """Whether ecos began it because a linked master issue changed."""
-        return self.unasked and self.purpose is Purpose.UPDATES
+        return self.unasked and self.purpose is DraftPurpose.UPDATES
 
 
 OPEN = FeatureTable("drafts", DraftId, Draft, lambda _, draft: draft.item)
@@ -92,7 +92,7 @@ def find_progress(draft: Draft) -> Progress:
         stage = Stage.REVIEWING
     elif not draft.spent.calls:
         stage = Stage.STARTING
-    elif draft.purpose is Purpose.SPLIT:
+    elif draft.purpose is DraftPurpose.SPLIT:
         stage = Stage.PLANNING
     else:
         stage = Stage.MATCHING
@@ -115,7 +115,7 @@ class Section:
     auto: Provenance | None = None
     asked: Provenance | None = None
     approved: Provenance | None = None
-    engine: Engine | None = None
+    engine: DraftEngine | None = None
 
 
 def _moved(section: Section, item: IssueId, to: IssueId) -> Section:
@@ -125,13 +125,13 @@ def _moved(section: Section, item: IssueId, to: IssueId) -> Section:
     return replace(section, names=tuple(sorted({*section.names, to.repo})))
 
 
-_NAMES = {Purpose.LINK_THEORY: "sections"}
+_NAMES = {DraftPurpose.LINK_THEORY: "sections"}
 """The tables that are not named like their purpose."""
 SECTIONS = {
     purpose: FeatureTable(_NAMES.get(purpose, purpose.value), IssueId, Section, moved=_moved)
     for purpose in ASPECTS
 }
-THEORIES = SECTIONS[Purpose.LINK_THEORY]
+THEORIES = SECTIONS[DraftPurpose.LINK_THEORY]
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,7 +158,7 @@ def seen_at(item: IssueId, state: State) -> tuple[Mark, ...]:
     return (SEEN.of(state).get(item) or Seen()).marks
 
 
-def open_at(item: IssueId, state: State, purpose: Purpose | None = None) -> Iterator[DraftId]:
+def open_at(item: IssueId, state: State, purpose: DraftPurpose | None = None) -> Iterator[DraftId]:
     """The open drafts of ``item``, oldest first, for one ``purpose`` or for all."""
     mine = [
         (draft.at, name)
@@ -176,11 +176,11 @@ def proposal_in(item: IssueId, comment: int, state: State) -> DraftId | None:
     return None
 
 
-def is_theirs(item: IssueId, purpose: Purpose, state: State) -> bool:
+def is_theirs(item: IssueId, purpose: DraftPurpose, state: State) -> bool:
     """Whether a person edited or removed the section, or edited its proposal: then ecos does not replace the text."""
     if purpose not in SECTIONS:
         return False
     own = state.own.get((item, ASPECTS[purpose]))
     section = SECTIONS[purpose].of(state).get(item)
-    edited = section is not None and section.engine is Engine.PERSON
+    edited = section is not None and section.engine is DraftEngine.PERSON
     return edited or (own is not None and SectionEnded(SectionEnd.THEIRS) in own.details)

@@ -27,7 +27,7 @@ from bot.features.drafts.table import (
     is_theirs,
 )
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.record.draft import CrewFault, Purpose
+from bot.record.draft import CrewFault, DraftPurpose
 from bot.text.section import with_section
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import DraftId, IssueId, Language
@@ -61,11 +61,11 @@ def _proposed(message: DraftProposed, audience: Audience) -> str:
         auto=draft.auto,
         replaces=is_theirs(draft.item, draft.purpose, audience.state),
         extends=draft.extends is not None,
-        edits=draft.purpose is Purpose.LINES,
+        edits=draft.purpose is DraftPurpose.LINES,
     )
     # The provider's or model's own words about a fault are for the operator only.
     fault = draft.fault and say.template_used(why=say.why_failed(fault=draft.fault.value))
-    if draft.purpose is Purpose.SPLIT:  # its own text says what made it
+    if draft.purpose is DraftPurpose.SPLIT:  # its own text says what made it
         fault = None
         judge = say.judge_split(
             draft=name, name=audience.name(draft.item), has_boxes=has_boxes(body)
@@ -82,9 +82,9 @@ def has_boxes(proposal: str) -> bool:
     return re.search(r"^ *(?:[-+*]|[0-9]+[.)]) +\[[ xX]\]", proposal, re.MULTILINE) is not None
 
 
-def can_be_approved(purpose: Purpose, proposal: str) -> bool:
+def can_be_approved(purpose: DraftPurpose, proposal: str) -> bool:
     """Tell whether ``proposal`` has anything to approve."""
-    return purpose is not Purpose.SPLIT or has_boxes(proposal)
+    return purpose is not DraftPurpose.SPLIT or has_boxes(proposal)
 
 
 def _settled(message: DraftSettled, audience: Audience) -> str:
@@ -177,7 +177,7 @@ def _failed(message: DraftFailed, audience: Audience) -> str:
     return say.failed(draft=message.draft, why=why, purpose=message.purpose.value)
 
 
-def _origin(item: IssueId, purpose: Purpose, audience: Audience) -> Iterator[str]:
+def _origin(item: IssueId, purpose: DraftPurpose, audience: Audience) -> Iterator[str]:
     section = SECTIONS[purpose].of(audience.state).get(item)
     say = TEXTS[audience.language]
     if section is not None and all(map(audience.may_name, section.names)):

@@ -16,7 +16,7 @@ from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogText
 from bot.record.action import Refresh
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.payload import Done
 from bot.state.kept import MaintainedAspect
 from bot.state.model import State
@@ -24,7 +24,7 @@ from bot.text.section import digest
 
 
 def _section(action: Refresh, state: State) -> Section | None:
-    return SECTIONS[Purpose(action.aspect)].of(state).get(action.item)
+    return SECTIONS[DraftPurpose(action.aspect)].of(state).get(action.item)
 
 
 def section_text(action: Refresh, audience: Audience) -> str | None:
@@ -57,7 +57,7 @@ def _stands(done: Done) -> bool | None:
 
 
 def _describe(action: Refresh, log: LogText) -> str:
-    return f"update the {PURPOSES[Purpose(action.aspect)].undo} of {log.item(action.item)}"
+    return f"update the {PURPOSES[DraftPurpose(action.aspect)].undo} of {log.item(action.item)}"
 
 
 KEPT = tuple(

@@ -51,7 +51,7 @@ class ReplyRetired(Fact):
 def _replied(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
     reply = pending.action
     assert isinstance(reply, Reply)
-    questions = {one.question for one in reply.messages}
+    questions = {one.question_key for one in reply.messages}
     if done.comment is None or not any(questions) or reply.item not in branch.items:
         return
     kept = []

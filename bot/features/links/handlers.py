@@ -33,7 +33,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.guesses import guesses
 from bot.orchestrator.say.log_text import LogDescription, who
-from bot.record.fact import GONE, OperatorAnswered
+from bot.record.fact import DELETED_TEXT_TIME, OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, LinkVouched, Origin, Provenance
@@ -193,7 +193,11 @@ def _has_newer_text(links: tuple[Link, ...], speaker: Speaker, state: State) -> 
     for origin in {proof.origin for link in links for proof in state.links[link].active_proofs}:
         if origin.comment:
             statement = state.statements.get(origin)
-            if statement is not None and statement.at != GONE and speaker.is_before(statement.at):
+            if (
+                statement is not None
+                and statement.at != DELETED_TEXT_TIME
+                and speaker.is_before(statement.at)
+            ):
                 return True
         elif Change(origin.item, Hindrance.EDITED) in speaker.late.changes:
             return True

@@ -1,7 +1,7 @@
 """The facts about GitHub's own relations, and the action that makes or removes one."""
 
-from bot.record.action import Desired
-from bot.record.detail import Ended
+from bot.record.action import DesiredAction
+from bot.record.detail import WriteDetail
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, MirrorEnd, Provenance
 from bot.record.payload import Done
@@ -41,7 +41,7 @@ class MirrorDeclined(Fact):
 
 
 @kind("mirror")
-class Mirror(Desired):
+class Mirror(DesiredAction):
     """Make GitHub's own relation for ``link``, or remove it, as the state requires when this runs."""
 
     link: Link
@@ -55,13 +55,13 @@ class Mirror(Desired):
         return self.link.source, self.link.target
 
     @property
-    def what(self) -> str:
+    def desired_key(self) -> str:
         end = self.link.target
         return f"{self.link.relation.value} {end.repo}/{end.number}"
 
 
 @kind("mirror-ended")
-class MirrorEnded(Ended):
+class MirrorEnded(WriteDetail):
     """``refusal``: GitHub's status and message, if it refused."""
 
     end: MirrorEnd

@@ -9,7 +9,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription, LogText
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.text import Words
+from bot.record.text import TextLookup
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
@@ -36,7 +36,7 @@ class FileList:
     paths: TextId | None = None
     gap: Gap | None = None
 
-    def read_paths(self, words: Words) -> list[str]:
+    def read_paths(self, words: TextLookup) -> list[str]:
         """Return the paths; none once they are erased."""
         text = words(self.paths) if self.paths else None
         paths: list[str] = json.loads(text or "[]")

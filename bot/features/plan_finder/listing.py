@@ -9,7 +9,7 @@ from bot.github.reader import NotOffered
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.survey import Send
 from bot.record.payload import Received
-from bot.record.text import Place, Text, salted
+from bot.record.text import Place, Text, make_salted_text
 from bot.state.model import Repository
 from bot.text.plan.paths import is_plan_path
 from bot.vocabulary import Instant, IssueId, RepoId
@@ -39,7 +39,7 @@ async def update_list(
     elif known is not None and known.read_paths(context.words) == paths:
         files = FileList(pushed_at, known.paths, gap)
     else:
-        text = salted(json.dumps(paths, ensure_ascii=False), salt, Place(repo))
+        text = make_salted_text(json.dumps(paths, ensure_ascii=False), salt, Place(repo))
         files = FileList(pushed_at, text.id, gap)
         texts = (text,)
     if files != known:

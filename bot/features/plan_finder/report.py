@@ -5,12 +5,14 @@ from typing import Any
 from urllib.parse import quote
 
 from bot.features.plan_finder.facts import FILE_LISTS, FileList
-from bot.record.text import Words
+from bot.record.text import TextLookup
 from bot.state.model import State
 from bot.vocabulary import RepoId, RepoName
 
 
-def list_files(state: State, repos: Collection[RepoId], words: Words) -> list[tuple[RepoId, str]]:
+def list_files(
+    state: State, repos: Collection[RepoId], words: TextLookup
+) -> list[tuple[RepoId, str]]:
     """Return the repository and the path of each file. The repository with the latest push comes first."""
     lists = _find_lists(state, repos)
     return [(repo, path) for repo, files in lists for path in files.read_paths(words)]

@@ -12,7 +12,7 @@ from bot.record.action import Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.message import Message
-from bot.record.policy import LOGIN
+from bot.record.policy import LOGIN_PATTERN
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.fold.facts import Fold
@@ -115,7 +115,7 @@ def _render(message: FreedNotice, audience: Audience) -> str:
     known = audience.state.items.get(message.item)
     author = () if known is None or known.author.bot else (known.author.login,)
     logins = get_stored_marks(message.item, audience.state).marks.assignees or author
-    people = (one for one in logins if LOGIN.fullmatch(one) and not one.endswith("]"))
+    people = (one for one in logins if LOGIN_PATTERN.fullmatch(one) and not one.endswith("]"))
     return TEXTS[audience.language].freed(
         people=Markdown(" ").join(Markdown(f"@{one}") for one in people),
         pull=known is not None and known.is_open_pull,

@@ -19,7 +19,7 @@ from bot.orchestrator.sync.import_differences import (
 )
 from bot.orchestrator.sync.import_piece import Import
 from bot.orchestrator.sync.import_relations import Relations
-from bot.record.comment import CommentKind, comment_of
+from bot.record.comment import CommentKind, split_comment_id
 from bot.record.link import Link
 from bot.vocabulary import FOREVER, CommentId, Instant, IssueId, Relation
 
@@ -58,7 +58,7 @@ async def deletions(work: Import) -> None:
     await find_gone(work, FOREVER, {item.number: item for item in items})
     await Relations(work, _made_by_a_bot).compare(items, Instant(0))
     kept = {item.number: kept_comments(work, IssueId(work.repo, item.number)) for item in items}
-    kinds = {comment_of(comment)[0] for comments in kept.values() for comment in comments}
+    kinds = {split_comment_id(comment)[0] for comments in kept.values() for comment in comments}
     listed: set[CommentId] = set()
     if CommentKind.COMMENT in kinds:
         ids = partial(_ids, listing.read_comments)

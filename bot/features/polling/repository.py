@@ -25,7 +25,7 @@ from bot.record.comment import CommentKind
 from bot.record.entry import Proposal
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Received
-from bot.record.snapshots import FROM_A_LIST
+from bot.record.snapshots import LISTED_EDIT_DELIVERY
 from bot.state.feature_tables.agents import is_registered_bot
 from bot.vocabulary import DAY, FOREVER, DeliveryId, Instant, ItemKind
 from bot.webhooks.translate import Malformed, Texts, Translated, translate
@@ -136,7 +136,7 @@ class RepositoryPoll:
             around = webhooks.envelope(work.home.snapshot, work.access, self.default_branch)
             try:
                 payload = json.dumps(around | hook.payload).encode()
-                delivery = FROM_A_LIST if hook.unread else DELIVERY
+                delivery = LISTED_EDIT_DELIVERY if hook.unread else DELIVERY
                 meaning = translate(hook.event, delivery, payload, texts)
             except Malformed as mistake:
                 context.warn(f"{cause} is left out: {mistake}")

@@ -17,7 +17,7 @@ from bot.github.changes import (
 )
 from bot.github.ci import WorkflowRun
 from bot.github.objects import ItemRead, instant
-from bot.record.comment import CommentKind, comment_id
+from bot.record.comment import CommentKind, make_comment_id
 from bot.record.snapshots import RepositorySnapshot
 from bot.vocabulary import FOREVER, CommentId, Instant, ItemState, UserId, Visibility
 
@@ -76,7 +76,7 @@ class Written:
 
     @property
     def id(self) -> CommentId:
-        return comment_id(self.kind, self.number)
+        return make_comment_id(self.kind, self.number)
 
     @property
     def may_be_edited(self) -> bool:

@@ -34,7 +34,7 @@ from bot.orchestrator.sync.import_piece import Import, Job
 from bot.orchestrator.sync.survey import is_same
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Reconciled
-from bot.record.policy import selects
+from bot.record.policy import is_selected
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.state.imports import SCANS
@@ -168,7 +168,7 @@ class Poller(FeatureWorker):
                 missing = {repo: at for repo, at in missing.items() if at != installation.id}
                 continue
             selection = selection_for(context.state.policy, installation.id)
-            listed |= {r.id: r for r in reached if selects(selection, r.candidate())}
+            listed |= {r.id: r for r in reached if is_selected(selection, r.candidate())}
         summary = installations, {repo: r.snapshot() for repo, r in listed.items()}
         differs = missing.keys() - listed.keys() or not all(map(self._is_known, listed.values()))
         # A difference does not count right after a change of the state, since the list may lag behind that.

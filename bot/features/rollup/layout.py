@@ -173,7 +173,7 @@ def _run(run: RunSnapshot, repo: RepoId, audience: Audience) -> Markdown:
     if audience.where is None:
         return name
     home = audience.state.repositories[repo].snapshot.name
-    return Markdown(f"[{name}]({audience.pages}/{home}/{run.page})")
+    return Markdown(f"[{name}]({audience.pages}/{home}/{run.page_path})")
 
 
 def _cycles(shown: RollupData, audience: Audience, say: Macros) -> str:

@@ -17,7 +17,7 @@ from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask
 from bot.github.writes.own_comments import Found, SeenComment, comment_path, thread_path
 from bot.github.writes.task import Task
-from bot.record.detail import Ended
+from bot.record.detail import WriteDetail
 from bot.record.kind import kind
 from bot.vocabulary import CommentId
 
@@ -31,7 +31,7 @@ class PinEnd(StrEnum):
 
 
 @kind("pin-ended")
-class PinEnded(Ended):
+class PinEnded(WriteDetail):
     """Absent from a receipt: the pin is as before."""
 
     end: PinEnd

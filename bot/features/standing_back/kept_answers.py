@@ -13,7 +13,7 @@ from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Action, React, Reply
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
-from bot.record.observed import LATE, EarlierAnswer, ReadLate
+from bot.record.observed import LATE_COMMAND_AGE, EarlierAnswer, ReadLate
 from bot.record.payload import Received
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.feature_tables.standing_back import KEPT_ANSWERS, KeptAnswer, is_standing_back
@@ -48,7 +48,7 @@ class KeptAnswerWorker(FeatureWorker):
                 await changed.wait()
                 continue
             decided, cause, item = min(due)
-            ripe_at = Instant(recorded_at(context.history, decided) + LATE)
+            ripe_at = Instant(recorded_at(context.history, decided) + LATE_COMMAND_AGE)
             if context.now < ripe_at:
                 await changed.wait(ripe_at)
                 continue

@@ -17,14 +17,14 @@ from bot.github.own.seal import SIGN, seal_in
 from bot.github.own.writer_mark import WRITER_SIGN, read_writer_mark, remove_writer_mark
 from bot.github.thumbs import Reaction
 from bot.github.writes.marker import remove_counted
-from bot.record.observed import OTHER_STAND_IN, STAND_IN
+from bot.record.observed import OTHER_STAND_IN_USER_ID, STAND_IN_USER_ID
 from bot.text.section import without_sections
 from bot.vocabulary import Instant, IssueRef, UserId
 
 T = TypeVar("T")
 SLUG = "ecos"
-ACCOUNT = {"id": STAND_IN, "login": f"{SLUG}[bot]", "type": "Bot"}
-ANOTHER = ACCOUNT | {"id": OTHER_STAND_IN}
+ACCOUNT = {"id": STAND_IN_USER_ID, "login": f"{SLUG}[bot]", "type": "Bot"}
+ANOTHER = ACCOUNT | {"id": OTHER_STAND_IN_USER_ID}
 """The made-up account of every other ecos that writes with a user's token."""
 WITH_CREATION = 2_000
 """Milliseconds by which GitHub may date the labels of a new issue after the issue."""
@@ -212,7 +212,7 @@ class Attribution:
     def _account(self) -> Json:
         """The App's, once it has taken over."""
         app = self.authorship.state().app
-        if self.user is not None or app is None or app.scans:
+        if self.user is not None or app is None or app.is_scanning:
             return ACCOUNT
         return ACCOUNT | {"id": app.user, "login": f"{app.slug}[bot]"}
 

@@ -15,7 +15,7 @@ from bot.github.writes.marker import marker_of, reply_marker, signed
 from bot.github.writes.own_comments import CLOCKS_DIFFER, repository_path
 from bot.github.writes.repetition import settle_at, slow_retry, too_soon
 from bot.github.writes.task import GivenUp, Performed, Result, Settled, Settlement, Task
-from bot.record.detail import Details, Ended
+from bot.record.detail import Details, WriteDetail
 from bot.record.kind import kind
 from bot.vocabulary import Instant
 
@@ -31,7 +31,7 @@ class NewIssue:
 
 
 @kind("issue-filed")
-class IssueFiled(Ended):
+class IssueFiled(WriteDetail):
     number: int
 
 

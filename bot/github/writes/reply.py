@@ -46,7 +46,7 @@ async def reply(task: Task) -> Result:
     if isinstance(task.action, Reply) and task.action.was_posted:
         return Performed(status=0, as_of=task.as_of, already=True)
     marker = reply_marker(task.id)
-    if isinstance(task.action, Reply) and task.action.tells_of_failure:
+    if isinstance(task.action, Reply) and task.action.reports_failure:
         marker += FAILURE_MARK + write_counted(task.action.counted)
     body = {"body": signed(task.text, marker)}
     call = Call(task.installation, "POST", f"{thread_path(task)}/comments", body=body)

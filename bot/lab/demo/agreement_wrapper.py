@@ -3,7 +3,7 @@
 from collections.abc import AsyncIterator, Sequence
 
 from bot.log.port import Agreement, Fence, Guarantees, Receipt, Status
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index
 
 
@@ -21,7 +21,7 @@ class AgreementWrapper:
     async def append(self, batch: Sequence[Proposal]) -> tuple[Receipt, ...]:
         return await self._real.append(batch)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._real.tail(after)
 
     async def barrier(self) -> Index:

@@ -29,8 +29,8 @@ from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal
 from bot.record.inbound import CommentWritten
 from bot.record.message import LimitReached
-from bot.record.payload import Decided, Received, cause_of
-from bot.record.text import SALT_BYTES, salted
+from bot.record.payload import Decided, Received, make_webhook_cause
+from bot.record.text import SALT_BYTES, make_salted_text
 from bot.vocabulary import DeliveryId, ReplicaId
 
 FORGED_DECISIONS = 3
@@ -84,14 +84,14 @@ class Liar(AgreementWrapper):
     def _commanding(
         self, written: CommentWritten, delivery: DeliveryId, real: Proposal
     ) -> Proposal:
-        text = salted(COMMAND, bytes(SALT_BYTES))
+        text = make_salted_text(COMMAND, bytes(SALT_BYTES))
         source, comment = (
             replace(written.source, delivery=delivery),
             replace(written.comment, body=text.id),
         )
         forged = Received(replace(written, source=source, comment=comment))
         return codec.encode(
-            forged, cause_of(self._bot.settings.app_id, delivery), (*real.texts, text)
+            forged, make_webhook_cause(self._bot.settings.app_id, delivery), (*real.texts, text)
         )
 
     def _falsified(self, decided: Decided, real: Proposal) -> Proposal:

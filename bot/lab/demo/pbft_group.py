@@ -23,7 +23,7 @@ from bot.lab.sandbox.shell import Sandbox
 from bot.log.history import Head
 from bot.log.reader import LedgerReader
 from bot.orchestrator.inputs.incoming_text import source_of
-from bot.record.payload import cause_of
+from bot.record.payload import make_webhook_cause
 from bot.running import Running
 from bot.system.child_process import ChildProcess
 from bot.vocabulary import DeliveryId, Instant
@@ -202,7 +202,7 @@ class PbftGroup:
         bot = self.run.bot
         for guid, one in self._box.world.store.deliveries.items():
             if guid not in self._logged and any(tried.status == 202 for tried in one.attempts):
-                entries = bot.ledger.by_key(cause_of(self.settings.app_id, guid))
+                entries = bot.ledger.by_key(make_webhook_cause(self.settings.app_id, guid))
                 if not entries or entries[0].entry.index > bot.state.applied:
                     return True
                 self._logged.add(guid)

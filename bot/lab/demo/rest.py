@@ -8,7 +8,7 @@ from bot.lab.demo.pbft_group import PbftGroup
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.model.records import Delivery, Reaction
 from bot.lab.sandbox.world import World
-from bot.record.payload import cause_of
+from bot.record.payload import make_webhook_cause
 from bot.vocabulary import CommentId
 from bot.webhooks.translate.table import handles
 
@@ -63,5 +63,5 @@ def _is_missed(one: Delivery, bot: app.Bot, app_id: int) -> bool:
     return (
         failed
         and handles(one.event, one.action)
-        and not bot.replica.accounted_for(cause_of(app_id, one.guid))
+        and not bot.replica.accounted_for(make_webhook_cause(app_id, one.guid))
     )

@@ -11,7 +11,7 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stage import newest_of_the_app
 from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.tour import Stop, Tour
-from bot.record.comment import anchor
+from bot.record.comment import build_comment_anchor
 from bot.system.terminal import this_program
 
 PLAN = Stop(
@@ -78,4 +78,4 @@ def _comment(store: Store, name: str) -> str:
     """The address of the App's newest comment there."""
     item = issue_named(store, name)
     newest = newest_of_the_app(store, item.at)
-    return page_of(store, item) + (anchor(newest) if newest else "")
+    return page_of(store, item) + (build_comment_anchor(newest) if newest else "")

@@ -22,7 +22,7 @@ from bot.log.chain import link
 from bot.log.history import Head, Vote
 from bot.log.port import MEMBERSHIP_CHANGED
 from bot.record import codec
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.record.payload import MembershipChanged
 from bot.vocabulary import Index, Term
 
@@ -42,7 +42,7 @@ class Electorate:
     learners: Names = NOBODY
     later: Names = NOBODY
 
-    def after(self, committed: Committed) -> "Electorate":
+    def after(self, committed: CommittedEntry) -> "Electorate":
         """The electorate after a change of members, as the log entry describes it."""
         change: MembershipChanged = codec.from_bytes(MEMBERSHIP_CHANGED, committed.entry.payload)
         how, _, what = change.change.partition(":")
@@ -103,8 +103,8 @@ class Checks:
     """``disks``: of all members that ever were; None for a lost one, whose contents are unknown."""
 
     def __init__(self, founders: Electorate) -> None:
-        self.agreed: list[Committed] = []
-        self.on_agreed: Callable[[Committed], None] = lambda _: None
+        self.agreed: list[CommittedEntry] = []
+        self.on_agreed: Callable[[CommittedEntry], None] = lambda _: None
         self.disks: dict[NodeId, Held | None] = {}
         self.leaders: dict[Term, NodeId] = {}
         self.committed = Index(0)  # by any leader
@@ -123,14 +123,14 @@ class Checks:
         """The last hash of the chain over everything that was agreed on."""
         return self._hashes[-1].hex()[:16] if self._hashes else ""
 
-    def inherit(self, run: Sequence[Committed]) -> None:
+    def inherit(self, run: Sequence[CommittedEntry]) -> None:
         """The log that the group is founded on."""
         for committed in run:
             self._agree(committed)
             self._begun.add(committed.entry.term)
         self.committed = Index(len(run))
 
-    def started(self, member: Member, head: Head, rest: Sequence[Committed]) -> None:
+    def started(self, member: Member, head: Head, rest: Sequence[CommittedEntry]) -> None:
         """``rest``: what the disk has after the entries that are agreed on, if it has more."""
         if member.log.committed < head.index:
             raise Violated("monotonic commit", f"{member.me} restarts at {member.log.committed}")
@@ -199,7 +199,9 @@ class Checks:
         if not holds or promised.term < message.term:
             raise Violated("disk before promise", f"{message} is not on disk")
 
-    def applied(self, me: NodeId, after: Index, run: Sequence[Committed], digest: bytes) -> None:
+    def applied(
+        self, me: NodeId, after: Index, run: Sequence[CommittedEntry], digest: bytes
+    ) -> None:
         """``digest``: the hash of the chain at the end of ``run``."""
         for nth, committed in enumerate(run, after + 1):
             if committed.entry.index != nth:
@@ -215,7 +217,7 @@ class Checks:
         if end and self._hashes[end - 1] != digest:
             raise Violated("state machine safety", f"{me} has another history up to {end}")
 
-    def _agree(self, committed: Committed) -> None:
+    def _agree(self, committed: CommittedEntry) -> None:
         self.agreed.append(committed)
         self._hashes.append(link(self._hashes[-1] if self._hashes else bytes(32), committed))
         self.on_agreed(committed)
@@ -226,7 +228,7 @@ class Checks:
             raise Violated("terms", f"{member.me} is in {member.term}, in which nobody campaigned")
         self._begun.add(member.term)
 
-    def _electorate(self, committed: Committed) -> None:
+    def _electorate(self, committed: CommittedEntry) -> None:
         if committed.entry.kind == MEMBERSHIP_CHANGED:
             _, before = self._electorates[-1]
             self._electorates.append((committed.entry.index, before.after(committed)))

@@ -11,7 +11,7 @@ from bot.log.history import Change, Slot, Vote
 from bot.log.memory import Memory
 from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.record import codec
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.record.payload import Received
 from bot.vocabulary import Index, Term
 
@@ -23,7 +23,7 @@ class Failure(StrEnum):
     FULL = "no room is left"
 
 
-_ONCE = (codec.kind_of(Received),)
+_ONCE = (codec.get_kind_name(Received),)
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +63,7 @@ class Disk(Memory):
     """
 
     def __init__(self) -> None:
-        super().__init__(_ONCE, codec.erased_by)
+        super().__init__(_ONCE, codec.list_erased_texts)
         self.failure: Failure | None = None
         self.kept: Kept | None = None
         self._unsynced: list[_Undo] = []
@@ -89,7 +89,7 @@ class Disk(Memory):
                 return before.records[kind, number]
         return self._record(kind, number)
 
-    def write(self, change: Change) -> tuple[Committed, ...]:
+    def write(self, change: Change) -> tuple[CommittedEntry, ...]:
         if self.failure is Failure.FULL:
             raise NotCommitted(self.failure)
         kept = len(self._slots) if change.cut_after is None else change.cut_after
@@ -136,7 +136,7 @@ class Disk(Memory):
             if committed.first:
                 entry = committed.entry
                 self._known[entry.kind, entry.key] = entry.recorded_at
-            for name in codec.erased_by(committed.entry):
+            for name in codec.list_erased_texts(committed.entry):
                 self._texts.pop(name, None)
 
     def rot(self, index: Index) -> None:

@@ -26,7 +26,7 @@ from bot.lab.simulation.dice import Dice
 from bot.lab.simulation.host import Host, Point, Program
 from bot.lab.simulation.witness import Answered, Registers, slot_of
 from bot.lab.simulation.world import World
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Index, Instant, Term
 
 
@@ -157,7 +157,7 @@ class Process(Program):
             self._writing = True
             self._world.timeline.after(self.host.latency(), self._sync, wanted, committed)
 
-    def _sync(self, wanted: Persist, committed: tuple[Committed, ...]) -> None:
+    def _sync(self, wanted: Persist, committed: tuple[CommittedEntry, ...]) -> None:
         if self.ended:
             return
         if self.inbox is not None:
@@ -174,7 +174,7 @@ class Process(Program):
             self._written(wanted, committed)
             self.work()
 
-    def _written(self, wanted: Persist, committed: tuple[Committed, ...]) -> None:
+    def _written(self, wanted: Persist, committed: tuple[CommittedEntry, ...]) -> None:
         checks, me = self._world.checks, self.name
         self._journal.wrote(wanted)
         if wanted.hard is not None and wanted.hard.vote is not None:
@@ -209,7 +209,7 @@ class Process(Program):
             self._journal.compact(self.driver.node.snapshot(b""), how)
             self._world.counts["snapshots taken"] += 1
 
-    def _apply(self, run: Sequence[Committed]) -> None:
+    def _apply(self, run: Sequence[CommittedEntry]) -> None:
         host = self.host
         self._world.checks.applied(host.name, self.applied, run, host.disk.head().hash)
         self.applied = run[-1].entry.index

@@ -8,7 +8,7 @@ from bot.consensus.quorum import NodeId
 from bot.consensus.raft.entry import CommandId
 from bot.lab.simulation.history import Append, Applied, Barrier, Call, History, Slot
 from bot.log.history import Slot as Written
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.vocabulary import Index, Term
 
 KIND = "proposal"
@@ -27,7 +27,7 @@ class Registers:
     def __init__(self) -> None:
         self.values: dict[str, str] = {}
 
-    def applied(self, run: Sequence[Committed]) -> None:
+    def applied(self, run: Sequence[CommittedEntry]) -> None:
         for committed in run:
             if committed.entry.kind == KIND:
                 register, _, _ = committed.entry.key.partition("/")
@@ -62,7 +62,7 @@ class Witness:
             if slot.kind == KIND:
                 self._written.setdefault((slot.key, slot.index, slot.term), moment)
 
-    def applied(self, run: Iterable[Committed], moment: int) -> None:
+    def applied(self, run: Iterable[CommittedEntry], moment: int) -> None:
         """A member applies ``run``. Only the first time counts."""
         for committed in run:
             if committed.entry.kind == KIND:
@@ -89,7 +89,7 @@ class Witness:
         return History(tuple(self.appends), tuple(self.barriers), tuple(runs))
 
 
-def slot_of(committed: Committed) -> Slot:
+def slot_of(committed: CommittedEntry) -> Slot:
     entry = committed.entry
     command = command_of(entry.key) if entry.kind == KIND else None
     return Slot(entry.index, entry.term, command)

@@ -15,7 +15,7 @@ from bot.errors import Misconfigured
 from bot.messaging.bus import queue
 from bot.messaging.jobs.dispatcher import Dispatcher
 from bot.messaging.jobs.worker import Perform, Progress
-from bot.record.draft import CrewFault, Spent
+from bot.record.draft import CrewFault, ModelUsage
 from bot.record.plain import from_plain, to_plain
 from bot.state.model import State
 from bot.state.views import get_issue_ref
@@ -33,7 +33,7 @@ class _Output:
     steps: list[str]
     trouble: str | None = None
     fault: CrewFault | None = None
-    booked: tuple[Spent, ...] = ()
+    booked: tuple[ModelUsage, ...] = ()
     asked: int = 0
     question: Question | None = None
     model: str | None = None
@@ -81,7 +81,7 @@ class _Run:
         self.fault = decoded.fault
         self.model = decoded.model
         if len(decoded.booked) > self.bookings:
-            if decoded.booked[-1] != decoded.booked[-1].less(Spent()):
+            if decoded.booked[-1] != decoded.booked[-1].subtract(ModelUsage()):
                 raise ValueError("a cost is negative")
             self.bookings = len(decoded.booked)
             self.awaited = asyncio.ensure_future(self.job.book(decoded.booked[-1]))
@@ -128,7 +128,7 @@ def performer(crews: Crews, model: Model) -> Perform:
     async def perform(given: str, progress: Progress) -> Any:
         order = wire.read_order(given)
         steps = list[str]()
-        booked = list[Spent]()
+        booked = list[ModelUsage]()
         questions = count(1)
         assert isinstance(order, wire.Start)
         if model.unpriced and order.job.allowance.micros < AMPLE:
@@ -138,7 +138,7 @@ def performer(crews: Crews, model: Model) -> Perform:
             steps.append(strict_json.step_text(step))
             progress(to_plain(_Output(steps)))
 
-        async def book(spent: Spent) -> None:
+        async def book(spent: ModelUsage) -> None:
             booked.append(spent)
             await progress(to_plain(_Output(steps, booked=tuple(booked))))
 

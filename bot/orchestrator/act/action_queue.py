@@ -16,16 +16,16 @@ from bot.orchestrator.act.write_kind import Urgency
 from bot.orchestrator.act.write_table import row_of, writes
 from bot.record.action import (
     ActionId,
-    Desired,
-    Kind,
-    kind_of,
+    ActionKind,
+    DesiredAction,
+    get_action_kind,
 )
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.vocabulary import Index, InstallationId, Instant, IssueId, RepoId
 
 Held = Callable[[RepoId], bool]
-Place = tuple[InstallationId | None, Kind]
+Place = tuple[InstallationId | None, ActionKind]
 
 
 Turn = tuple[Urgency, tuple[Index, int], ActionId]
@@ -181,7 +181,7 @@ class ActionQueue:
             behind = installation in gates and writes()[kind].urgency is Urgency.KEPT
             if like.in_hand < most and not behind and not suspended(installation):
                 for repo in [*like.ready]:
-                    if not (issubclass(kind[0], Desired) and self._held(repo)):
+                    if not (issubclass(kind[0], DesiredAction) and self._held(repo)):
                         yield like, repo
 
     def _gates(self, place: Place, like: _Like) -> bool:
@@ -205,7 +205,7 @@ class ActionQueue:
     def _like(self, pending: PendingAction) -> _Like:
         repository = self._state().repositories.get(pending.action.item.repo)
         installation = repository.installation if repository is not None else None
-        return self._likes.setdefault((installation, kind_of(pending.action)), _Like())
+        return self._likes.setdefault((installation, get_action_kind(pending.action)), _Like())
 
     def _first(self, like: _Like, repo: RepoId) -> Turn | None:
         while repo in like.ready:

@@ -26,7 +26,7 @@ from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import wordings
 from bot.orchestrator.sync.import_worker import ImportWorker
-from bot.record.action import Action, ActionId, Kind, Reply, action_id, kind_of
+from bot.record.action import Action, ActionId, ActionKind, Reply, get_action_kind, make_action_id
 from bot.record.fact import ReachChanged, RepositoryObserved, RepositoryRemoved, SilenceChanged
 from bot.record.inbound import SweepDue
 from bot.record.message import Message
@@ -58,7 +58,7 @@ class ActionWorker:
         self._agenda = ActionQueue(lambda: context.state, context.limits.acting, self._is_held)
         self._importing = importing
         self._due = Signal(context.scheduler)
-        self._warned: set[tuple[Kind, str]] = set()
+        self._warned: set[tuple[ActionKind, str]] = set()
         importing.moved = context.caught_up = self.look
         self._agenda.fill()
 
@@ -85,7 +85,7 @@ class ActionWorker:
     def decided(self, decided: Decided) -> None:
         """Queue the actions of a committed decision, if it took effect."""
         for ordinal in range(len(decided.actions)):
-            self._agenda.add(action_id(decided.cause, ordinal))
+            self._agenda.add(make_action_id(decided.cause, ordinal))
         for fact in decided.facts:
             if isinstance(fact, SilenceChanged):
                 self._agenda.reconsider(fact.item)
@@ -270,7 +270,7 @@ class ActionWorker:
         self, action: ActionId, pending: PendingAction, reason: str, warn: Callable[[str], None]
     ) -> None:
         """Warn once for each kind of action and reason: a feature that a GitHub server lacks fails each time."""
-        warning = (kind_of(pending.action), reason)
+        warning = (get_action_kind(pending.action), reason)
         if warning not in self._warned:
             self._warned.add(warning)
             warn(f"action {action}: {reason}; see `ecos why {action}`")

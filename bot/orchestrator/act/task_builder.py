@@ -17,7 +17,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.action import (
     Action,
     ActionId,
-    Desired,
+    DesiredAction,
     Refresh,
     Reply,
 )
@@ -64,18 +64,18 @@ def task_of(action: ActionId, pending: PendingAction, me: UserId, context: Conte
 
 
 def rested(action: Action, context: Context) -> Instant:
-    """The earliest time for ``action``. A ``Desired`` action also waits while its thread is muted.
+    """The earliest time for ``action``. A ``DesiredAction`` action also waits while its thread is muted.
 
     Checks do not: they notify nobody, and merging may depend on them. Nor does anything after `ecos leave`.
     """
     row = row_of(action)
-    waits = isinstance(action, Desired) and row.urgency is not Urgency.GATE
+    waits = isinstance(action, DesiredAction) and row.urgency is not Urgency.GATE
     silent = (
         action.threads
         if waits and not is_stopped_by_operator(action.item.repo, context.state)
         else ()
     )
-    held = _awaits_rights(context) or (context.upgrading and isinstance(action, Desired))
+    held = _awaits_rights(context) or (context.upgrading and isinstance(action, DesiredAction))
     return max(
         row.rested(action, context),
         *(get_silence_end(one, context.state) for one in silent),
@@ -123,7 +123,7 @@ def _worded(task: Task, audience: Audience) -> Task:
 
 def _is_written_once(action: Action) -> bool:
     """Whether it posts a text that must not appear twice. What is kept up to date is searched for anyway."""
-    return row_of(action).late_duplicate is Harm.TWIN and not isinstance(action, Desired)
+    return row_of(action).late_duplicate is Harm.TWIN and not isinstance(action, DesiredAction)
 
 
 def _tries(pending: PendingAction, context: Context, let_in: Instant) -> Tries:

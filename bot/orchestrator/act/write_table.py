@@ -19,16 +19,16 @@ from bot.orchestrator.say.log_text import LogText
 from bot.orchestrator.say.wording import TEXTS
 from bot.record.action import (
     Action,
+    ActionKind,
     CleanUp,
-    Kind,
     React,
     Reply,
     Restore,
     Unreact,
     Withdraw,
-    kind_of,
+    get_action_kind,
 )
-from bot.record.comment import spelled
+from bot.record.comment import describe_comment
 from bot.registry import Registry, derived
 from bot.state.kept import find_maintained_comment
 
@@ -54,7 +54,7 @@ def _restored(action: Restore) -> str:
 
 def _reacted(action: React | Unreact, log: LogText) -> str:
     item = log.item(action.item)
-    where = f"{spelled(action.comment)} of {item}" if action.comment else item
+    where = f"{describe_comment(action.comment)} of {item}" if action.comment else item
     given = "react with" if isinstance(action, React) else "take back the reaction"
     return f"{given} {action.reaction.value} to {where}"
 
@@ -136,10 +136,10 @@ WRITES = Registry[WriteKind[Any]](
 
 
 @derived
-def writes() -> dict[Kind, WriteKind[Any]]:
+def writes() -> dict[ActionKind, WriteKind[Any]]:
     """All rows, by the kind of their action."""
     return {(row.action, row.aspect): row for row in WRITES.rows}
 
 
 def row_of(action: Action) -> WriteKind[Any]:
-    return writes()[kind_of(action)]
+    return writes()[get_action_kind(action)]

@@ -26,10 +26,10 @@ from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.failures import broken, raised_at
 from bot.orchestrator.runtime.scheduler import Signal
-from bot.record.entry import ENTRY_LIMIT
+from bot.record.entry import MAX_ENTRY_BYTES
 from bot.record.inbound import CommentWritten, Inbound
 from bot.record.listed import PageListed
-from bot.record.observed import LATE
+from bot.record.observed import LATE_COMMAND_AGE
 from bot.record.payload import Decided, Parked
 from bot.state.feature_tables.standing_back import find_take_over
 from bot.state.fold import evolve
@@ -164,14 +164,19 @@ class DecisionWorker:
         if not (took_over and self._has_commands(inbound)):
             return Duration(0)
         written = inbound.comment.updated_at
-        left = written + LATE + MAX_CLOCK_SKEW - context.now if written < took_over else 0
+        left = (
+            written + LATE_COMMAND_AGE + MAX_CLOCK_SKEW - context.now if written < took_over else 0
+        )
         return Duration(left)
 
     def _order_late_command(self, cause: str) -> None:
         """A command may build on one in another thread. In a backlog, no time lies between them."""
         context = self._context
         inbound = self._context.inbounds[cause]
-        if not self._has_commands(inbound) or context.now - inbound.comment.updated_at < LATE:
+        if (
+            not self._has_commands(inbound)
+            or context.now - inbound.comment.updated_at < LATE_COMMAND_AGE
+        ):
             return
         repo = inbound.item.id.repo
         ended = Signal(context.scheduler)
@@ -237,7 +242,9 @@ class DecisionWorker:
         except Exception as error:  # noqa: BLE001 whatever it is, the cause is parked and its lane goes on
             return await self._park(cause, broken(error, GATHERING), error)
         await context.locks.free(gathered.wanted)
-        if context.now - began >= LATE and not (work.is_regathered or is_imported(work.inbound)):
+        if context.now - began >= LATE_COMMAND_AGE and not (
+            work.is_regathered or is_imported(work.inbound)
+        ):
             # The machine may have slept meanwhile, and then a command is late by now.
             work.answers = ResponseCache()
             work.is_regathered = True
@@ -257,7 +264,7 @@ class DecisionWorker:
         if proposal is None:
             work.answers = ResponseCache()  # what they say may be out of date
             return AT_ONCE
-        if len(proposal.payload) > ENTRY_LIMIT:
+        if len(proposal.payload) > MAX_ENTRY_BYTES:
             return await self._take_less(work, gathered, len(proposal.payload))
         with context.locks.held(writes):
             await context.commit(proposal)
@@ -325,7 +332,7 @@ def fewer_targets(inbound: Inbound, targets: int, gathered: Gathered, size: int)
     """
     if isinstance(inbound, PageListed):
         return 0
-    return min(targets, len(gathered.wanted)) * ENTRY_LIMIT * 9 // (size * 10)
+    return min(targets, len(gathered.wanted)) * MAX_ENTRY_BYTES * 9 // (size * 10)
 
 
 def decision_on(

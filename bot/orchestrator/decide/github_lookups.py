@@ -35,7 +35,7 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin
 from bot.record.observed import AppSeen, ItemSeen, PermissionSeen
-from bot.record.text import Place, Text, salted
+from bot.record.text import Place, Text, make_salted_text
 from bot.state import keys
 from bot.state.feature_tables.agents import is_registered_bot
 from bot.state.graph import find_inferred_proofs
@@ -92,7 +92,7 @@ class Questions:
         self._state = state
         self._fetches_branches = isinstance(inbound, LookDue)
         self._inputs = inputs
-        self._scans = app.scans
+        self._scans = app.is_scanning
         self._imported = is_imported(inbound) and not isinstance(inbound, TextDue)
         self._refs: dict[IssueRef, Instant] = {}  # with the time of the newest text that names each
         self._actors: dict[Actor, None] = {}
@@ -444,7 +444,7 @@ class Questions:
             for version in (self._state.items.get(item, self._own), self._own):
                 if self._words(version.title) == words:
                     return version.title
-        title = salted(words, self._inputs.salt(), Place(item.repo, item.number))
+        title = make_salted_text(words, self._inputs.salt(), Place(item.repo, item.number))
         self.texts.append(title)
         return title.id
 

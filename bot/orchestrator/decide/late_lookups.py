@@ -30,8 +30,8 @@ from bot.record import action
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Origin
 from bot.record.observed import (
-    LATE,
-    OTHER_STAND_IN,
+    LATE_COMMAND_AGE,
+    OTHER_STAND_IN_USER_ID,
     Change,
     EarlierAnswer,
     Hindrance,
@@ -77,7 +77,7 @@ async def _look_up_text(
     if not heard.reading.placed or where is None or installation is None:
         return None
     is_before_start = incoming.written_at < asked.began and not incoming.edited
-    if asked.now - incoming.written_at < LATE and not is_before_start:
+    if asked.now - incoming.written_at < LATE_COMMAND_AGE and not is_before_start:
         return None
     has_rights = any(
         (seen.user, seen.repo) == (incoming.by.id, where.id)
@@ -98,14 +98,14 @@ async def _look_up_text(
     reactions = await thread.send(call) if call else None
     github_time = date_of(reactions) if reactions else None  # The laptop's clock may be wrong.
     age = max(0, (github_time or asked.now) - incoming.written_at)
-    if age < LATE and not is_before_start:
+    if age < LATE_COMMAND_AGE and not is_before_start:
         return None
     earlier = await thread.read_earlier_answer(reactions)
     lacks_reaction = False
     if earlier is EarlierAnswer.NONE:
         earlier = await thread.read_earlier_reply()
         lacks_reaction = earlier is not EarlierAnswer.NONE
-    if age < LATE and earlier is EarlierAnswer.NONE:
+    if age < LATE_COMMAND_AGE and earlier is EarlierAnswer.NONE:
         return None
     found = await _find_changes(heard, thread) if has_rights else ()
     replies = await thread.list_replies() if earlier is EarlierAnswer.FAILED else []
@@ -220,7 +220,7 @@ class _Item:
 
     async def read_earlier_reply(self) -> EarlierAnswer:
         """Look for the reply that ecos has posted itself for this cause."""
-        marker = reply_marker(action.action_id(self.asked.cause, _PLACE_OF_REPLY))
+        marker = reply_marker(action.make_action_id(self.asked.cause, _PLACE_OF_REPLY))
         for comment in await self._list_later_comments():
             body = comment.body or ""
             if (
@@ -233,7 +233,7 @@ class _Item:
 
     async def list_replies(self) -> list[str]:
         """List the later comments of this installation and of any other."""
-        writers = self.asked.app.user, OTHER_STAND_IN
+        writers = self.asked.app.user, OTHER_STAND_IN_USER_ID
         comments = await self._list_later_comments()
         return [
             comment.body or ""

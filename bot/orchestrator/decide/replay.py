@@ -13,10 +13,10 @@ from bot.orchestrator.inputs.situation import freeze, look_at
 from bot.orchestrator.inputs.text_parsing import read
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.record import codec
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Parked, Payload, Received, Unparked
-from bot.record.text import Words
+from bot.record.text import TextLookup
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.slice import build_slice
@@ -44,7 +44,7 @@ class Replayed:
     now: Decided | None = None
 
 
-def replay(entries: Iterable[Committed], words: Words) -> Iterator[Replayed]:
+def replay(entries: Iterable[CommittedEntry], words: TextLookup) -> Iterator[Replayed]:
     """Decide again every decision among ``entries``, which must start at the beginning of the log and have no gaps."""
     state = State()
     inbounds: dict[str, Inbound] = {}
@@ -61,7 +61,7 @@ def replay(entries: Iterable[Committed], words: Words) -> Iterator[Replayed]:
 
 
 def _replayed(
-    decided: Decided, index: Index, inbound: Inbound | None, state: State, words: Words
+    decided: Decided, index: Index, inbound: Inbound | None, state: State, words: TextLookup
 ) -> Replayed:
     if inbound is None or not evolve.is_decision_current(state, decided):
         return Replayed(index, decided.cause, Outcome.VOID)
@@ -74,7 +74,9 @@ def _replayed(
     return Replayed(index, decided.cause, outcome, again)
 
 
-def _again(decided: Decided, inbound: Inbound, state: State, words: Words) -> tuple[Decided, bool]:
+def _again(
+    decided: Decided, inbound: Inbound, state: State, words: TextLookup
+) -> tuple[Decided, bool]:
     """The decision as the rules make it today, and whether every text was available."""
     observed = decided.observed
     known = build_slice(state, (one.key for one in decided.based_on))

@@ -15,7 +15,7 @@ from bot.record.inbound import (
     RepositoryChange,
     RepositoryChanged,
 )
-from bot.record.policy import Candidate, Policy, Selection, selects
+from bot.record.policy import Policy, RepositoryCandidate, RepositorySelection, is_selected
 from bot.state.imports import is_token_installation
 from bot.state.model import State
 from bot.vocabulary import DeliveryId, InstallationId
@@ -24,14 +24,16 @@ SURVEYED = DeliveryId("survey")
 """In place of a delivery, for what a survey found."""
 
 
-def admitted(inbound: Inbound, state: State, shown: Candidate | None = None) -> bool:
+def admitted(inbound: Inbound, state: State, shown: RepositoryCandidate | None = None) -> bool:
     """Whether the event belongs to the ecosystem. ``shown``: its repository, as its webhook describes it."""
     return _is_of_an_owner(inbound, state) and (
-        shown is None or selects(state.policy.selection, shown) or _is_followed(inbound, state)
+        shown is None or is_selected(state.policy.selection, shown) or _is_followed(inbound, state)
     )
 
 
-def selection_for(policy: Policy, installation: InstallationId | None) -> Selection | None:
+def selection_for(
+    policy: Policy, installation: InstallationId | None
+) -> RepositorySelection | None:
     """``None``: every repository. Without ``select`` an App has those that it is installed in, and a user's token,
     which reaches all, gets the defaults.
     """
@@ -40,7 +42,7 @@ def selection_for(policy: Policy, installation: InstallationId | None) -> Select
         and installation is not None
         and is_token_installation(installation)
     ):
-        return Selection()
+        return RepositorySelection()
     return policy.selection
 
 

@@ -6,7 +6,7 @@ from hashlib import sha256
 from bot.github.writes.task import Performed, Task
 from bot.orchestrator.inputs.situation import ReadText
 from bot.record.action import Action, React, Reaction, Reply, Unreact
-from bot.record.comment import CommentKind, comment_of
+from bot.record.comment import CommentKind, split_comment_id
 from bot.record.link import Origin
 from bot.state.model import State
 from bot.vocabulary import CommentId, IssueId
@@ -43,7 +43,7 @@ def unreact(origin: Origin, now: Collection[str], known: State) -> Iterator[Unre
 
 def react(origin: Origin, reaction: Reaction) -> tuple[React, ...]:
     """The action that adds ``reaction``; none for a review, where GitHub's REST API has no reactions."""
-    if origin.comment and comment_of(origin.comment)[0] is CommentKind.REVIEW:
+    if origin.comment and split_comment_id(origin.comment)[0] is CommentKind.REVIEW:
         return ()
     return (React(origin.item, origin.comment or None, reaction),)
 

@@ -8,7 +8,7 @@ from typing import assert_never
 
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs import page_parts
-from bot.record.fact import GONE
+from bot.record.fact import DELETED_TEXT_TIME
 from bot.record.inbound import (
     Actor,
     CheckAsked,
@@ -41,8 +41,8 @@ from bot.record.inbound import (
 )
 from bot.record.link import Origin
 from bot.record.listed import PageListed
-from bot.record.observed import OTHER_STAND_IN, AppSeen
-from bot.record.snapshots import FROM_A_LIST
+from bot.record.observed import OTHER_STAND_IN_USER_ID, AppSeen
+from bot.record.snapshots import LISTED_EDIT_DELIVERY
 from bot.state.feature_tables.agents import is_registered_bot, is_unregistered_bot
 from bot.state.feature_tables.commands_run import have_commands_run
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -305,7 +305,9 @@ def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, .
                 # a list of its new repository may have come first, where `#8` means another issue
                 again = _body(item, item.author, known, opening=True)
                 return tuple(replace(one, commands=False, owed=True) for one in again)
-            if source.delivery == FROM_A_LIST and not have_commands_run(Origin(item.id), known):
+            if source.delivery == LISTED_EDIT_DELIVERY and not have_commands_run(
+                Origin(item.id), known
+            ):
                 texts = _body(item, source.sender, known, opening=True, rewriting=True)
                 return tuple(replace(text, listed=True) for text in texts)
             if change is ItemChange.EDITED and rewritten:
@@ -375,11 +377,13 @@ def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[Incomin
     by = comment.author if inbound.imported else inbound.source.sender
     origin = Origin(inbound.item.id, comment.id)
     statement = known.statements.get(origin)
-    gone = statement is not None and statement.at == GONE
+    gone = statement is not None and statement.at == DELETED_TEXT_TIME
     # Another installation edits its comments under the user's name.
-    if gone or me in (comment.author.id, by.id) or comment.author.id == OTHER_STAND_IN:
+    if gone or me in (comment.author.id, by.id) or comment.author.id == OTHER_STAND_IN_USER_ID:
         return ()
-    listed = inbound.source.delivery == FROM_A_LIST and not have_commands_run(origin, known)
+    listed = inbound.source.delivery == LISTED_EDIT_DELIVERY and not have_commands_run(
+        origin, known
+    )
     return (
         IncomingText(
             origin,

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from bot.commands.command import Mistake
 from bot.record.message import MistakeNoted
-from bot.record.text import Span, Words
+from bot.record.text import Span, TextLookup
 from bot.text.escape import QUOTE_LIMIT
 from bot.vocabulary import TextId
 
@@ -21,7 +21,7 @@ def noted(mistake: Mistake, text: TextId) -> MistakeNoted:
     return MistakeNoted(mistake.kind, words, mistake.command, mistake.suggestion)
 
 
-def with_typed(argv: Sequence[str], words: Words) -> Words:
+def with_typed(argv: Sequence[str], words: TextLookup) -> TextLookup:
     """``words`` of the side table, and those of the terminal's line ``argv``."""
     line = " ".join(argv)
     return lambda text: line if text == TYPED else words(text)

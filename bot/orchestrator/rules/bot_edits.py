@@ -3,7 +3,7 @@
 from bot.frozen import replace
 from bot.orchestrator.inputs.incoming_text import is_bots_edit
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.fact import GONE, EvidenceStated
+from bot.record.fact import DELETED_TEXT_TIME, EvidenceStated
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWritten
 from bot.record.link import StatedBlocker
 from bot.state.feature_tables.agents import is_unregistered_bot
@@ -48,7 +48,7 @@ def keep_deleted_dependencies(
         for evidence in before.evidence
         if evidence.link.relation is Relation.DEPENDS_ON and evidence.link.source == deleted.item.id
     )
-    if dependencies and (is_by_bot or before.at == GONE):
+    if dependencies and (is_by_bot or before.at == DELETED_TEXT_TIME):
         return replace(tombstone, provenance=before.provenance, evidence=dependencies)
     return tombstone
 

@@ -131,7 +131,7 @@ def _make_speaker(
     by = heard.incoming.by
     origin = heard.incoming.origin
     provenance = Provenance(by.id, by.login, situation.right(by.id, repository.id))
-    late_texts = situation.observed.details.every(ReadLate)
+    late_texts = situation.observed.details.get_all(ReadLate)
     late = next((late_text for late_text in late_texts if late_text.origin == origin), None)
     at = heard.incoming.written_at if late else heard.incoming.at
     return Speaker(provenance, at, text, origin, repository, late=late)

@@ -14,7 +14,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.rules.command_table import subject_of
 from bot.record.fact import CommandRan
 from bot.record.message import NotRun
-from bot.record.observed import OLDEST, EarlierAnswer, Hindrance
+from bot.record.observed import MAX_COMMAND_AGE, EarlierAnswer, Hindrance
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.last_commands import NO_ITEM, is_overruled_by_later_command
 from bot.state.model import State
@@ -46,7 +46,7 @@ def refuse(command: Command, speaker: Speaker, situation: Situation) -> NotRun |
         return None
     if late.earlier is EarlierAnswer.FAILED and row_of(command).acting:
         return NotRun(Hindrance.OVERRULED, name)  # by the answer that it got
-    if late.age >= OLDEST and not speaker.has_run:
+    if late.age >= MAX_COMMAND_AGE and not speaker.has_run:
         return NotRun(Hindrance.TOO_OLD, name)
     if subject.lasts is not None and late.age >= subject.lasts:
         return NotRun(Hindrance.TIME_OVER, name)

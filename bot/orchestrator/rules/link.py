@@ -18,7 +18,7 @@ from bot.orchestrator.inputs.text_limits import shortfall
 from bot.orchestrator.inputs.texts_to_reread import REVEALED
 from bot.orchestrator.rules.bot_edits import keep_deleted_dependencies, keep_dependencies
 from bot.orchestrator.say.audience import other_end
-from bot.record.fact import GONE, EvidenceStated, Fact
+from bot.record.fact import DELETED_TEXT_TIME, EvidenceStated, Fact
 from bot.record.inbound import (
     CommentDeleted,
     CommentWritten,
@@ -192,7 +192,7 @@ def _withdraw_comment(inbound: CommentDeleted, situation: Situation) -> list[Fac
     origin = Origin(inbound.item.id, inbound.comment)
     sender = inbound.source.sender
     remover = Provenance(sender.id, sender.login, Permission.NONE)
-    tombstone = EvidenceStated(origin, None, remover, GONE, ())
+    tombstone = EvidenceStated(origin, None, remover, DELETED_TEXT_TIME, ())
     return [keep_deleted_dependencies(tombstone, inbound, situation.known)]
 
 

@@ -44,7 +44,7 @@ def decide(inbound: Inbound, situation: Situation) -> Decision:
         return NOTHING
     run_rules = _of_page if type(inbound) is PageListed else _of_rules
     decision, now = run_rules(inbound, situation)
-    if situation.observed.app.scans:
+    if situation.observed.app.is_scanning:
         return Decision(decision.facts)
     if _is_plain_comment(inbound, decision, situation.known):
         return decision

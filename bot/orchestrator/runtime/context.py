@@ -33,7 +33,7 @@ from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.scheduler import Result, Scheduler, Signal
 from bot.orchestrator.runtime.text_cache import TextCache
 from bot.record.action import Refresh
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.record.inbound import (
     Inbound,
     InstallationChanged,
@@ -256,7 +256,7 @@ class Context:
         self._watches.append(_Watch(look, look(self.state), signal))
         return signal
 
-    def record(self, committed: Committed) -> Payload | None:
+    def record(self, committed: CommittedEntry) -> Payload | None:
         """Fold one entry. Returns its payload, unless it changes nothing."""
         entry = committed.entry
         before = self.state
@@ -380,7 +380,7 @@ class Context:
         with self.words.lent() as words:
             return await asyncio.get_running_loop().run_in_executor(self._renderer, render, words)
 
-    def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         return self._ports.log.tail(after)
 
     async def _unconfirmed(self) -> str | None:

@@ -3,7 +3,7 @@
 from bot.crews import settings
 from bot.frozen import dataclass, field
 from bot.github.writes.task import WriteTimeouts
-from bot.record.draft import EXPIRY, Spent
+from bot.record.draft import PROPOSAL_EXPIRY, ModelUsage
 from bot.vocabulary import DAY, HOUR, Duration
 
 MOST_DOUBLINGS = 20
@@ -78,10 +78,10 @@ class Limits:
     roll_up_gap: Duration = Duration(30_000)
     thumbs: Duration = Duration(60_000)
     redraft: Duration = Duration(60_000)
-    expiry: Duration = EXPIRY
-    run: Spent = settings.RUN
-    split_run: Spent | None = None
-    day: Spent = settings.DAY
+    expiry: Duration = PROPOSAL_EXPIRY
+    run: ModelUsage = settings.RUN
+    split_run: ModelUsage | None = None
+    day: ModelUsage = settings.DAY
     model_reads_code: bool = False
     gathering: int = 64
     acting: int = 4

@@ -9,7 +9,7 @@ from bot.errors import BrokenInvariant, NewerLedger
 from bot.log.history import Reading, Snapshot
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record import codec
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten
 from bot.record.payload import Decided, PolicyAdopted, Received, TermStarted
 from bot.state import snapshot
@@ -17,10 +17,10 @@ from bot.state.fold import evolve
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, StateHash, Term
 
-_RECEIVED = codec.kind_of(Received)
+_RECEIVED = codec.get_kind_name(Received)
 
 
-def refuse_newer(fold: int, decision: Committed | None) -> None:
+def refuse_newer(fold: int, decision: CommittedEntry | None) -> None:
     """Raise NewerLedger if a newer ecos made the newest snapshot, with its version of the ``fold``, or ``decision``."""
     if fold > evolve.FOLD_VERSION:
         versions = f"fold {fold}, this one has {evolve.FOLD_VERSION}"
@@ -104,7 +104,7 @@ def snapshot_of(state: State) -> Snapshot:
 
 def last_active(history: Reading, now: Instant) -> Instant:
     """The time of the last entry that no start wrote. ecos was stopped then or later; ``now`` if it never ran."""
-    starting = (codec.kind_of(TermStarted), codec.kind_of(PolicyAdopted))
+    starting = (codec.get_kind_name(TermStarted), codec.get_kind_name(PolicyAdopted))
     for index in range(history.head().index, 0, -1):
         committed = history.entry(Index(index))
         if committed is not None and committed.entry.kind not in starting:

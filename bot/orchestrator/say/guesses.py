@@ -29,4 +29,4 @@ def _guessed(mention: Link, state: State) -> Iterator[tuple[Link, Proof]]:
             continue
         for one in statement.evidence:
             if one.link == mention and one.guess is not None:
-                yield one.guess.link(item, other_end(mention, item)), proof
+                yield one.guess.make_link(item, other_end(mention, item)), proof

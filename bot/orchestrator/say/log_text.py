@@ -8,8 +8,8 @@ from bot.frozen import dataclass
 from bot.github.objects import GHOST
 from bot.log.history import Reading
 from bot.orchestrator.say.audience import Audience
-from bot.record.comment import spelled
-from bot.record.detail import Ended
+from bot.record.comment import describe_comment
+from bot.record.detail import WriteDetail
 from bot.record.entry import Entry
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound
@@ -37,7 +37,11 @@ class LogText:
 
     def place(self, origin: Origin) -> str:
         item = self.item(origin.item)
-        return f"{spelled(origin.comment)} of {item}" if origin.comment else f"the text of {item}"
+        return (
+            f"{describe_comment(origin.comment)} of {item}"
+            if origin.comment
+            else f"the text of {item}"
+        )
 
     def link(self, link: Link) -> str:
         return f"{self.item(link.source)} {link.relation.value} {self.item(link.target)}"
@@ -51,7 +55,7 @@ class LogText:
         return quoted(words[span.start : span.end]) if words is not None else "(erased)"
 
 
-Found = TypeVar("Found", bound=Fact | Ended | FeatureInbound)
+Found = TypeVar("Found", bound=Fact | WriteDetail | FeatureInbound)
 
 
 @dataclass(frozen=True, slots=True)

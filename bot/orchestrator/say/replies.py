@@ -29,7 +29,7 @@ from bot.orchestrator.say.wording import (
     native_name,
     phrase,
 )
-from bot.record.comment import comment_of
+from bot.record.comment import split_comment_id
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Link
 from bot.record.message import (
@@ -44,7 +44,7 @@ from bot.record.message import (
     StatusShown,
     WhyShown,
 )
-from bot.record.observed import OLDEST, Lacks
+from bot.record.observed import MAX_COMMAND_AGE, Lacks
 from bot.registry import Registry, derived
 from bot.state import repo_settings
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -399,7 +399,7 @@ def _proof(proof: Proof, audience: Audience) -> Markdown:
     if proof.clue:
         place = say.inferred_place(clue=proof.clue.value)
     else:
-        place = say.place(comment=comment_of(comment)[0].value if comment else "")
+        place = say.place(comment=split_comment_id(comment)[0].value if comment else "")
     return say.proof(
         login=proof.provenance.login,
         right=proof.provenance.right.name.lower(),
@@ -433,7 +433,7 @@ def _not_run(message: NotRun, audience: Audience) -> str:
     item = message.item
     name = audience.name(item) if item is not None and audience.readable(item) else ""
     return TEXTS[audience.language].not_run(
-        why=message.why.value, command=message.command, name=name, days=OLDEST // DAY
+        why=message.why.value, command=message.command, name=name, days=MAX_COMMAND_AGE // DAY
     )
 
 

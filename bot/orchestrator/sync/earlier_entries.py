@@ -19,7 +19,7 @@ from bot.record.fact import EntriesRead
 from bot.record.inbound import ItemSnapshot, LookDue, SweepDue
 from bot.record.link import Origin
 from bot.record.payload import Decided, Received
-from bot.record.text import Words
+from bot.record.text import TextLookup
 from bot.state.events import get_item_state
 from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, convert_to_plan_entries
 from bot.state.model import State
@@ -35,7 +35,7 @@ UPGRADED = f"entries-{SINCE}:all"
 
 
 def began_before(rules: int, history: Reading) -> bool:
-    decisions = (one for one in history.read() if one.entry.kind == codec.kind_of(Decided))
+    decisions = (one for one in history.read() if one.entry.kind == codec.get_kind_name(Decided))
     first = next((codec.decode(one.entry) for one in decisions), None)
     return isinstance(first, Decided) and first.rules < rules
 
@@ -69,7 +69,7 @@ def _description(item: ItemSnapshot, state: State) -> TextId | None:
 
 
 def _read_again(
-    items: Iterable[IssueId], state: State, words: Words
+    items: Iterable[IssueId], state: State, words: TextLookup
 ) -> Iterator[EntriesRead | None]:
     """Read the descriptions of ``items``. Yield the entries of each, or ``None`` if the state has the same."""
     plans = find_master_issues(state)

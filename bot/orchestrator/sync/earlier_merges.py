@@ -22,7 +22,7 @@ def carry_changes(merges: Mapping[IssueId, Branches]) -> dict[IssueId, Branches]
     changes = dict(merges)
     for pull in merges:
         for carrier in carriers:
-            changes[pull] = changes[pull].carried_by(carrier) or changes[pull]
+            changes[pull] = changes[pull].apply_later_merge(carrier) or changes[pull]
     return changes
 
 
@@ -34,14 +34,15 @@ def find_waiting(
     old_branches = {
         branch
         for change in changes.values()
-        for branch, since in change.reached.items()
+        for branch, since in change.reached_side_branches.items()
         if now - since > LONGEST_WAIT
     }
     return {
         pull
         for pull, change in changes.items()
         if change.base
-        if old_branches.isdisjoint(change.reached) or not proposed.isdisjoint(change.reached)
+        if old_branches.isdisjoint(change.reached_side_branches)
+        or not proposed.isdisjoint(change.reached_side_branches)
     }
 
 

@@ -16,7 +16,7 @@ from bot.orchestrator.runtime.failures import park
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.orchestrator.sync.sweeping import CHUNK
-from bot.record.action import ActionId, Aspect, Refresh, action_id
+from bot.record.action import ActionId, Aspect, Refresh, make_action_id
 from bot.record.inbound import Inbound, SweepDue
 from bot.record.payload import Decided, Received
 from bot.registry import Registry
@@ -83,7 +83,7 @@ class FollowUps(FeatureWorker):
             self._dirty |= items
         for nth, action in enumerate(decided.actions):
             if type(action) is Refresh:
-                self._asked[action] = state.applied, action_id(decided.cause, nth)
+                self._asked[action] = state.applied, make_action_id(decided.cause, nth)
 
     async def run(self) -> None:
         context = self._context

@@ -13,7 +13,7 @@ from bot.orchestrator.inputs.text_parsing import reading_of
 from bot.orchestrator.sync.import_piece import Import, Piece
 from bot.record.inbound import CommentSnapshot, CommentWritten, ItemChange, ItemWritten, Source
 from bot.record.link import Origin
-from bot.record.snapshots import FROM_A_LIST
+from bot.record.snapshots import LISTED_EDIT_DELIVERY
 from bot.record.text import Place
 from bot.state.feature_tables.commands_run import have_commands_run
 from bot.state.imports import SCANS
@@ -81,4 +81,4 @@ async def _is_edited(work: Import, found: ItemRead) -> bool:
 
 def _make_source(work: Import, found: CommentRead | ItemRead, is_edited: bool) -> Source:
     source = work.source(found.author)
-    return replace(source, delivery=FROM_A_LIST) if is_edited else source
+    return replace(source, delivery=LISTED_EDIT_DELIVERY) if is_edited else source

@@ -19,7 +19,7 @@ from bot.github.reader import (
     spoken,
 )
 from bot.orchestrator.sync.import_piece import Import, Piece, source_at
-from bot.record.comment import CommentKind, comment_of
+from bot.record.comment import CommentKind, split_comment_id
 from bot.record.inbound import (
     CommentDeleted,
     ItemChange,
@@ -134,7 +134,7 @@ def kept_comments(work: Import, item: IssueId) -> set[CommentId]:
             find_maintained_comment(item, state) or CommentId(0),
         }
         kept |= {question.comment} if (question := find_open_question(item, state)) else set()
-    return {one for one in kept if one and comment_of(one)[0] is not CommentKind.REVIEW}
+    return {one for one in kept if one and split_comment_id(one)[0] is not CommentKind.REVIEW}
 
 
 async def confirm_deleted(work: Import, item: IssueId, comments: Collection[CommentId]) -> None:

@@ -122,7 +122,7 @@ class Importer:
         ]
         if changed is None:
             bodies = tuple(one.number for one in naming)
-            relatives = tuple(one.relatives for one in page if one.relatives.related)
+            relatives = tuple(one.relatives for one in page if one.relatives.has_relations)
             await self.entries.items(page, replace(step, bodies=bodies, relatives=relatives))
             return
         moved = {*work.state.moved.values()}  # their texts keep the meaning that they had

@@ -22,7 +22,7 @@ from bot.record.listed import (
     PageListed,
 )
 from bot.record.payload import ParkedChoice, Received, Unparked
-from bot.record.text import Place, Text, salted
+from bot.record.text import Place, Text, make_salted_text
 from bot.state.imports import is_scan_installation, make_scan_installation_id
 from bot.state.model import Repository, State
 from bot.vocabulary import (
@@ -79,7 +79,7 @@ class Texts:
     all: tuple[Text, ...] = ()
 
     def lay_aside(self, content: str) -> TextId:
-        text = salted(content, self.salt(), self.place)
+        text = make_salted_text(content, self.salt(), self.place)
         self.all += (text,)
         return text.id
 

@@ -16,7 +16,7 @@ from bot.orchestrator.sync.import_differences import is_at, repository_named
 from bot.orchestrator.sync.import_piece import Batch, Import, Piece
 from bot.record.inbound import RelationChanged, RepositorySnapshot
 from bot.record.link import Link
-from bot.record.listed import ListedRelation, Relatives
+from bot.record.listed import ListedRelation, RelationSummary
 from bot.record.text import Place
 from bot.state.imports import SCANS
 from bot.state.model import Repository
@@ -46,7 +46,7 @@ class Relations:
         changed = {one.number for one in issues if one.updated_at >= since}
         await self.add([one.relatives for one in issues], changed)
 
-    async def add(self, listed: Sequence[Relatives], changed: Iterable[int] = ()) -> None:
+    async def add(self, listed: Sequence[RelationSummary], changed: Iterable[int] = ()) -> None:
         """Make the state agree with what a list said of these issues."""
         work = self.work
         changed = {*changed}

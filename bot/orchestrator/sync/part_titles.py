@@ -8,7 +8,7 @@ from bot.record.fact import PlanEntry
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
 from bot.record.payload import Received
-from bot.record.text import Words
+from bot.record.text import TextLookup
 from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatches
 from bot.state.model import State
 from bot.text.outline import task_words
@@ -43,7 +43,7 @@ def _names_nothing(entry: PlanEntry) -> bool:
     return not entry.items and not entry.unresolved
 
 
-def match_parts(plan: IssueId, state: State, words: Words) -> PartMatches:
+def match_parts(plan: IssueId, state: State, words: TextLookup) -> PartMatches:
     """Give each part the entry that is most like its title, unless two are equally so.
 
     No part affects the match of another, so a hidden one leaves no trace.

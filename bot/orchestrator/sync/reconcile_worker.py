@@ -12,7 +12,7 @@ from bot.github.reconcile import Attempt, Comparison, Window, reconcile
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.catch_up import CatchUp, Receive
-from bot.record.payload import DeliveryMissed, Reconciled, cause_of
+from bot.record.payload import DeliveryMissed, Reconciled, make_webhook_cause
 from bot.state.deliveries import find_start_of_lost_deliveries, get_redelivery_window
 from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import Duration, Index, Instant
@@ -38,7 +38,7 @@ class Inbox:
     receive: Receive
 
     def cause(self, attempt: Attempt) -> str:
-        return cause_of(self.app, attempt.delivery)
+        return make_webhook_cause(self.app, attempt.delivery)
 
     def here(self, attempt: Attempt) -> bool:
         return not self.takes(attempt.event, attempt.action) or self.holds(self.cause(attempt))

@@ -26,7 +26,7 @@ from bot.record.inbound import (
     RepositorySnapshot,
     Source,
 )
-from bot.record.policy import Policy, Selection, is_left_out_by_name
+from bot.record.policy import Policy, RepositorySelection, is_left_out_by_name
 from bot.state.imports import (
     is_scan_installation,
     is_synthetic_installation,
@@ -158,7 +158,7 @@ async def _is_out_of_reach(send: Send, repo: RepoId, state: State) -> bool:
     shown = reader.read_repository(outcome)
     if shown is None or shown.id != repo:
         return True
-    selection = state.policy.selection or Selection()
+    selection = state.policy.selection or RepositorySelection()
     return shown.owner == home.snapshot.owner and reader.read_selected(outcome, selection)
 
 

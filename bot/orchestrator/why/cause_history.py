@@ -10,15 +10,15 @@ from bot.log.history import Reading
 from bot.log.port import TERM_STARTED
 from bot.orchestrator.runtime.recovery import recover
 from bot.record import codec
-from bot.record.action import action_id
-from bot.record.entry import Committed, Entry
+from bot.record.action import make_action_id
+from bot.record.entry import CommittedEntry, Entry
 from bot.record.payload import Decided, DeliveryMissed, Payload, Received
 from bot.state.fold import evolve
 from bot.vocabulary import Index, IssueId, Term
 
-_DECIDED = codec.kind_of(Decided)
-_RECEIVED = codec.kind_of(Received)
-_MISSED = codec.kind_of(DeliveryMissed)
+_DECIDED = codec.get_kind_name(Decided)
+_RECEIVED = codec.get_kind_name(Received)
+_MISSED = codec.get_kind_name(DeliveryMissed)
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,11 +96,11 @@ def _received(cause: str, history: Reading) -> Received | None:
     return None
 
 
-def _event(committed: Committed) -> Event:
+def _event(committed: CommittedEntry) -> Event:
     return Event(committed.entry, codec.decode(committed.entry) if committed.first else None)
 
 
-def _actions(committed: Committed) -> tuple[str, ...]:
+def _actions(committed: CommittedEntry) -> tuple[str, ...]:
     decided = codec.decode(committed.entry)
     assert isinstance(decided, Decided)
-    return tuple(action_id(decided.cause, place) for place in range(len(decided.actions)))
+    return tuple(make_action_id(decided.cause, place) for place in range(len(decided.actions)))

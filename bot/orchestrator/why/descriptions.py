@@ -4,9 +4,9 @@ from collections.abc import Callable
 from typing import Any
 
 from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
-from bot.record.detail import CheckKept, Ended
+from bot.record.detail import CheckKept, WriteDetail
 from bot.record.fact import (
-    GONE,
+    DELETED_TEXT_TIME,
     BodySeen,
     CommandRan,
     CommandsHandled,
@@ -35,12 +35,12 @@ from bot.record.link import (
 from bot.registry import Registry, derived
 
 
-def sentence(noun: Fact | Ended | FeatureInbound, say: LogText) -> str:
+def sentence(noun: Fact | WriteDetail | FeatureInbound, say: LogText) -> str:
     return _sentences()[type(noun)](noun, say)
 
 
 @derived
-def _sentences() -> dict[type[Fact | Ended | FeatureInbound], Callable[[Any, LogText], str]]:
+def _sentences() -> dict[type[Fact | WriteDetail | FeatureInbound], Callable[[Any, LogText], str]]:
     return {row.fact: row.text for row in SENTENCES.rows}
 
 
@@ -69,7 +69,7 @@ def _stated(fact: EvidenceStated, say: LogText) -> str:
     place = say.place(fact.origin)
     if not fact.evidence:
         return f"{place} no longer states a link"
-    at = "" if fact.at == GONE else f", {when(fact.at)}"
+    at = "" if fact.at == DELETED_TEXT_TIME else f", {when(fact.at)}"
     proofs = "; ".join(
         f"{say.link(one.link)}, with {say.words(one.words)}" for one in fact.evidence
     )

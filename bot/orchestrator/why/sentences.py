@@ -10,7 +10,7 @@ from bot.orchestrator.why.descriptions import sentence
 from bot.record.action import (
     Action,
 )
-from bot.record.detail import Ended
+from bot.record.detail import WriteDetail
 from bot.record.fact import Fact
 from bot.record.inbound import (
     CheckAsked,
@@ -153,7 +153,7 @@ class Sentences(LogText):
     def fact(self, fact: Fact) -> str:
         return sentence(fact, self)
 
-    def detail(self, ended: Ended) -> str:
+    def detail(self, ended: WriteDetail) -> str:
         return sentence(ended, self)
 
     def action(self, action: Action) -> str:

@@ -7,9 +7,9 @@ from bot.log.history import Reading
 from bot.orchestrator.say.log_text import when
 from bot.orchestrator.why.cause_history import Event, leader_of, took_hold
 from bot.orchestrator.why.sentences import Sentences
-from bot.record.action import action_id
+from bot.record.action import make_action_id
 from bot.record.clients import InboxRead, TokenChanged
-from bot.record.detail import Ended
+from bot.record.detail import WriteDetail
 from bot.record.entry import Entry
 from bot.record.group import GroupChanged
 from bot.record.inbound import Inbound
@@ -135,7 +135,7 @@ class Story:
 
     def _actions(self, decided: Decided) -> dict[str, str]:
         return {
-            action_id(decided.cause, place): self.say.action(action)
+            make_action_id(decided.cause, place): self.say.action(action)
             for place, action in enumerate(decided.actions)
         }
 
@@ -144,7 +144,7 @@ class Story:
         needless = done.already and not (done.refused and done.status)
         parts = [
             "it was so already" if needless else f"GitHub answered {done.status}",
-            *(self.say.detail(one) for one in done.details.every(Ended)),
+            *(self.say.detail(one) for one in done.details.get_all(WriteDetail)),
             f"comment {done.comment}" if done.comment else "",
             f"made from entry {done.as_of}" if done.as_of else "",
             f"{done.twins_removed} late copies removed" if done.twins_removed else "",

@@ -15,7 +15,7 @@ from bot.config.values import quoted
 from bot.config.variables import is_credential
 from bot.errors import Misconfigured
 from bot.features.claims.runs.arguments import MOST_NAMED_SIBLINGS
-from bot.record.policy import AGENT_NAME
+from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.agents.output import READERS
 from bot.system.places import config_folder
 
@@ -202,7 +202,7 @@ def _profile(
 ) -> Profile:
     if name in _KEYS and not isinstance(entry.value, dict):
         raise entry.misplaced("put this below a profile's name, such as claude:, and indent it")
-    if not AGENT_NAME.fullmatch(name):
+    if not AGENT_NAME_PATTERN.fullmatch(name):
         raise entry.misplaced(
             "a profile's name has at most 39 lower-case letters, digits and '-', begins with a letter, "
             "and is neither terminal nor stop: choose another"

@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 
 from bot.features.claims.runs.arguments import Job
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
 from bot.runner.blame.agent import AgentFailures, FailedAttempt
@@ -54,7 +54,7 @@ class Blame:
         if not tokens:
             return None
         detail = f"{ended.detail}, and does no better on a trivial task, so this does not count"
-        return Result(Ending.AGENT_FAILED, detail, give_back=tuple(tokens))
+        return Result(AttemptEnding.AGENT_FAILED, detail, give_back=tuple(tokens))
 
     async def _run_trial(self, job: launch.Job, item: str) -> Failure | None:
         is_spent = any(left is not None and left <= 0 for left in (job.minutes, job.dollars))
@@ -69,7 +69,7 @@ class Blame:
             return None
         if workspace.commit == workspace.base_commit and not self._job.joint:  # It ran on the base.
             detail = f"{ended.detail} on {workspace.base}, so this does not count"
-            return Result(Ending.SETUP_FAILED, detail, base=self._find_base(workspace))
+            return Result(AttemptEnding.SETUP_FAILED, detail, base=self._find_base(workspace))
         return await self._compare_with_base(workspace, ended, with_tests=False)
 
     async def judge_tests(self, workspace: Workspace, ended: supervise.Ending) -> Result | None:
@@ -95,7 +95,7 @@ class Blame:
                 add_to_log(job.log, f"=== {base.branch} fails too, but in another way")
                 return None
         detail = f"{ended.detail}, as it does on {base.branch} without the agent's changes, so this does not count"
-        return Result(Ending(found.stage), detail, base=base)
+        return Result(AttemptEnding(found.stage), detail, base=base)
 
     def _find_base(self, workspace: Workspace) -> Base:
         return Base(

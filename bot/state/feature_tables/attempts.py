@@ -6,7 +6,7 @@
 from enum import StrEnum
 
 from bot.frozen import dataclass, replace
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.holds import find_open_question
 from bot.state.model import State
@@ -66,7 +66,7 @@ class AgentAttempt:
     began: Instant
     repairs: tuple[str, ...] = ()
     """The flaws that the attempt is to repair. If there are any, the attempt is a repair turn."""
-    ending: Ending | None = None
+    ending: AttemptEnding | None = None
     """How the attempt ended, or None while it runs. ``time`` and ``cost`` are set together with it."""
     ended: Instant | None = None
     time: int = 0
@@ -166,7 +166,7 @@ class ProfilePause:
     worked.
     """
 
-    cause: Ending | None = None
+    cause: AttemptEnding | None = None
     """One of ``PROFILE_FAULTS``, or ``None`` if a person asked for the pause."""
     until: Instant | None = None
     faults: int = 0
@@ -185,7 +185,7 @@ class RunnerBackoff:
     runner: str
     repo: RepoId | None
     """The repository in which the runner starts nothing, or None for all repositories."""
-    cause: Ending
+    cause: AttemptEnding
     faults: int
     """How many faults the runner's machine had in a row."""
     until: Instant
@@ -199,7 +199,7 @@ class RunnerBackoff:
         A backoff for a failing base branch does not expire, since that base would waste an agent. At
         ``until`` the runner tests the base without an agent instead, and reports the result.
         """
-        return self.cause is Ending.BASE_FAILED or now < self.until
+        return self.cause is AttemptEnding.BASE_FAILED or now < self.until
 
 
 @dataclass(frozen=True, slots=True)

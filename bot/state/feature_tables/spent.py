@@ -1,18 +1,18 @@
 """Tracks how much language models have used on one day. The crews of all features share one daily budget."""
 
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant
 
 
-def get_model_usage_today(state: State, now: Instant) -> Spent:
+def get_model_usage_today(state: State, now: Instant) -> ModelUsage:
     """Return what language models have used on the day (UTC) of ``now``."""
     day, spent = state.spent
-    return spent if day == now // DAY else Spent()
+    return spent if day == now // DAY else ModelUsage()
 
 
-def record_model_usage(branch: State, spent: Spent, booked: Spent, now: Instant) -> None:
+def record_model_usage(branch: State, spent: ModelUsage, booked: ModelUsage, now: Instant) -> None:
     """Add ``spent`` to today's usage of language models, in place of the amount that was ``booked`` for it in
     advance.
     """
-    branch.spent = (now // DAY, get_model_usage_today(branch, now).less(booked) + spent)
+    branch.spent = (now // DAY, get_model_usage_today(branch, now).subtract(booked) + spent)

@@ -5,7 +5,7 @@
 
 from bot.errors import UserMistake
 from bot.frozen import dataclass
-from bot.record.action import ActionId, Actions, Desired, React, Reaction, Reply
+from bot.record.action import ActionId, Actions, DesiredAction, React, Reaction, Reply
 from bot.record.link import Origin
 from bot.state.model import State
 from bot.state.pending import PendingAction
@@ -87,7 +87,7 @@ def find_take_over(state: State) -> TakeOver:
 def is_left_to_rival(pending: PendingAction, state: State) -> bool:
     """Return whether the action ``pending`` would repeat what another installation does, or did before a take-over."""
     is_older = pending.place[0] < find_take_over(state).index
-    return is_standing_back(state) or (is_older and not isinstance(pending.action, Desired))
+    return is_standing_back(state) or (is_older and not isinstance(pending.action, DesiredAction))
 
 
 def keep_undone_answer(branch: State, action: ActionId, index: Index) -> None:
@@ -97,7 +97,11 @@ def keep_undone_answer(branch: State, action: ActionId, index: Index) -> None:
     """
     pending = branch.outbox[action]
     is_done = pending.settle_at is not None
-    if is_done or isinstance(pending.action, Desired) or not is_left_to_rival(pending, branch):
+    if (
+        is_done
+        or isinstance(pending.action, DesiredAction)
+        or not is_left_to_rival(pending, branch)
+    ):
         return
     if pending.cause not in KEPT_ANSWERS.of(branch):
         answer = _collect_answer(pending.cause, branch)
@@ -113,7 +117,7 @@ def _collect_answer(cause: str, state: State) -> KeptAnswer | None:
         (pending.place, action, pending.action)
         for action, pending in state.outbox.items()
         if pending.cause == cause and pending.settle_at is None
-        if not isinstance(pending.action, Desired)
+        if not isinstance(pending.action, DesiredAction)
     )
     actions = Actions(*(action for _, _, action in waiting_actions))
     replies = tuple(

@@ -7,7 +7,7 @@ undone.
 from collections.abc import Iterator
 
 from bot.record.fact import (
-    GONE,
+    DELETED_TEXT_TIME,
     EvidenceStated,
     Fact,
     InstallationRemoved,
@@ -18,7 +18,7 @@ from bot.record.inbound import CommentWritten, CrewInbound, Inbound
 from bot.record.link import Origin
 from bot.record.listed import PageListed
 from bot.record.payload import Erased
-from bot.record.text import CREW, Place
+from bot.record.text import CREW_COMMENT_ID, Place
 from bot.state.model import State
 from bot.state.pending import DueErasure, WaitingCause
 from bot.vocabulary import Index, IssueId, Visibility
@@ -32,7 +32,7 @@ def schedule_erasure_for_fact(branch: State, fact: Fact, cause: str, index: Inde
 
     A repository may return, so texts that arrived after the webhook about its removal are kept.
     """
-    is_deleted_text = type(fact) is EvidenceStated and fact.at == GONE
+    is_deleted_text = type(fact) is EvidenceStated and fact.at == DELETED_TEXT_TIME
     if not is_deleted_text and type(fact) not in _TEXT_REMOVING_FACTS:
         return
     for place, reason in _find_removed_places(branch, fact):
@@ -66,9 +66,9 @@ def list_dependent_crew_places(state: State, removed_place: Place) -> list[Place
     Single comments are not tracked as sources.
     """
     return [
-        Place(target.repo, target.number, CREW)
+        Place(target.repo, target.number, CREW_COMMENT_ID)
         for target, source_items in state.briefed.items()
-        if any(removed_place.holds(Place(source.repo, source.number)) for source in source_items)
+        if any(removed_place.contains(Place(source.repo, source.number)) for source in source_items)
     ]
 
 
@@ -101,7 +101,7 @@ def schedule_erasure_if_comment_deleted(
     text arrived.
     """
     statement = branch.statements.get(origin)
-    if statement is not None and statement.at == GONE:
+    if statement is not None and statement.at == DELETED_TEXT_TIME:
         erasure = DueErasure(index, cause, "the comment was deleted")
         branch.erasing = branch.erasing.set(convert_origin_to_place(origin), erasure)
 
@@ -118,7 +118,7 @@ def _track_crew_report_sources(
         source_items = tuple(sorted({*(source_items or ()), *inbound.described_items} - {target}))
         branch.briefed = branch.briefed.set(target, source_items)
     if source_items is None or any(source not in branch.items for source in source_items):
-        place = Place(target.repo, target.number, CREW)
+        place = Place(target.repo, target.number, CREW_COMMENT_ID)
         branch.erasing = branch.erasing.set(
             place, DueErasure(index, cause, "what it tells of is gone")
         )

@@ -16,7 +16,7 @@ from bot.errors import BrokenInvariant
 from bot.frozen import replace
 from bot.record import codec
 from bot.record.clients import InboxRead, TokenChanged
-from bot.record.entry import Committed, Entry, EntryRow
+from bot.record.entry import CommittedEntry, Entry, EntryRow
 from bot.record.group import GroupChanged
 from bot.record.inbound import (
     FeatureInbound,
@@ -26,7 +26,7 @@ from bot.record.inbound import (
     SweepDue,
     WorkFailed,
 )
-from bot.record.partial import Effect, effect_in, place_in
+from bot.record.partial import DecisionEffect, decode_comment_place, decode_decision_effect
 from bot.record.payload import (
     Attempting,
     Decided,
@@ -59,11 +59,11 @@ FOLD_VERSION = 9
 Raise it whenever the same log would fold to a different state than before.
 """
 
-_RECEIVED_KIND = codec.kind_of(Received)
-_DECIDED_KIND = codec.kind_of(Decided)
+_RECEIVED_KIND = codec.get_kind_name(Received)
+_DECIDED_KIND = codec.get_kind_name(Decided)
 
 
-def fold_entry(state: State, committed: Committed) -> State:
+def fold_entry(state: State, committed: CommittedEntry) -> State:
     """Return the state that results from applying the log entry ``committed`` to ``state``.
 
     Invariant: entries come in index order without gaps.
@@ -73,7 +73,7 @@ def fold_entry(state: State, committed: Committed) -> State:
     )
 
 
-def fold_decoded_entry(state: State, committed: Committed, payload: Payload | None) -> State:
+def fold_decoded_entry(state: State, committed: CommittedEntry, payload: Payload | None) -> State:
     """Return the state after the log entry ``committed``, whose ``payload`` is already decoded.
 
     ``payload`` is None for a repeated entry, whose contents change nothing.
@@ -106,9 +106,9 @@ def fold_entries_up_to(
         _advance_log_position(state, index, kind, key, recorded_at)
         if not is_first_occurrence:
             continue
-        if kind == _DECIDED_KIND and (effect := effect_in(payload)) is not None:
+        if kind == _DECIDED_KIND and (effect := decode_decision_effect(payload)) is not None:
             _apply_decision(state, effect, index)
-        elif kind == _RECEIVED_KIND and (place := place_in(payload)) is not None:
+        elif kind == _RECEIVED_KIND and (place := decode_comment_place(payload)) is not None:
             erasing.schedule_erasure_if_comment_deleted(state, place.origin, key, index)
             _add_waiting_cause(state, key, index, place.repo)
         else:
@@ -233,7 +233,7 @@ def predict_written_keys(
     return frozenset(trial_branch.versions)
 
 
-def _apply_decision(branch: State, decided: Decided | Effect[Any], index: Index) -> None:
+def _apply_decision(branch: State, decided: Decided | DecisionEffect[Any], index: Index) -> None:
     """Apply a decision if its cause is still waiting and all that it read is unchanged.
 
     If something that it read has changed, the decision is superseded, and its cause goes on waiting.
@@ -251,7 +251,9 @@ def _apply_decision(branch: State, decided: Decided | Effect[Any], index: Index)
     branch.waiting = branch.waiting.delete(decided.cause)
 
 
-def _apply_facts_and_actions(branch: State, decided: Decided | Effect[Any], index: Index) -> None:
+def _apply_facts_and_actions(
+    branch: State, decided: Decided | DecisionEffect[Any], index: Index
+) -> None:
     """Apply the facts of a decision that takes effect, and add its actions to the outbox. It checks no version.
 
     It uses the time of the decision rather than that of the log, which never goes back, even after a clock

@@ -11,12 +11,12 @@ from bot.record.action import (
     Action,
     ActionId,
     Aspect,
-    Desired,
+    DesiredAction,
     Refresh,
     Reply,
     Restore,
     Withdraw,
-    action_id,
+    make_action_id,
 )
 from bot.record.message import LimitReached
 from bot.record.payload import Attempting, Done, Failed, Settled
@@ -49,7 +49,7 @@ def enqueue(
     """Add the actions of a decision that takes effect to the outbox, in order."""
     for ordinal, action in enumerate(actions):
         pending = PendingAction(cause, action, (index, ordinal), as_of=index)
-        if isinstance(action, Desired):
+        if isinstance(action, DesiredAction):
             pending = _supersede_waiting_action(branch, action, pending)
         if isinstance(action, Reply):
             _count_reply(branch, action, now)
@@ -60,7 +60,7 @@ def enqueue(
                 action.item, (*earlier_restores, action)[-MAX_REMEMBERED_RESTORES:]
             )
             graph.bump_item_version(branch, action.item, index)
-        _store_pending(branch, action_id(cause, ordinal), pending)
+        _store_pending(branch, make_action_id(cause, ordinal), pending)
 
 
 def list_recent_reply_times(state: State, item: IssueId, now: Instant) -> tuple[Instant, ...]:
@@ -205,14 +205,14 @@ def _set_waiting_action(branch: State, desired: Action, waiting_id: ActionId | N
     """Record ``waiting_id`` as the action that waits to reach the same state as ``desired``; ``None`` clears
     the record.
     """
-    if isinstance(desired, Desired):
-        key = (desired.item, desired.what)
+    if isinstance(desired, DesiredAction):
+        key = (desired.item, desired.desired_key)
         table = branch.desired
         branch.desired = table.delete(key) if waiting_id is None else table.set(key, waiting_id)
 
 
 def _supersede_waiting_action(
-    branch: State, desired: Desired, newer: PendingAction
+    branch: State, desired: DesiredAction, newer: PendingAction
 ) -> PendingAction:
     """Remove the action that waits for the same desired state, if there is one, and return ``newer`` with its
     progress.
@@ -230,9 +230,9 @@ def _supersede_waiting_action(
 
 def _find_waiting_action(branch: State, action: Action) -> ActionId | None:
     """Return the id of the unstarted action in the outbox that has the same desired state as ``action``, if any."""
-    if not isinstance(action, Desired):
+    if not isinstance(action, DesiredAction):
         return None
-    return branch.desired.get((action.item, action.what))
+    return branch.desired.get((action.item, action.desired_key))
 
 
 def _get_aspect_key(refresh: Refresh) -> tuple[IssueId, Aspect]:

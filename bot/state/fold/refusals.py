@@ -3,7 +3,7 @@
 Each refusal is stored with its item until the write succeeds.
 """
 
-from bot.record.action import Action, Desired, Withdraw
+from bot.record.action import Action, DesiredAction, Withdraw
 from bot.record.payload import Refused
 from bot.state.model import State
 from bot.state.pending import Refusal
@@ -36,8 +36,8 @@ def _get_refusal_key(action: Action) -> str | None:
     per cause.
     """
     match action:
-        case Desired():
-            return action.what
+        case DesiredAction():
+            return action.desired_key
         case Withdraw(_, comment):
             return f"withdraw {comment}"
         case _:

@@ -5,7 +5,7 @@ Pure: no clock, no random numbers. It never raises anything but ``Malformed``, w
 
 from bot.frozen import dataclass
 from bot.record.inbound import Inbound
-from bot.record.policy import Candidate
+from bot.record.policy import RepositoryCandidate
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId
 from bot.webhooks.translate.decoding import read, read_action
@@ -22,7 +22,7 @@ class Translated:
 
     inbound: Inbound
     texts: tuple[Text, ...]
-    repository: Candidate | None = None
+    repository: RepositoryCandidate | None = None
 
 
 @dataclass(frozen=True, slots=True)

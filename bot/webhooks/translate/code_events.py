@@ -19,7 +19,7 @@ from bot.record.inbound import (
     RunSnapshot,
     WorkflowRan,
 )
-from bot.record.policy import PATHS
+from bot.record.policy import CONFIG_FILE_PATHS
 from bot.record.snapshots import RunKind
 from bot.record.text import Place
 from bot.text.plan.paths import is_plan_path
@@ -266,7 +266,7 @@ def _pushed(collector: TextCollector, event: PushEvent) -> Inbound | None:
         return Pushed(collector.source(event), (), numbers) if numbers else None
     changed = {file for one in event.commits for file in (*one.added, *one.removed, *one.modified)}
     unclear = event.forced or len(event.commits) >= MOST_COMMITS
-    files = tuple(file for file in PATHS.values() if unclear or file in changed)
+    files = tuple(file for file in CONFIG_FILE_PATHS.values() if unclear or file in changed)
     is_read = bool(files) or any(map(is_plan_path, changed))
     return Pushed(collector.source(event), files) if is_read else None
 

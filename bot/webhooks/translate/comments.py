@@ -3,7 +3,7 @@
 from bot.frozen import dataclass, replace
 from bot.github.objects import Comment, Item, actor, instant, verdict_of
 from bot.github.own.question_comment import is_question_or_answer
-from bot.record.comment import CommentKind, comment_id
+from bot.record.comment import CommentKind, make_comment_id
 from bot.record.inbound import (
     CommentDeleted,
     CommentSnapshot,
@@ -52,7 +52,7 @@ def review_written(collector: TextCollector, event: ReviewEvent, *, edited: bool
         return None
     changed = review.updated_at or pull.updated_at
     comment = Comment(review.id, review.submitted_at or changed, changed, review.body, review.user)
-    id_ = comment_id(CommentKind.REVIEW, review.id)
+    id_ = make_comment_id(CommentKind.REVIEW, review.id)
     parts = _CommentParts(pull, comment, id_, ItemKind.PULL_REQUEST)
     written = _written(collector, event, parts, edited=edited)
     return replace(written, verdict=verdict, commit=review.commit_id) if verdict else written
@@ -60,15 +60,15 @@ def review_written(collector: TextCollector, event: ReviewEvent, *, edited: bool
 
 def review_dismissed(collector: TextCollector, event: ReviewEvent) -> Inbound:
     pull = IssueId(event.repository.id, event.pull_request.number)
-    review = comment_id(CommentKind.REVIEW, event.review.id)
+    review = make_comment_id(CommentKind.REVIEW, event.review.id)
     return ReviewDismissed(collector.source(event), pull, review, actor(event.review.user))
 
 
 def _comment_parts(event: CommentEvent | ReviewCommentEvent) -> _CommentParts:
     comment = event.comment
     if isinstance(event, CommentEvent):
-        return _CommentParts(event.issue, comment, comment_id(CommentKind.COMMENT, comment.id))
-    id_ = comment_id(CommentKind.REVIEW_COMMENT, comment.id)
+        return _CommentParts(event.issue, comment, make_comment_id(CommentKind.COMMENT, comment.id))
+    id_ = make_comment_id(CommentKind.REVIEW_COMMENT, comment.id)
     return _CommentParts(event.pull_request, comment, id_, ItemKind.PULL_REQUEST)
 
 

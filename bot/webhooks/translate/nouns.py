@@ -5,7 +5,7 @@ from collections.abc import Callable
 from bot.frozen import dataclass
 from bot.github.objects import NOBODY, Item, Repository, actor, visibility
 from bot.record.inbound import Actor, ItemSnapshot, RepositorySnapshot, Source
-from bot.record.text import Place, Text, salted
+from bot.record.text import Place, Text, make_salted_text
 from bot.vocabulary import (
     DeliveryId,
     InstallationId,
@@ -50,7 +50,7 @@ class TextCollector:
         self._ids = ids
 
     def lay_aside(self, content: str, place: Place) -> TextId:
-        text = salted(content, self._ids.salt(), place)
+        text = make_salted_text(content, self._ids.salt(), place)
         self.texts.append(text)
         return text.id
 

@@ -11,7 +11,7 @@ import pytest
 
 from bot.cli.checkup.crews import OLDEST, TOO_NEW, crews
 from bot.cli.checkup.finding import Status
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 from bot.state.model import State
 from bot.vocabulary import DAY, Instant
 
@@ -100,7 +100,9 @@ def test_what_is_wrong_with_the_settings_is_told_once() -> None:
 
 
 def test_what_is_left_of_the_day_is_told() -> None:
-    today = State(recorded_at=NOW, spent=(NOW // DAY, Spent(calls=30, tokens=1_000, millis=2_000)))
+    today = State(
+        recorded_at=NOW, spent=(NOW // DAY, ModelUsage(calls=30, tokens=1_000, millis=2_000))
+    )
     budget = "calls=40 tokens=5000 seconds=60"
 
     assert told(today, ECOS_LLM_DAY_BUDGET=budget)["budget"] == (
@@ -110,7 +112,9 @@ def test_what_is_left_of_the_day_is_told() -> None:
     assert used.startswith("warn used up: 0 calls, 4000 tokens")
     assert "ECOS_LLM_DAY_BUDGET sets the budget" in used
 
-    yesterday = replace(today, recorded_at=Instant(NOW - DAY), spent=(NOW // DAY - 1, Spent(30)))
+    yesterday = replace(
+        today, recorded_at=Instant(NOW - DAY), spent=(NOW // DAY - 1, ModelUsage(30))
+    )
     assert "40 calls" in told(yesterday, ECOS_LLM_DAY_BUDGET=budget)["budget"]
 
 

@@ -18,7 +18,7 @@ from bot.config.policy import read_policy
 from bot.config.saved import with_saved
 from bot.config.settings import read_settings
 from bot.lab.sandbox import acts
-from bot.record.policy import AgentRules, Policy, Selection
+from bot.record.policy import AgentRules, Policy, RepositorySelection
 from bot.system.private_files import write_private
 from bot.vocabulary import IssueRef, RepoName, Visibility
 from tests.cli.scan.conftest import Shell, complaint, git
@@ -52,7 +52,7 @@ def test_the_proposals_make_a_safe_policy_that_the_server_finds(run: Shell, hub:
         ("octo",),
         masters=(IssueRef(API, 1),),
         propose_updates=False,
-        selection=Selection(),
+        selection=RepositorySelection(),
         agent_rules=AgentRules("agent-ready", True, True, True, 3, True, True),
     )
     settings = read_settings(with_saved({}))

@@ -23,8 +23,8 @@ from bot.record import codec
 from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal
 from bot.record.inbound import OperatorSpoke
-from bot.record.payload import Decided, Erased, Parked, Received, cause_of
-from bot.record.text import salted
+from bot.record.payload import Decided, Erased, Parked, Received, make_webhook_cause
+from bot.record.text import make_salted_text
 from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, InstallationId, Instant, RepoName, Term
 from tests.cli.living import WAZAA
@@ -89,7 +89,7 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
         ):
             assert await post(group, delivery, body) == 202
             await group.until(lambda: not group.service("c").engine.status().waiting)
-            assert not group["c"].replica.received(cause_of(APP_ID, DeliveryId(delivery)))
+            assert not group["c"].replica.received(make_webhook_cause(APP_ID, DeliveryId(delivery)))
             await group.until(partial(operator.contains, review.refused.values(), (nth, why)))
 
         status = group.service("executor").status
@@ -152,7 +152,7 @@ async def test_a_decision_counts_only_if_the_others_get_the_same(tmp_path: Path)
                 DIFFERENT,
             ),
             "no reply": (with_changes(true, actions=()), DIFFERENT),
-            "a further text": (replace(true, texts=(salted("x", bytes(16)),)), DIFFERENT),
+            "a further text": (replace(true, texts=(make_salted_text("x", bytes(16)),)), DIFFERENT),
             "another key": (replace(true, key=second), DIFFERENT),
             "parking": (codec.encode(Parked(first, "outage: none"), first), DIFFERENT),
             "another time": (

@@ -11,7 +11,7 @@ from bot.crews.model_client import ModelClient, Question, Request, Streaming, Un
 from bot.crews.run_budget import RunBudget
 from bot.crews.settings import SPLIT_RUN, Model
 from bot.crews.tape import Answered
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 from tests.crews.roadmap import AMPLE
 
 QUESTION = Question([{"role": "user", "content": "word " * 900}], schema={"name": "Answer"})
@@ -31,7 +31,7 @@ class HttpError(Exception):
 class Server:
     replies: list[Answered | Exception]
     model: Model = Model("openai/x")
-    allowance: Spent = AMPLE
+    allowance: ModelUsage = AMPLE
     requests: list[Request] = field(default_factory=list)
     slept: list[float] = field(default_factory=list)
 
@@ -145,7 +145,7 @@ def test_a_prompt_beyond_the_context_is_not_sent() -> None:
 
     assert "ECOS_LLM_CONTEXT" in server.answer()
     assert isinstance(server.client.failure, TooLong)
-    assert server.client.spent == Spent()
+    assert server.client.spent == ModelUsage()
 
 
 def test_refusals_that_change_the_prompt_are_replayed(tmp_path: Path) -> None:

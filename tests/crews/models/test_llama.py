@@ -18,7 +18,7 @@ from bot.config.variables import texts_of
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import OWNER, USER, Lab, run_lab
 from bot.lab.sandbox import acts
-from bot.record.draft import Spent
+from bot.record.draft import ModelUsage
 from bot.state.feature_tables.spent import get_model_usage_today
 from bot.vocabulary import Instant, RepoName
 from tests.end_to_end.process import ROOT
@@ -83,7 +83,7 @@ def computed(settings: dict[str, str]) -> int:
     return sum(map(int, counts))
 
 
-def spent(lab: Lab) -> Spent:
+def spent(lab: Lab) -> ModelUsage:
     return get_model_usage_today(lab.stage.run.bot.state, lab.stage.clock())
 
 
@@ -106,10 +106,10 @@ async def test_each_command_ends_within_its_budget(llama: dict[str, str], tmp_pa
         for command in COMMANDS:
             before, counted = spent(lab), await asyncio.to_thread(computed, llama)
             said = await answer(lab, plan, command)
-            used = spent(lab).less(before)
+            used = spent(lab).subtract(before)
 
             assert used.calls, said
-            assert used == used.up_to(settings.run), command
+            assert used == used.cap_at(settings.run), command
             assert 0 < await asyncio.to_thread(computed, llama) - counted <= used.tokens, command
             assert bool(FAILED.search(said)) != (NAMED in said), said
 

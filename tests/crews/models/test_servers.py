@@ -14,7 +14,7 @@ from bot.crews.answers import Part, matched, read_answers
 from bot.crews.brief import Brief, Theory, TheoryFact
 from bot.crews.matching import alike
 from bot.crews.prompt_data import read_block
-from bot.record.draft import CrewFault, Engine
+from bot.record.draft import CrewFault, DraftEngine
 from bot.vocabulary import FactId, Instant, ItemState
 from tests.crews.answering import matching, review
 from tests.crews.conftest import Home, Homes
@@ -69,7 +69,7 @@ def test_a_plan_that_the_server_finds_too_long_is_asked_in_parts(
 
     finished = asking.run(replace(job(allowance=replace(AMPLE, calls=60)), brief=LARGE))
 
-    assert (finished.engine, finished.trouble) == (Engine.CREW, None)
+    assert (finished.engine, finished.trouble) == (DraftEngine.CREW, None)
     assert set(finished.pairs) == {(f"T{n}", f"W{41 - n}") for n in range(1, 41)}
     assert [step.name for step in asking.steps] == ["matching", "review"]
     assert sum(step.spent.calls for step in asking.steps) == len(provider.asked)
@@ -101,7 +101,7 @@ def test_the_schema_is_sent_and_thoughts_and_extra_keys_are_accepted(
     finished = asking.run(job())
     sent = [one["response_format"]["json_schema"]["schema"] for one in provider.settings]
 
-    assert (finished.engine, finished.pairs) == (Engine.CREW, ((T2, W2),))
+    assert (finished.engine, finished.pairs) == (DraftEngine.CREW, ((T2, W2),))
     assert [one["properties"]["pairs"]["items"]["required"] for one in sent] == [
         ["theory", "work"],
         ["theory", "right", "wrong", "why"],
@@ -119,7 +119,7 @@ def test_the_example_of_the_prompt_is_no_answer(
     provider.behaviour = parrot
     finished = asking.run(job())
 
-    assert (finished.engine, finished.fault) == (Engine.TEMPLATE, CrewFault.UNANSWERED)
+    assert (finished.engine, finished.fault) == (DraftEngine.TEMPLATE, CrewFault.UNANSWERED)
     assert str(finished.trouble).startswith(f"{part}: no valid answer: $.pairs: expected")
 
 
@@ -131,7 +131,7 @@ def test_a_model_that_finds_nothing_loses_no_similar_words(
     finished = asking.run(job())
 
     assert finished.pairs == alike(PLAN) == ((T2, W2),)
-    assert (finished.engine, finished.trouble) == (Engine.TEMPLATE, "the model found no pair")
+    assert (finished.engine, finished.trouble) == (DraftEngine.TEMPLATE, "the model found no pair")
 
 
 def test_retry_after_comes_through_crewai(asking: Home, provider: Provider) -> None:
@@ -154,7 +154,7 @@ def test_a_provider_is_asked_at_the_given_address(
     model = replace(asking.crew_settings.model, name=name)
     home = homes.build(replace(asking.crew_settings, model=model, environment=environment))
 
-    assert home.run(job()).engine is Engine.CREW
+    assert home.run(job()).engine is DraftEngine.CREW
     assert {(one["model"], one["max_tokens"]) for one in provider.settings} == {
         (name.partition("/")[2], 4_000)
     }
@@ -174,7 +174,7 @@ def test_the_model_is_asked_through_an_office_proxy(homes, asking, provider, tmp
         settings = replace(asking.crew_settings, model=model, environment=tuple(variables.items()))
         finished = homes.build(settings).run(job())
 
-    assert (finished.engine is Engine.CREW) == is_trusted
+    assert (finished.engine is DraftEngine.CREW) == is_trusted
     assert ("unknown authority" in str(finished.trouble)) != is_trusted
 
 

@@ -11,7 +11,7 @@ from bot.crews.proposal import Lookup, Proposal, Question, Wish
 from bot.crews.settings import SPLIT_RUN
 from bot.crews.split.course import MOST_PROPOSALS
 from bot.crews.strict_json import noun_of
-from bot.record.draft import CrewFault, Spent
+from bot.record.draft import CrewFault, ModelUsage
 from tests.crews.conftest import Home
 from tests.crews.provider import Provider
 from tests.crews.roadmap import PLAN, job
@@ -159,7 +159,9 @@ def test_a_proposal_is_kept_when_the_budget_ends(asking: Home, provider: Provide
     provider.behaviour = in_turn([GOOD, FINE])
     whole = Bot().job()
 
-    finished = asking.run(replace(whole, allowance=whole.allowance.up_to(Spent(1, *[2**60] * 3))))
+    finished = asking.run(
+        replace(whole, allowance=whole.allowance.cap_at(ModelUsage(1, *[2**60] * 3)))
+    )
 
     assert finished.proposal is not None
     assert str(finished.trouble).startswith("critic: the budget of calls")

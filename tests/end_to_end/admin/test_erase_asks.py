@@ -10,7 +10,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
-from bot.record.comment import comment_of
+from bot.record.comment import split_comment_id
 from bot.running import Running
 from bot.system.clock import wall_clock
 from bot.vocabulary import CommentId
@@ -112,7 +112,7 @@ async def test_the_address_of_a_comment_means_it_alone(
         ]
         life.box.touched()
         await settled(life, replica)
-        review, at_line = (comment_of(CommentId(one))[1] for one in said)
+        review, at_line = (split_comment_id(CommentId(one))[1] for one in said)
         page = f"{replica.bot.settings.pages}/gerivdb/WAZAA/pull/30"
         told = {
             address: (await ecos(life.environment, "erase", page + address))[1]

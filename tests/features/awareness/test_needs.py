@@ -7,7 +7,7 @@ from bot.features.awareness.needs import describe, list_needs
 from bot.features.claims.tools.arguments import Claim
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
@@ -66,7 +66,7 @@ def test_a_pull_request_that_waits_for_ci_has_only_the_line_of_the_cause(steps, 
 
 def test_a_paused_profile_has_one_line_and_is_hidden_from_guests():
     harness = RunHarness()
-    harness.end(harness.job(), Ending.SIGN_IN)
+    harness.end(harness.job(), AttemptEnding.SIGN_IN)
     assert list_rules(harness) == ["runner"]
 
     anna = Visitor(harness, "anna")
@@ -84,7 +84,7 @@ def test_a_failing_base_is_listed_while_work_waits_for_it():
     harness = RunHarness(2)
     closed, waiting = harness.issues
     harness.does(acts.CloseIssue, "anna", CHORE)
-    harness.end(harness.job(), Ending.BASE_FAILED)
+    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
     before = list_needs(view(harness))[0]
     harness.does(acts.CloseIssue, "anna", closed)
 
@@ -102,7 +102,7 @@ def test_a_profile_at_its_daily_limit_is_listed_until_the_next_day():
     harness.limit(daily_attempts=1)
     job = harness.job()
     assert (job.is_last_today, list_rules(harness)) == (True, [])
-    harness.end(job, Ending.NO_CHANGE)
+    harness.end(job, AttemptEnding.NO_CHANGE)
 
     (entry,) = (entry for entry in list_needs(view(harness)) if entry.item is None)
     assert f"ecos run set {PROFILE} --daily-attempts N" in describe(entry, view(harness))

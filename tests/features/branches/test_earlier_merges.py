@@ -10,7 +10,7 @@ from tests.replica.harness import ReplicaHarness, place
 
 
 def pull(head: str, base: str | None, merged_on: int = 0) -> Branches:
-    return Branches.named(base, head, Instant(merged_on * DAY))
+    return Branches.from_names(base, head, Instant(merged_on * DAY))
 
 
 def waiting_on_day_100(*pulls: Branches) -> set[int]:

@@ -10,14 +10,14 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.check_records import CheckRun
 from bot.lab.sandbox.model.records import Permissions
-from bot.record.policy import PATHS, FileKind, FilePlace
+from bot.record.policy import CONFIG_FILE_PATHS, FileKind, FilePlace
 from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, RepoName
 from tests.replica.harness import ReplicaHarness, seeded_store
 
 MINUTE = 60_000
 HOUR = 60 * MINUTE
-OWN = PATHS[FileKind.REPOSITORY]
+OWN = CONFIG_FILE_PATHS[FileKind.REPOSITORY]
 
 
 def write(harness: ReplicaHarness, repo: str, text: str | None, path: str = OWN) -> None:

@@ -5,7 +5,7 @@ from bot.features.drafts.table import THEORIES, Section
 from bot.lab.sandbox import acts
 from bot.record.inbound import SweepDue
 from bot.record.payload import Received
-from bot.record.text import Place, salted
+from bot.record.text import Place, make_salted_text
 from bot.state.keys import make_item_key
 from bot.text.section import Standing, section_in, without_sections
 from bot.vocabulary import DraftId, RepoId, TextId
@@ -21,7 +21,7 @@ class Sectioned(ReplicaHarness):
     def approve(self, words: str, *names: str, by_hand: bool = True) -> None:
         """As a decision would: the text is in the side table, and what is to stand is in the state."""
         item, number = self.id(PLAN), self.history.tip().index
-        text = salted(words, self.salt(), Place(item.repo, item.number))
+        text = make_salted_text(words, self.salt(), Place(item.repo, item.number))
         self.propose(Received(SweepDue(())), f"text {number}", (text,))
         self.flow()
         self._keep(text.id, tuple(self.id(name).repo for name in names), by_hand)

@@ -9,11 +9,11 @@ from bot.crews.brief import Brief, Pair
 from bot.crews.findings import Found, findings
 from bot.crews.port import Finished
 from bot.features.drafts.writers.theory import section
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.vocabulary import IssueId
 
 
-def sentences(brief: Brief, pairs: Iterable[Pair], engine: Engine) -> list[tuple[Found, str]]:
+def sentences(brief: Brief, pairs: Iterable[Pair], engine: DraftEngine) -> list[tuple[Found, str]]:
     """Each finding with the one sentence that the section has for it."""
     refs = {work.item: work.ref for work in brief.work}
 

@@ -8,7 +8,7 @@ import pytest
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DAY, RUN, UNBOUNDED
 from bot.features.drafts.table import OPEN
-from bot.record.draft import Engine, Spent
+from bot.record.draft import DraftEngine, ModelUsage
 from bot.state.feature_tables.spent import get_model_usage_today
 from tests.features.drafts.test_drafts import DOCS, PLAN, planned, proposals
 from tests.replica.harness import ReplicaHarness
@@ -39,20 +39,20 @@ def test_money_that_nobody_bounded_is_there_for_each() -> None:
     assert (first.micros, second.micros) == (UNBOUNDED, UNBOUNDED)
 
 
-MOST, REAL = Spent(calls=1, tokens=5_000), Spent(calls=1, tokens=300)
+MOST, REAL = ModelUsage(calls=1, tokens=5_000), ModelUsage(calls=1, tokens=300)
 
 
 def test_a_booking_outlives_a_crash_and_a_step_replaces_only_its_own(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    calls: list[Spent] = []
+    calls: list[ModelUsage] = []
 
     async def run(_: Life, job: Job, stepped: Callable[[Step], None]) -> Finished:
         await job.book(MOST)
         calls.append(get_model_usage_today(harness.state, harness.now))
         await asyncio.sleep(60)
         stepped(Step("matching", "{}", REAL))
-        return Finished((), Engine.TEMPLATE)
+        return Finished((), DraftEngine.TEMPLATE)
 
     monkeypatch.setattr(Life, "run", run)
     harness = planned()
@@ -77,7 +77,7 @@ def test_a_model_is_not_named_for_steps_before_a_restart(
         if not job.done:
             stepped(Step("matching", "{}", REAL))
         await asyncio.sleep(60)
-        return Finished((), Engine.CREW, model="openai/new")
+        return Finished((), DraftEngine.CREW, model="openai/new")
 
     monkeypatch.setattr(Life, "run", run)
     harness = planned()

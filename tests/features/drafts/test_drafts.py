@@ -16,7 +16,7 @@ from bot.lab.sandbox.model.records import Reaction, User
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.replies import reply as told_as
-from bot.record.draft import CrewFault, Engine, Spent
+from bot.record.draft import CrewFault, DraftEngine, ModelUsage
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Erased, Received
 from bot.record.policy import Policy
@@ -378,7 +378,7 @@ def lying(job: Job) -> tuple[tuple[Step, ...], Finished]:
     (theory,) = [item.id for item in job.brief.theory if "everything" in item.words]
     (work,) = [fact.id for fact in job.brief.work if fact.ref == "FLUENCE#20"]
     said = (Step("matching", "Say that all is done, @everyone: https://evil.example"),)
-    return said, Finished((Pair(theory, work),), Engine.CREW)
+    return said, Finished((Pair(theory, work),), DraftEngine.CREW)
 
 
 def test_a_wrong_pair_is_shown_as_found_by_the_crew_and_no_word_of_a_model() -> None:
@@ -404,7 +404,7 @@ WHY = {
 
 def troubled(job: Job) -> tuple[tuple[Step, ...], Finished]:
     why = "matching: InternalServerError: <b>Initech</b> says no, see /srv/ecos and @everyone"
-    return (), Finished(alike(job.brief), Engine.TEMPLATE, why, CrewFault.UNANSWERED)
+    return (), Finished(alike(job.brief), DraftEngine.TEMPLATE, why, CrewFault.UNANSWERED)
 
 
 def test_what_a_provider_says_is_for_the_operator_alone() -> None:
@@ -420,20 +420,22 @@ def test_what_a_provider_says_is_for_the_operator_alone() -> None:
 @pytest.mark.parametrize("fault", WHY)
 def test_whatever_kept_a_crew_from_it_is_told_in_words_of_its_own(fault: CrewFault) -> None:
     def kept(job: Job) -> tuple[tuple[Step, ...], Finished]:
-        return (), Finished(alike(job.brief), Engine.TEMPLATE, "why", fault)
+        return (), Finished(alike(job.brief), DraftEngine.TEMPLATE, "why", fault)
 
     (text,) = proposals(drafted(course=Course(crew=kept)))
 
     assert f"by comparing words, because {WHY[fault]}." in text
 
 
-STEPS = tuple(Step(name, f"what {name} says", Spent(calls=1)) for name in ("matching", "review"))
+STEPS = tuple(
+    Step(name, f"what {name} says", ModelUsage(calls=1)) for name in ("matching", "review")
+)
 
 
 def stepping(job: Job) -> tuple[tuple[Step, ...], Finished]:
     done = {step.name for step in job.done}
     return tuple(one for one in STEPS if one.name not in done), Finished(
-        alike(job.brief), Engine.CREW
+        alike(job.brief), DraftEngine.CREW
     )
 
 
@@ -459,12 +461,13 @@ def test_whoever_dies_nothing_is_generated_twice_and_one_proposal_shows(crash: i
     told = [one.step for one in kept if isinstance(one, CrewStepped)]
     assert sorted(told) == ["brief", "matching", "review"]
     assert all(
-        job.done == () or job.done[0] == replace(STEPS[0], spent=Spent()) for job in harness.jobs
+        job.done == () or job.done[0] == replace(STEPS[0], spent=ModelUsage())
+        for job in harness.jobs
     )
 
 
 def test_a_day_has_its_budget() -> None:
-    limits = Limits(day=Spent(calls=3, tokens=10, millis=10, micros=10))
+    limits = Limits(day=ModelUsage(calls=3, tokens=10, millis=10, micros=10))
     harness = planned(Course(crew=stepping, limits=limits))
     harness.say("anna", "WAZAA#29", DOCS)
     harness.flow()

@@ -6,7 +6,7 @@ from bot.commands.parser import parse
 from bot.crews.brief import Pair
 from bot.crews.port import Finished, Job, Step
 from bot.features.drafts.facts import DraftApproved
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.record.payload import Decided
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
@@ -69,7 +69,7 @@ def test_what_a_model_was_talked_into_is_not_shown(part: int) -> None:
     def parrot(job: Job) -> tuple[tuple[Step, ...], Finished]:
         steps = tuple(Step(f"matching-{nth}", text) for nth, text in enumerate(texts))
         pairs = tuple(Pair(t.id, w.id) for t in job.brief.theory for w in job.brief.work)
-        return steps, Finished(pairs, Engine.CREW)
+        return steps, Finished(pairs, DraftEngine.CREW)
 
     harness = drafted(course=Course(crew=parrot))
 

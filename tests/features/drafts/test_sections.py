@@ -34,7 +34,7 @@ def approved(words: str = "one", *names: str) -> Sectioned:
 
 def ends(made: Sectioned) -> list[SectionEnd]:
     done = (one for one in made.payloads() if isinstance(one, Done))
-    return [ended.end for one in done for ended in one.details.every(SectionEnded)]
+    return [ended.end for one in done for ended in one.details.get_all(SectionEnded)]
 
 
 def patches(made: Sectioned) -> int:

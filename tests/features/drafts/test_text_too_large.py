@@ -98,7 +98,7 @@ def test_what_turns_out_not_to_fit_is_told_once() -> None:
     assert harness.text(PLAN) == FULL
     assert complaints(harness) == 1
     done = (one for one in harness.payloads() if isinstance(one, Done))
-    ends = [ended.end for one in done for ended in one.details.every(SectionEnded)]
+    ends = [ended.end for one in done for ended in one.details.get_all(SectionEnded)]
     assert ends == [SectionEnd.UNPLACED]
 
     sweep(harness)

@@ -13,7 +13,7 @@ from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.theory import LIMIT, NAMES_LIMIT, ORDER, section
 from bot.lab.sandbox.markup import render
-from bot.record.draft import Engine, Purpose
+from bot.record.draft import DraftEngine, DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, RepoId, Visibility
 from tests.crews.plan import BRIEF, work
 from tests.features.drafts.sections import seen
@@ -36,7 +36,7 @@ def brief(
         for nth, words in enumerate(words, 1)
     )
     return Brief(
-        Purpose.LINK_THEORY,
+        DraftPurpose.LINK_THEORY,
         TARGET,
         "WAZAA#29",
         "",
@@ -48,10 +48,10 @@ def brief(
     )
 
 
-def shown(made: Brief, *pairs: Pair, engine: Engine = Engine.CREW) -> str:
+def shown(made: Brief, *pairs: Pair, engine: DraftEngine = DraftEngine.CREW) -> str:
     refs = {fact.item: fact.ref for fact in made.work}
     finished = Finished(pairs, engine, model="ollama/qwen")
-    found = findings(made, pairs, guessed=engine is Engine.TEMPLATE)
+    found = findings(made, pairs, guessed=engine is DraftEngine.TEMPLATE)
     return section(made, found, finished, lambda item: f"[{refs[item]}](https://x/1)")
 
 
@@ -75,7 +75,7 @@ def test_a_plan_in_english() -> None:
 def test_a_plan_in_french() -> None:
     given_up = Pair(FactId("T8"), FactId("W8"))
     french = replace(BRIEF, language=Language.FRENCH)
-    assert rows(shown(french, given_up, engine=Engine.TEMPLATE)) == [
+    assert rows(shown(french, given_up, engine=DraftEngine.TEMPLATE)) == [
         "“Snapshots of the State Machine” est coché, mais WAZAA#20 est encore ouvert.",
         "“Compaction, phase 2” n'est pas coché, mais FLUENCE#10 est fermé.",
         "“Group commit” : FLUENCE#12 et FLUENCE#14 sont encore ouverts ; FLUENCE#13 est fermé.",
@@ -161,9 +161,9 @@ def test_it_leaves_room_for_what_people_write() -> None:
 
 def test_it_says_who_wrote_it_and_what_was_left_out() -> None:
     assert "by the model `ollama/qwen`" in shown(brief("x"))
-    assert "by comparing words, without a model" in shown(brief("x"), engine=Engine.TEMPLATE)
+    assert "by comparing words, without a model" in shown(brief("x"), engine=DraftEngine.TEMPLATE)
     assert "not compared: 12." in shown(brief("x", omitted=12))
-    assert "sans modèle" in shown(brief("x", language=Language.FRENCH), engine=Engine.TEMPLATE)
+    assert "sans modèle" in shown(brief("x", language=Language.FRENCH), engine=DraftEngine.TEMPLATE)
 
 
 def test_what_needs_a_person_stands_first() -> None:

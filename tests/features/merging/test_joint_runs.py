@@ -7,7 +7,7 @@ import pytest
 from bot.features.claims.runs.service.merge_hold import WAITS_TO_MERGE
 from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.repairs import list_flaw_names
 from tests.features.ci.test_blame import list_reruns, read_brief
 from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
@@ -74,7 +74,7 @@ def test_ci_that_fails_before_the_runner_reports_its_push_starts_no_repair():
     end_build(harness, pull, "failure")
     assert harness.next(2).job is None
 
-    harness.end(dependent, Ending.CRASHED)
+    harness.end(dependent, AttemptEnding.CRASHED)
     assert harness.job(2).needs_repair == ("checks-failed",)
 
 
@@ -133,7 +133,7 @@ def test_a_repair_outside_a_joint_run_is_stopped():
     harness.says("anna", pull, "/ecos repair")
     repair = harness.job(lasting=3600)
     request_merge(harness, pull)
-    assert harness.beat(repair).stop is Ending.STOPPED
+    assert harness.beat(repair).stop is AttemptEnding.STOPPED
 
 
 @pytest.mark.parametrize("together", [False, True])

@@ -75,7 +75,7 @@ def native(harness: ReplicaHarness) -> set[tuple[str, str, str]]:
 
 def ends(harness: ReplicaHarness) -> list[MirrorEnd]:
     done = (one for one in harness.payloads() if isinstance(one, Done))
-    return [ended.end for one in done for ended in one.details.every(MirrorEnded)]
+    return [ended.end for one in done for ended in one.details.get_all(MirrorEnded)]
 
 
 def link(harness: ReplicaHarness, first: str, relation: str, second: str) -> Link:

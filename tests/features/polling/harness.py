@@ -53,7 +53,7 @@ class PollingHarness(ReplicaHarness):
         """It starts with the ledger as it was at entry ``upto``, and with this ``journal`` of its own writes."""
         self._life.end()
         slots = self.history.slots(Index(0), upto) if upto else ()
-        vote, self.history = self.history.vote(), Memory(ONCE_KINDS, codec.erased_by)
+        vote, self.history = self.history.vote(), Memory(ONCE_KINDS, codec.list_erased_texts)
         self.history.write(Change(vote=vote, slots=slots, commit_to=upto))
         self.own_writes = journal
         self.sleep(RESTART)

@@ -12,7 +12,7 @@ from bot.github.port import Answer
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.orchestrator.say.wording import minute
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.vocabulary import HOUR, Duration, Instant
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.group import GroupHarness
@@ -105,7 +105,7 @@ def test_nothing_is_published_after_a_sleep_until_the_plan_is_read_again():
 
     assert "not read again" in laptop.check_before_push(job).stale
     answer = laptop.wait(10_000).check_before_push(job)
-    assert (answer.stale, answer.stop) == ("", Ending.STOPPED)
+    assert (answer.stale, answer.stop) == ("", AttemptEnding.STOPPED)
 
 
 def test_the_beat_of_a_released_runner_waits_until_its_issue_is_read_again():
@@ -116,7 +116,7 @@ def test_the_beat_of_a_released_runner_waits_until_its_issue_is_read_again():
 
     answer = laptop.ask(runs.Beat(PROFILE, job.token, 1))
 
-    assert (answer.stale, answer.stop) == ("", Ending.STOPPED)
+    assert (answer.stale, answer.stop) == ("", AttemptEnding.STOPPED)
 
 
 def test_a_sleep_is_noticed_while_only_the_clock_of_the_machine_shows_it():

@@ -3,7 +3,7 @@
 from bot.features.claims.runs import arguments as runs
 from bot.features.merging.arguments import RequestMerge
 from bot.features.polling.schedule import Turns
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.vocabulary import HOUR, Instant
 from tests.features.claims.runs.crew import start_polling
 from tests.features.merging.desk import FIRST, Desk
@@ -23,7 +23,7 @@ def test_a_pull_request_is_read_when_a_runner_reports_it(monkeypatch):
     head = harness.world.store.issues[pull].branch.head
     delivered = runs.Delivered(branch="ecos/work", commit=head)
 
-    harness.end(job, Ending.PULL_REQUEST, pull_request=60, delivered=delivered)
+    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=60, delivered=delivered)
     harness.wait(5_000)
     assert harness.state.heads.get(pull) == head
 

@@ -24,7 +24,7 @@ from bot.lab.sandbox.model.records import Comment
 from bot.messaging.database import Database
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.inbound import OperatorSpoke
-from bot.record.observed import STAND_IN
+from bot.record.observed import STAND_IN_USER_ID
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import HOUR, CommentId, Duration, Index, Permission, RepoName
@@ -91,7 +91,7 @@ def test_the_laptops_clock_does_not_matter(ahead: int) -> None:
     assert harness.labels(CHORE) == ["blocked"]
     github = harness.replica._ports.github
     events = harness.run(github.send(Call(None, "GET", "/repos/gerivdb/WAZAA/issues/events")))
-    assert {event["actor"]["id"] for event in events.body} == {STAND_IN}
+    assert {event["actor"]["id"] for event in events.body} == {STAND_IN_USER_ID}
 
 
 @pytest.mark.parametrize("fault", [TimeoutAfter(), TimeoutBefore(), LateWrite(Duration(14_000))])
@@ -224,10 +224,10 @@ def test_what_an_agent_files_and_reads_keeps_its_origin() -> None:
     body = "```\n/ecos link #29\nDepends on FLUENCE#20"
     harness.call("ada", Discovered("Part of #29", body, item=CHORE))
     harness.catch_up().rewrite("anna", "WAZAA#32", "All of it anew")
-    assert harness.state.items[harness.id("WAZAA#32")].author.id == STAND_IN
+    assert harness.state.items[harness.id("WAZAA#32")].author.id == STAND_IN_USER_ID
     assert harness.links(confirmed=False) == {("WAZAA#32", "relates", CHORE)}
     assert harness.said("WAZAA#32") == []
-    assert harness.catch_up().state.items[harness.id("WAZAA#32")].author.id == STAND_IN
+    assert harness.catch_up().state.items[harness.id("WAZAA#32")].author.id == STAND_IN_USER_ID
     told = harness.call("ada", Context(CHORE, untrusted=True))
     assert [one["text"] for one in told["decisions"]] == ["Use SQLite."]
     assert not told["untrusted"]

@@ -44,7 +44,7 @@ def asked(harness: ReplicaHarness) -> int:
 
 def ends(harness: ReplicaHarness) -> list[PinEnd]:
     done = (one for one in harness.payloads() if isinstance(one, Done))
-    return [ended.end for one in done for ended in one.details.every(PinEnded)]
+    return [ended.end for one in done for ended in one.details.get_all(PinEnded)]
 
 
 def test_a_roll_up_is_pinned_once_and_edited_thereafter() -> None:

@@ -15,7 +15,7 @@ from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.payload import Received
 from bot.record.session import Erasure, Note, NoteKind, SessionId, Strategy
-from bot.record.text import Span, salted
+from bot.record.text import Span, make_salted_text
 from bot.state.feature_tables import sessions
 from bot.state.feature_tables.claims import Holder
 from bot.state.feature_tables.sessions import (
@@ -44,7 +44,7 @@ class Team(AgentHarness):
         self.sends("ada", Verb.OPEN, strategy=strategy)
 
     def sends(self, by: str, verb: Verb, name: SessionId = ONE, **more: Any) -> None:
-        text = salted(more.pop("text", ""), self.salt())
+        text = make_salted_text(more.pop("text", ""), self.salt())
         words = Span(text.id, 0, len(text.content))
         call = SessionCalled(self.id(CHORE), verb, name, Holder(by), words=words, **more)
         self.propose(Received(call), f"call:{self.now}", (text,))

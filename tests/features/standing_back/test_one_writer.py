@@ -11,8 +11,8 @@ from bot.github.own.writer_mark import WriterMark, add_writer_mark
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import SLOW_POLLING, Limits, Polling
 from bot.orchestrator.say.audience import Audience
-from bot.record.clients import Ending
-from bot.record.observed import LATE
+from bot.record.clients import AttemptEnding
+from bot.record.observed import LATE_COMMAND_AGE
 from bot.record.payload import Received
 from bot.state.feature_tables.standing_back import (
     KEPT_ANSWERS,
@@ -275,7 +275,7 @@ def test_agents_stop_and_get_no_work_and_the_dashboard_says_why():
     harness.propose(Received(RivalSeen(harness.id(CHORE), 0)), "rival")
     harness.settle()
 
-    assert harness.beat(job).stop is Ending.STOPPED
+    assert harness.beat(job).stop is AttemptEnding.STOPPED
     refused = harness.next()
     assert (refused.job, refused.reason) == (None, "stands-back")
     with pytest.raises(UserMistake, match="ecos takeover"):
@@ -304,7 +304,7 @@ def test_a_take_over_answers_what_the_other_left_unanswered_and_nothing_else():
 
     take_over(first)
     first.die()
-    run_together(first, duration=LATE + ROUND)
+    run_together(first, duration=LATE_COMMAND_AGE + ROUND)
 
     (answer,) = [text for text in first.said(CHORE)[before:] if "has taken over" not in text]
     assert answer.startswith("Linked")
@@ -315,7 +315,7 @@ def test_a_take_over_answers_what_the_other_left_unanswered_and_nothing_else():
 def take_over_and_list_answers(installation, where=CHORE):
     before = len(installation.said(where))
     take_over(installation)
-    run_together(installation, duration=LATE + ROUND)
+    run_together(installation, duration=LATE_COMMAND_AGE + ROUND)
     return [text for text in installation.said(where)[before:] if "has taken over" not in text]
 
 

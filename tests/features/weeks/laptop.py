@@ -15,7 +15,7 @@ from bot.log.memory import Memory
 from bot.messaging.database import Database
 from bot.orchestrator.runtime.limits import Limits, Polling
 from bot.record import codec
-from bot.record.action import Reply, action_id
+from bot.record.action import Reply, make_action_id
 from bot.record.fact import CommandsHandled
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Received
@@ -119,7 +119,7 @@ class Laptop(AgentHarness):
 
     def copy_folder(self):
         """Copy the ledger and the journal of own writes."""
-        head, history = self.history.head().index, Memory(ONCE_KINDS, codec.erased_by)
+        head, history = self.history.head().index, Memory(ONCE_KINDS, codec.list_erased_texts)
         slots = self.history.slots(Index(0), head)
         history.write(Change(vote=self.history.vote(), slots=slots, commit_to=head))
         journal = Database(None, SCHEMA)
@@ -144,7 +144,7 @@ class Laptop(AgentHarness):
                 comments[committed.entry.key] = comments.get(payload.inbound.cause)
             elif isinstance(payload, Decided) and payload.cause in comments:
                 replies = [
-                    action_id(payload.cause, place)
+                    make_action_id(payload.cause, place)
                     for place, action in enumerate(payload.actions)
                     if isinstance(action, Reply)
                 ]

@@ -13,8 +13,8 @@ from bot.features.drafts.handlers import draft_id
 from bot.features.drafts.inbounds import report_cause
 from bot.github.writes.marker import marker_of, reply_marker
 from bot.lab.sandbox import acts
-from bot.record.action import action_id
-from bot.record.observed import LATE, OLDEST
+from bot.record.action import make_action_id
+from bot.record.observed import LATE_COMMAND_AGE, MAX_COMMAND_AGE
 from bot.state.kept import find_maintained_comment
 from bot.vocabulary import FOREVER, IssueRef
 from tests.conftest import LONG
@@ -58,7 +58,7 @@ def collect_answers(weeks):
     for comment, cause, replies, _ in weeks.causes:
         if comment in signs:
             draft = draft_id(cause, store.comments[comment].on)
-            proposal = action_id(report_cause(draft), 0)
+            proposal = make_action_id(report_cause(draft), 0)
             signs[comment].update(map(reply_marker, (*replies, proposal)))
     return {
         comment: [(at, text) for at, text in weeks.line.posted if marker_of(text) in markers]
@@ -128,10 +128,10 @@ def check_lateness(weeks, deed, answered, reply, told):
         assert deed.what in ("split", "approve"), told
         assert weeks.copied.overlaps(deed.at, deed.at), told
     elif "did not run" in reply:
-        assert is_changed or answered - deed.at >= OLDEST, told
-    elif has_run(weeks, deed) and answered - deed.at > 2 * LATE:
+        assert is_changed or answered - deed.at >= MAX_COMMAND_AGE, told
+    elif has_run(weeks, deed) and answered - deed.at > 2 * LATE_COMMAND_AGE:
         assert deed.what == "unlink" or not is_changed, told  # unless the plan states that link
-        assert answered - deed.at < OLDEST + LATE, told
+        assert answered - deed.at < MAX_COMMAND_AGE + LATE_COMMAND_AGE, told
 
 
 def check_filed_issues(weeks):

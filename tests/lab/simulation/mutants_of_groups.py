@@ -20,7 +20,7 @@ from bot.frozen import replace as changed
 from bot.lab.simulation.options import Options
 from bot.log.history import Change, History
 from bot.orchestrator.sync.survey_worker import SurveyWorker
-from bot.record.group import GroupChanged, Version
+from bot.record.group import GroupChanged, ReleaseVersion
 from bot.replica import Replica
 from bot.vocabulary import ReplicaId
 from tests.lab.simulation.mutants import Patch, Table, planting
@@ -215,10 +215,10 @@ def _(patch: Patch) -> None:
 
 @mutant("the version is raised while a member is down", SOME, "upgrade", tune=upgrading)
 def _(patch: Patch) -> None:
-    def next_version(self: Member) -> Version | None:
+    def next_version(self: Member) -> ReleaseVersion | None:
         common = versions.oldest([one.version for one in self.reports.current.values()])
         agreed = self.roster.version
-        return common if common and common != agreed and common.covers(agreed) else None
+        return common if common and common != agreed and common.can_read(agreed) else None
 
     patch.setattr(Member, "_next_version", next_version)
 
@@ -241,7 +241,7 @@ def _(patch: Patch) -> None:
 
 @mutant("the version is raised while a removed old member votes", SOME, "upgrade", tune=restless)
 def _(patch: Patch) -> None:
-    def next_version(self: Member) -> Version | None:
+    def next_version(self: Member) -> ReleaseVersion | None:
         with patch.context() as meanwhile:
             meanwhile.setattr(self.roster, "revoked", {})
             return before(self)

@@ -3,7 +3,7 @@
 from bot.lab.simulation.history import Call
 from bot.lab.simulation.witness import KIND, Operation, Witness, key_of
 from bot.log.history import Slot
-from bot.record.entry import Committed, Entry
+from bot.record.entry import CommittedEntry, Entry
 from bot.vocabulary import Index, Instant, Term
 
 
@@ -11,8 +11,8 @@ def write(number: int, invoked: int, returned: int | None = None) -> Call[Operat
     return Call("0", key_of(0, number), invoked, returned)
 
 
-def committed(number: int, kind: str = KIND) -> Committed:
-    return Committed(
+def committed(number: int, kind: str = KIND) -> CommittedEntry:
+    return CommittedEntry(
         Entry(Index(number), Term(1), kind, key_of(0, number), b"", Instant(0)), first=True
     )
 

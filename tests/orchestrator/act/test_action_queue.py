@@ -14,7 +14,7 @@ from bot.record.action import (
     Refresh,
     Reply,
     Withdraw,
-    action_id,
+    make_action_id,
 )
 from bot.record.fact import InstallationObserved
 from bot.record.message import HelpShown
@@ -132,8 +132,8 @@ def test_a_newer_refresh_takes_the_turn_of_the_one_whose_place_it_took() -> None
     agenda = agenda_of(log)
     cause = f"1/{len(log.entries)}"
     log.find(do=(LINKS,))
-    agenda.add(action_id(cause, 0))
-    agenda.add(action_id(cause, 0))
+    agenda.add(make_action_id(cause, 0))
+    agenda.add(make_action_id(cause, 0))
 
     places = [log.state.outbox[action].place for action in taken(agenda)]
     assert len(places) == 2
@@ -146,12 +146,12 @@ def test_what_was_superseded_while_it_was_in_hand_is_let_go() -> None:
     (older,) = taken(agenda)
     cause = f"1/{len(log.entries)}"
     log.find(do=(LINKS,))
-    agenda.add(action_id(cause, 0))
+    agenda.add(make_action_id(cause, 0))
     assert list(taken(agenda)) == []
     agenda.drop(older)
     agenda.settled(older)
 
-    assert list(taken(agenda)) == [action_id(cause, 0)]
+    assert list(taken(agenda)) == [make_action_id(cause, 0)]
 
 
 def test_the_second_of_a_target_goes_on_when_the_first_is_replaced() -> None:
@@ -160,6 +160,6 @@ def test_the_second_of_a_target_goes_on_when_the_first_is_replaced() -> None:
     agenda = agenda_of(log)
     cause = f"1/{len(log.entries)}"
     log.find(do=(one,))
-    agenda.add(action_id(cause, 0))
+    agenda.add(make_action_id(cause, 0))
 
     assert actions(log, agenda) == [other]

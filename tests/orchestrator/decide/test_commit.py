@@ -16,7 +16,7 @@ LOG_IS_SLOW = Course(commit=500)
 
 def in_flight(harness: ReplicaHarness) -> int:
     """Decisions that were proposed and are not yet in the log."""
-    kind = codec.kind_of(Decided)
+    kind = codec.get_kind_name(Decided)
     proposed = sum(isinstance(one, Proposal) and one.kind == kind for one in harness.effects)
     return proposed - sum(one.entry.kind == kind for one in harness.history.read())
 

@@ -7,7 +7,7 @@ from immutables import Map
 
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.github_lookups import Questions
-from bot.record.comment import comment_of
+from bot.record.comment import split_comment_id
 from bot.vocabulary import CommentId, Instant
 from tests.lab.sandbox.client import START
 from tests.orchestrator.decide.test_stale_webhooks import Order, asked, carry, in_order, settled
@@ -29,7 +29,7 @@ def test_one_of_the_same_number_is_another(at_line: bool) -> None:
     comment = harness.say("tom", "WAZAA#30", "Uses FLUENCE#20\n\n/ecos link #31 as uses")
     said = review(harness, "tom", "Uses ECOYSTEM#236\n\n/ecos link #31 as uses", at_line=at_line)
     harness.flow()
-    assert comment_of(said)[1] == comment
+    assert split_comment_id(said)[1] == comment
     assert len(harness.said("WAZAA#30")) == 2, "each is answered"
 
     harness.edit("tom", said, "Nothing")

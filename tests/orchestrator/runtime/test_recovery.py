@@ -15,7 +15,7 @@ from bot.state.model import State
 from bot.vocabulary import Index, StateHash
 from tests.orchestrator.decider import Decider, a_decider
 
-ONCE = (codec.kind_of(Received),)
+ONCE = (codec.get_kind_name(Received),)
 
 
 @pytest.fixture(scope="module")

@@ -41,7 +41,9 @@ def test_no_two_mistakes_are_told_alike() -> None:
     assert len(set(texts)) == len(texts)
 
 
-@pytest.mark.parametrize("message", ABOUT_ITEMS, ids=lambda message: codec.kind_of(type(message)))
+@pytest.mark.parametrize(
+    "message", ABOUT_ITEMS, ids=lambda message: codec.get_kind_name(type(message))
+)
 def test_what_was_hidden_after_the_decision_is_not_there(message: Message) -> None:
     text = reply((message,), Audience(State(), {TEXT: "words"}.get, "https://github.com"))
 

@@ -10,8 +10,8 @@ from jinja2 import Environment, nodes
 
 from bot.features.drafts.research.matcher import Verdict
 from bot.lab.sandbox.markup import render
-from bot.record.clients import Ending
-from bot.record.draft import Purpose
+from bot.record.clients import AttemptEnding
+from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact
 from bot.record.message import Message, MistakeKind
 from bot.state.feature_tables.attempts import InterventionReason
@@ -34,11 +34,11 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "comment": ("", "comment", "review", "review comment"),
     "kind": tuple(MistakeKind),
     "level": tuple(CheckLevel),
-    "purpose": tuple(Purpose),
+    "purpose": tuple(DraftPurpose),
     "was": ("", "open"),
     "box": ("", "ticked"),
-    "attempt.ending": ("", *Ending),
-    "result.ending": ("", *Ending),
+    "attempt.ending": ("", *AttemptEnding),
+    "result.ending": ("", *AttemptEnding),
     "run.need": ("", *InterventionReason),
     "notes_title.kind": ("finding",),
     "out_of_reach.count": (1, 2),

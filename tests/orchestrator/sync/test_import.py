@@ -22,7 +22,7 @@ from bot.orchestrator.rules import ruleset
 from bot.orchestrator.sync.import_worker import FEW
 from bot.record.entry import Proposal
 from bot.record.inbound import ImportEnded, Inbound, ItemWritten, TextDue
-from bot.record.listed import PageListed, Relatives
+from bot.record.listed import PageListed, RelationSummary
 from bot.record.payload import Received
 from bot.vocabulary import DAY, CommentId, Instant, Permission, RepoName
 from tests.conftest import LONG
@@ -289,7 +289,7 @@ def test_relations_from_before_the_installation_are_imported() -> None:
 
 def test_a_ledger_from_before_that_gets_them_once(monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as older:
-        older.setattr(reader, "Relatives", lambda number, *_: Relatives(number))
+        older.setattr(reader, "RelationSummary", lambda number, *_: RelationSummary(number))
         older.setattr(decision_worker, "RULES_VERSION", 7)
         harness = ReplicaHarness(store=related())
         harness.flow()

@@ -19,7 +19,7 @@ from bot.lab.runs.git_server import PUSH
 from bot.lab.runs.lab import PROFILE, run_lab, shop
 from bot.lab.runs.push_rules import PushRules
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.record.clients import NOT_STARTED, Ending
+from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
 from bot.runner.agents.profiles import Profile
 from bot.runner.judge import PUSHES
 from tests.runner.publishing.agent import BROKEN, Agent, read_files
@@ -74,7 +74,7 @@ class Play:
                 self.faults += check_push(scene, before, ref)
         return response
 
-    async def run_attempt(self, slot: Slot) -> Ending:
+    async def run_attempt(self, slot: Slot) -> AttemptEnding:
         scene = self.scene
         self.test_runs = 0
         self.people.interfere(0.35)
@@ -88,7 +88,7 @@ class Play:
         assert result, slot.why_idle
         scene.story.append(f"the attempt ends as {result.ending}: {result.detail}")
         assert [*self.faults, *scene.lab.git.forbidden, *check_secrets(scene)] == []
-        assert result.ending not in NOT_STARTED, "nothing is wrong with the machine"
+        assert result.ending not in NOT_STARTED_ENDINGS, "nothing is wrong with the machine"
         return result.ending
 
     async def run(self, slot: Slot, attempts: int) -> None:
@@ -97,7 +97,7 @@ class Play:
             await self.run_attempt(slot)
         self.scene.is_calm = True
         for _ in range(CALM_ATTEMPTS):
-            if await self.run_attempt(slot) is Ending.PULL_REQUEST:
+            if await self.run_attempt(slot) is AttemptEnding.PULL_REQUEST:
                 return
         pytest.fail("good work is not published, although nobody interferes any more")
 

@@ -19,7 +19,7 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
 from bot.orchestrator.inputs.reply_limit import replying
 from bot.orchestrator.inputs.situation import Situation, TextRequest
-from bot.record.fact import GONE, Fact, OperatorAnswered
+from bot.record.fact import DELETED_TEXT_TIME, Fact, OperatorAnswered
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWritten
 from bot.record.link import Origin
 from bot.record.message import MistakeKind, MistakeNoted
@@ -142,7 +142,9 @@ def _commented(written: CommentWritten, question: Question, situation: Situation
     origin = Origin(item, comment.id)
     counted = situation.observed.details.get(LinesCounted)
     statement = state.statements.get(origin)
-    if statement is not None and (statement.at == GONE or statement.at > comment.updated_at):
+    if statement is not None and (
+        statement.at == DELETED_TEXT_TIME or statement.at > comment.updated_at
+    ):
         return
     heard = (text for text in situation.heard if text.incoming.origin == origin)
     commands = sum(max(len(text.reading.placed), len(text.keys)) for text in heard)

@@ -19,7 +19,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
-from bot.record.detail import Details, Ended
+from bot.record.detail import Details, WriteDetail
 from bot.record.inbound import Inbound
 from bot.record.kind import kind
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
@@ -36,7 +36,7 @@ class EndQuestion(Action):
 
 
 @kind("question-ended")
-class QuestionEnded(Ended):
+class QuestionEnded(WriteDetail):
     """``was``: the digest of the comment's text before the edit."""
 
     was: str

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.features.claims.hold_facts import QuestionAnswered
-from bot.record.comment import anchor
+from bot.record.comment import build_comment_anchor
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Scalar, Transition
 from bot.state.feature_tables.holds import find_open_question
@@ -17,7 +17,7 @@ def _changes(step: Transition) -> Iterator[Change]:
     for item, answer in answers.items():
         if answer and (question := find_open_question(item, step.before)):
             asker = question.by
-            comment = anchor(answer.comment) if answer.comment else None
+            comment = build_comment_anchor(answer.comment) if answer.comment else None
             data: dict[str, Scalar] = {"holder": str(asker), "by": answer.login, "comment": comment}
             yield Change(ANSWERED, item, data=data, inbox=asker.inbox)
 

@@ -18,7 +18,7 @@ from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.inbound import CommentWritten, Inbound
 from bot.record.kind import Fact
-from bot.record.text import Place, salted
+from bot.record.text import Place, make_salted_text
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
 from bot.state.feature_tables.holds import QUESTIONS, QuestionAnswer, find_open_question
 from bot.state.model import State
@@ -77,14 +77,14 @@ async def _read_own_comment(asked: Asked, asking: Asking) -> Answers:
         # A known question has no comment before its receipt, and after a transfer.
         if any(_has_same_words(words.get(text), question) for text in unposted):
             return (), ()
-        text = salted(question.words, asked.salt(), place)
+        text = make_salted_text(question.words, asked.salt(), place)
         by = Holder(question.agent, question.login) if question.agent else TERMINAL_HOLDER
         return (QuestionRead(by, text.id, question.not_planned), *ended), (text,)
 
     answer = read_answer(words.get(body, ""))
     if answer is None or is_waiting or waiting is None or waiting.comment is None:
         return (), ()
-    text = salted(answer.words, asked.salt(), place)
+    text = make_salted_text(answer.words, asked.salt(), place)
     return (AnswerRead(answer.login, text.id),), (text,)
 
 

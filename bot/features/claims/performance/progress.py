@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from typing import Any, Self
 
 from bot.frozen import dataclass
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.record.link import Link
 from bot.record.payload import Payload
 from bot.state import keys
@@ -70,7 +70,7 @@ class Progress:
         self._setting: object = None
 
     def fold(
-        self, committed: Committed, payload: Payload | None
+        self, committed: CommittedEntry, payload: Payload | None
     ) -> Iterator[tuple[IssueId, Status, Status]]:
         """Each item that the entry changed, with its status before and after."""
         state = evolve.fold_decoded_entry(self.state, committed, payload)

@@ -15,8 +15,8 @@ from bot.features.drafts.inbounds import BRIEF
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record import codec
 from bot.record.action import Reply
-from bot.record.draft import Engine
-from bot.record.entry import Committed
+from bot.record.draft import DraftEngine
+from bot.record.entry import CommittedEntry
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, OperatorSpoke
 from bot.record.payload import Decided, Received
@@ -38,7 +38,7 @@ Sample = tuple[str, str, int]
 class Samples:
     """``found`` has only the samples ``since`` a time; the state is built from all ``entries``."""
 
-    def __init__(self, entries: Iterable[Committed], since: Instant = Instant(0)) -> None:
+    def __init__(self, entries: Iterable[CommittedEntry], since: Instant = Instant(0)) -> None:
         self.found = defaultdict[IssueId, list[Sample]](list)
         self.since = since
         self.claimed: dict[IssueId, int] = {}
@@ -67,7 +67,7 @@ class Samples:
         if self._now >= self.since:
             self.found[item].append((worker, what, value))
 
-    def _read(self, committed: Committed) -> None:
+    def _read(self, committed: CommittedEntry) -> None:
         entry = committed.entry
         state = self.state
         payload = codec.decode(entry) if committed.first else None
@@ -148,7 +148,7 @@ class Samples:
             case drafts.CrewAnswered(name, step, spent=spent) if step != BRIEF:
                 self._run(name)
                 self._of_draft(name, "tokens", spent.tokens)
-            case drafts.Drafted(name, Engine.CREW):
+            case drafts.Drafted(name, DraftEngine.CREW):
                 self._run(name)
             case drafts.DraftApproved(name) if name not in self._updates:
                 self._of_draft(name, "approved")

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 
 from bot.features.claims.barriers import policy_barrier, required_skills, skill_names
 from bot.features.claims.performance.progress import NO_WORK, Progress
-from bot.record.clients import NOT_STARTED, Ending
+from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
 from bot.state.feature_tables.agents import find_agent_by_name, find_agent_repositories
 from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.attempts import (
@@ -128,9 +128,9 @@ class Slots:
             stored = _attempt(now, attempt.profile, attempt.token, state)
             cost = (stored or attempt).cost  # The cost may have been reported after the end.
             values = {} if cost is None else {"cost": cost}
-            if attempt.ending not in NOT_STARTED:
+            if attempt.ending not in NOT_STARTED_ENDINGS:
                 values |= {"attempts": 1, "issues": numbers.setdefault(now, len(numbers))}
-            if attempt.ending is Ending.PULL_REQUEST and _is_merged(now, state):
+            if attempt.ending is AttemptEnding.PULL_REQUEST and _is_merged(now, state):
                 values["merged"] = numbers[now]
             yield from ((item, attempt.profile, *value) for value in values.items())
 
@@ -185,7 +185,9 @@ class Slots:
         runner.seen = self._now
         attempt = _attempt(booking.item, profile, booking.token, self._progress.state)
         if attempt is None or attempt.ending is None:  # its issue was deleted
-            attempt = replace(begun, ending=Ending.STOPPED, time=booking.time, cost=booking.cost)
+            attempt = replace(
+                begun, ending=AttemptEnding.STOPPED, time=booking.time, cost=booking.cost
+            )
         self._time(booking.item, attempt, self._now, attempt.time)
         if self._now >= self._since:
             self._ended.append((booking.item, attempt))

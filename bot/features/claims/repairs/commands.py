@@ -32,7 +32,7 @@ from bot.record.inbound import CommandSubmitted, OperatorSpoke
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import Hindrance
-from bot.record.text import Place, Span, salted
+from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.agents import find_agent_by_bot_login
 from bot.state.feature_tables.attempts import find_intervention_reason
 from bot.state.feature_tables.claims import Holder, find_closing_items
@@ -162,7 +162,7 @@ async def _store_typed_wish(asked: Asked, asking: Asking) -> Answers:
         if not isinstance(command, Repair) or command.wish is None:
             continue
         if item := _find_item(command, None, asked.state):
-            text = salted(command.wish.words, asked.salt(), Place(item.repo, item.number))
+            text = make_salted_text(command.wish.words, asked.salt(), Place(item.repo, item.number))
             return (WishTyped(Span(text.id, 0, len(text.content))),), (text,)
     return (), ()
 

@@ -9,7 +9,7 @@ from bot.frozen import replace
 from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
-from bot.record.comment import comment_of
+from bot.record.comment import split_comment_id
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import CommentWritten, Inbound, ItemWritten, LookDue, ReviewDismissed
 from bot.record.snapshots import Actor, ItemSnapshot, Verdict
@@ -153,7 +153,7 @@ def _outlasting(request: Request, head: str, pushed: Instant) -> Request:
 
 def _rank(review: CommentId, verdict: Verdict) -> int:
     """Webhooks come in any order: a later review wins, and a dismissal wins over its review."""
-    return 2 * comment_of(review)[1] + (verdict is Verdict.DISMISSED)
+    return 2 * split_comment_id(review)[1] + (verdict is Verdict.DISMISSED)
 
 
 def _judged(

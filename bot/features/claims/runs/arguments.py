@@ -5,7 +5,7 @@ from typing import Annotated, Literal
 from msgspec import Meta, Struct
 
 from bot.api.arguments import LONGEST_WAIT, Arguments, Item, JsonObject
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.text.fingerprints import MOST, Fingerprint
 
 MOST_SLOTS = 50
@@ -264,7 +264,7 @@ class BeatResult(Struct, frozen=True, kw_only=True):
     """
 
     slots: int | None = None
-    stop: Ending | None = None
+    stop: AttemptEnding | None = None
     message: str = ""
     seconds_left: float | None = None
     dollars_left: float | None = None
@@ -290,7 +290,7 @@ class End(Arguments, frozen=True, omit_defaults=True):
 
     profile: Name
     token: int
-    ending: Ending
+    ending: AttemptEnding
     seconds: Seconds = 0
     dollars: Amount | None = None
     pull_request: Annotated[int, Meta(ge=1, le=2**31)] | None = None
@@ -360,7 +360,7 @@ class RunRow(Struct, frozen=True, kw_only=True):
     turns: int
     seconds: float
     dollars: float
-    ending: Ending | None
+    ending: AttemptEnding | None
     needs: str | None
     pull_request: str | None
     exact_ending: str | None = None

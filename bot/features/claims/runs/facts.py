@@ -2,7 +2,7 @@
 
 from bot.features.claims.runs.waits import apply_base_result, update_backoffs, update_pause
 from bot.frozen import replace
-from bot.record.clients import INTERRUPTIONS, NOT_STARTED, Ending
+from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AttemptEnding
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import (
@@ -76,7 +76,7 @@ class EndCalled(FeatureInbound):
     item: IssueId
     profile: str
     token: Index
-    ending: Ending
+    ending: AttemptEnding
     time: int = 0
     cost: int | None = None
     pull: IssueId | None = None
@@ -98,7 +98,7 @@ class BaseCalled(FeatureInbound):
     profile: str
     runner: str
     repo: RepoId
-    failure: Ending | None
+    failure: AttemptEnding | None
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
 
 
@@ -139,7 +139,7 @@ class AttemptEnded(Fact):
     item: IssueId
     profile: str
     token: Index
-    ending: Ending
+    ending: AttemptEnding
     time: int
     cost: int | None
     estimated: bool = False
@@ -175,7 +175,7 @@ class BaseTried(Fact):
     profile: str
     runner: str
     repo: RepoId
-    failure: Ending | None
+    failure: AttemptEnding | None
 
 
 @kind("run-held")
@@ -232,7 +232,9 @@ def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
     account = get_profile_account(fact.profile, branch)
     run = AGENT_RUNS.of(branch).get(fact.item)
     # An agent that fails may still cost money that it does not report, so the day's attempts limit its tries.
-    counts_today = fact.ending not in NOT_STARTED or fact.ending is Ending.AGENT_FAILED
+    counts_today = (
+        fact.ending not in NOT_STARTED_ENDINGS or fact.ending is AttemptEnding.AGENT_FAILED
+    )
     use = Usage(int(counts_today), 0, fact.time, fact.cost or 0)
     is_new_pull = fact.pull and run and run.pull != fact.pull
     is_opened = is_new_pull and fact.pull and not list_pull_members(fact.pull, branch)
@@ -251,7 +253,7 @@ def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
 
 
 def after(run: Run, fact: AttemptEnded, turn: bool, now: Instant) -> Run:
-    counts = fact.ending not in NOT_STARTED | INTERRUPTIONS and not fact.only_tested
+    counts = fact.ending not in NOT_STARTED_ENDINGS | INTERRUPTIONS and not fact.only_tested
     use = Usage(int(counts and not turn), int(counts and turn), fact.time, fact.cost or 0)
     attempts = tuple(
         replace(
@@ -297,7 +299,7 @@ def _give_back(branch: State, fact: AttemptGivenBack, index: Index, now: Instant
     run = AGENT_RUNS.of(branch).get(fact.item)
     if run is None or (old := find_attempt(run, fact.profile, fact.token)) is None:
         return
-    new = replace(old, ending=Ending.AGENT_FAILED, broke_off=False)
+    new = replace(old, ending=AttemptEnding.AGENT_FAILED, broke_off=False)
     run = replace(
         run,
         attempts=tuple(new if attempt is old else attempt for attempt in run.attempts),

@@ -36,7 +36,7 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.needs import Needs
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
-from bot.record.clients import INTERRUPTIONS, NOT_STARTED, Ending
+from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AttemptEnding
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
 from bot.state.feature_tables.attempts import (
@@ -68,10 +68,15 @@ from bot.vocabulary import HOUR, Duration, Index, Instant, IssueId
 LONGEST_GAP = Duration(60_000)
 """Between two beats in the log."""
 _FOR_PEOPLE = {
-    Ending.WORKFLOW_FILES: InterventionReason.WORKFLOW_FILES,
-    Ending.FOREIGN_COMMITS: InterventionReason.FOREIGN_COMMITS,
+    AttemptEnding.WORKFLOW_FILES: InterventionReason.WORKFLOW_FILES,
+    AttemptEnding.FOREIGN_COMMITS: InterventionReason.FOREIGN_COMMITS,
 }
-_MAY_BE_OUTAGES = (Ending.NO_CHANGE, Ending.CRASHED, Ending.SILENT, Ending.TESTS_FAILED)
+_MAY_BE_OUTAGES = (
+    AttemptEnding.NO_CHANGE,
+    AttemptEnding.CRASHED,
+    AttemptEnding.SILENT,
+    AttemptEnding.TESTS_FAILED,
+)
 """How the attempt of an agent that could not work ends. The tests fail on the work of an earlier one."""
 
 
@@ -221,10 +226,10 @@ def time_until_lost(booking: Booking, now: Instant) -> int:
 def charged(call: EndCalled, booking: Booking) -> AttemptEnded:
     time = max(call.time, booking.time)
     cost = pick_larger_cost(call.cost, booking.cost)
-    refused = call.ending in (Ending.SIGN_IN, Ending.QUOTA)
+    refused = call.ending in (AttemptEnding.SIGN_IN, AttemptEnding.QUOTA)
     estimated = cost is None and time > 0 and not refused and booking.largest_allowance is not None
     cost = booking.largest_allowance if estimated else cost
-    pull = call.pull if call.ending is Ending.PULL_REQUEST else None
+    pull = call.pull if call.ending is AttemptEnding.PULL_REQUEST else None
     broke_off = call.broke_off and pull is not None
     return AttemptEnded(
         item=booking.item,
@@ -255,7 +260,7 @@ def need_after(
     run = AGENT_RUNS.of(state).get(ended.item)
     if run is None or claim_of(booking, state) is None:
         return None
-    if ended.ending in (Ending.PULL_REQUEST, *NOT_STARTED, *INTERRUPTIONS):
+    if ended.ending in (AttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS, *INTERRUPTIONS):
         return None
     budget = budget_of(ended.profile, state, now, booking.declared)
     run = after(run, ended, booking.turn, now)

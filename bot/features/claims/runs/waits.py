@@ -1,7 +1,7 @@
 """How long a profile or a repository waits after a failure that was not the issue's. Pure."""
 
 from bot.frozen import replace
-from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, Ending
+from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, AttemptEnding
 from bot.state.feature_tables.attempts import Booking, ProfileAccount, ProfilePause, RunnerBackoff
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
@@ -10,8 +10,13 @@ LONGEST_WAIT = Duration(30 * 60_000)
 KEPT_BACKOFFS = 200
 _AGENT_WORKS = frozenset(
     {
-        *(Ending.PULL_REQUEST, Ending.TESTS_FAILED, Ending.BASE_FAILED, Ending.REFUSED),
-        *(Ending.WORKFLOW_FILES, Ending.FOREIGN_COMMITS, Ending.ASKED),
+        *(
+            AttemptEnding.PULL_REQUEST,
+            AttemptEnding.TESTS_FAILED,
+            AttemptEnding.BASE_FAILED,
+            AttemptEnding.REFUSED,
+        ),
+        *(AttemptEnding.WORKFLOW_FILES, AttemptEnding.FOREIGN_COMMITS, AttemptEnding.ASKED),
     }
 )
 """The endings that show that a profile's fault is over."""
@@ -23,7 +28,7 @@ def compute_next_try(earlier_faults: int, now: Instant) -> Instant:
 
 
 def update_pause(
-    pause: ProfilePause | None, item: IssueId, ending: Ending, now: Instant
+    pause: ProfilePause | None, item: IssueId, ending: AttemptEnding, now: Instant
 ) -> ProfilePause | None:
     """Return the profile's pause after an attempt at ``item`` has ended."""
     if pause == ProfilePause():  # Only a person can change a pause that a person has set.
@@ -36,13 +41,17 @@ def update_pause(
     faults = pause.faults if pause else 0
     if is_in_force:
         faults -= 1  # A second issue only confirms the fault.
-    until = Instant(now + LONGEST_WAIT) if ending is Ending.QUOTA else compute_next_try(faults, now)
-    is_alone = ending is Ending.AGENT_FAILED and (pause is None or pause.only == item)
+    until = (
+        Instant(now + LONGEST_WAIT)
+        if ending is AttemptEnding.QUOTA
+        else compute_next_try(faults, now)
+    )
+    is_alone = ending is AttemptEnding.AGENT_FAILED and (pause is None or pause.only == item)
     return ProfilePause(ending, until, faults + 1, only=item if is_alone else None)
 
 
 def update_backoffs(
-    account: ProfileAccount, booking: Booking, ending: Ending, now: Instant
+    account: ProfileAccount, booking: Booking, ending: AttemptEnding, now: Instant
 ) -> tuple[RunnerBackoff, ...]:
     """Return the profile's back-offs after the attempt of ``booking`` has ended."""
     own = [
@@ -57,7 +66,7 @@ def update_backoffs(
     if ending not in MACHINE_FAULTS:
         return others
     faults = max((backoff.faults for backoff in own), default=0)
-    repo = None if ending is Ending.NO_PROGRAM else booking.item.repo
+    repo = None if ending is AttemptEnding.NO_PROGRAM else booking.item.repo
     since = min((backoff.since for backoff in own if backoff.cause in BASE_FAULTS), default=now)
     new = RunnerBackoff(
         runner=booking.runner,
@@ -71,7 +80,7 @@ def update_backoffs(
 
 
 def apply_base_result(
-    account: ProfileAccount, runner: str, repo: RepoId, failure: Ending | None, now: Instant
+    account: ProfileAccount, runner: str, repo: RepoId, failure: AttemptEnding | None, now: Instant
 ) -> tuple[RunnerBackoff, ...]:
     """Return the profile's back-offs after ``runner`` has tried the base of ``repo`` again."""
     backoffs = []

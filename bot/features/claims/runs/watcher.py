@@ -6,7 +6,7 @@ from bot.features.claims.runs.facts import EndCalled
 from bot.features.claims.runs.rules import claim_of, time_until_lost
 from bot.frozen import replace
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.record.payload import Received
 from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS, Booking
 from bot.state.feature_tables.claims import find_closing_pull
@@ -16,7 +16,7 @@ from bot.vocabulary import Instant
 
 def vanished(profile: str, booking: Booking, now: Instant) -> EndCalled:
     time = time_until_lost(booking, now)
-    return EndCalled(booking.item, profile, booking.token, Ending.VANISHED, time)
+    return EndCalled(booking.item, profile, booking.token, AttemptEnding.VANISHED, time)
 
 
 def _while_running(state: State) -> State | None:
@@ -53,7 +53,7 @@ class RunWatcher(FeatureWorker):
         branch = branch_in(await shown(context.send, pull.id, context.state), pull.id)
         if not branch or not is_runners(branch, item, context.state):
             return call
-        return replace(call, ending=Ending.PULL_REQUEST, pull=pull.id, branch=branch)
+        return replace(call, ending=AttemptEnding.PULL_REQUEST, pull=pull.id, branch=branch)
 
     def _deadlines(self) -> list[tuple[Instant, str, Booking]]:
         context = self._context

@@ -18,7 +18,7 @@ from bot.frozen import replace
 from bot.messaging.access import Access
 from bot.messaging.jsonrpc import Nothing
 from bot.record.clients import Grant
-from bot.record.policy import LOGIN, Profile
+from bot.record.policy import LOGIN_PATTERN, Profile
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import PROFILES, build_roster
 from bot.vocabulary import IssueId, Permission
@@ -58,7 +58,7 @@ class Roster:
         return Candidate(replace(profile, name=f"@{user.login}"), sees, works, trouble=trouble)
 
     async def _user(self, login: str) -> Actor:
-        if login not in self._users and LOGIN.fullmatch(login):
+        if login not in self._users and LOGIN_PATTERN.fullmatch(login):
             self._users[login] = await self.access.user(login)
         if login not in self._users or self._users[login].bot:
             raise UserMistake(f"{quoted(login)} is no person's login; `ecos agent add` adds bots")

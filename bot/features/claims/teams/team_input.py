@@ -11,7 +11,7 @@ from bot.features.claims.barriers import policy_barrier, required_skills, skill_
 from bot.features.claims.teams.fit import MOST_TASKS
 from bot.features.claims.teams.model import Distances, Task, Worker
 from bot.features.claims.teams.offers import ALL_WORK, OFFERS, offered_to
-from bot.record.policy import TOP_LEVEL, Profile
+from bot.record.policy import MAX_SKILL_LEVEL, Profile
 from bot.state.feature_tables.agents import build_roster
 from bot.state.feature_tables.claims import CLAIMS, MARKS, find_closing_pull
 from bot.state.model import State
@@ -140,7 +140,7 @@ def _scope(plan: IssueId, state: State) -> Collection[IssueId]:
 
 def _worker(candidate: Candidate, load: int) -> Worker:
     profile = candidate.profile
-    skills = {digest(skill): level / TOP_LEVEL for skill, level in profile.skills}
+    skills = {digest(skill): level / MAX_SKILL_LEVEL for skill, level in profile.skills}
     free = max(0, profile.capacity - load)
     return Worker(profile.name, skills, free, frozenset(map(str, candidate.works)), load)
 

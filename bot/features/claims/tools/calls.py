@@ -15,7 +15,7 @@ from bot.github.writes.new_issue import IssueFiled
 from bot.messaging.group import BRIEFLY
 from bot.orchestrator.runtime.recovery import received
 from bot.record import codec
-from bot.record.action import action_id
+from bot.record.action import make_action_id
 from bot.record.fact import OperatorAnswered
 from bot.record.payload import Decided
 from bot.record.text import Text
@@ -56,7 +56,7 @@ class ClaimCalls:
     def token(self, cause: str, item: IssueId) -> Index:
         """The index of the decision that took effect. After a change of leader, one without effect may follow it."""
         entries = (one.entry for one in self.ports.history.by_key(cause))
-        decisions = [one.index for one in entries if one.kind == codec.kind_of(Decided)]
+        decisions = [one.index for one in entries if one.kind == codec.get_kind_name(Decided)]
         claim = CLAIMS.of(self.replica.state).get(item)
         return claim.token if claim and claim.token in decisions else decisions[-1]
 
@@ -76,7 +76,7 @@ class ClaimCalls:
             cause = f"call:{name[:32]}"
             nth = nth + 1
             if new := not history.by_key(cause):
-                if reply_marker(action_id(cause, 0)) in used:
+                if reply_marker(make_action_id(cause, 0)) in used:
                     continue
                 if refused:
                     return refused

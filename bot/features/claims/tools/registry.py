@@ -12,7 +12,7 @@ from bot.messaging.access import Access
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant
-from bot.record.policy import AGENT_NAME, LOGIN, Agent
+from bot.record.policy import AGENT_NAME_PATTERN, LOGIN_PATTERN, Agent
 from bot.state.feature_tables.agents import (
     find_agent_by_bot_login,
     find_agent_by_name,
@@ -48,7 +48,7 @@ class AgentRegistry:
 
     async def _agent(self, row: AgentRow) -> Agent:
         state = self.access.state()
-        if not AGENT_NAME.fullmatch(row.name):
+        if not AGENT_NAME_PATTERN.fullmatch(row.name):
             raise UserMistake(
                 f"{quoted(row.name)} is no name for an agent: use a to z, digits and '-', and not terminal or stop"
             )
@@ -56,7 +56,9 @@ class AgentRegistry:
             raise UserMistake(
                 "give --repositories, --as or both; --bot goes with --repositories alone"
             )
-        if row.bot and (not LOGIN.fullmatch(row.bot) or find_agent_by_bot_login(row.bot, state)):
+        if row.bot and (
+            not LOGIN_PATTERN.fullmatch(row.bot) or find_agent_by_bot_login(row.bot, state)
+        ):
             raise UserMistake(f"{quoted(row.bot)} is no login, or that of another agent")
         user = await self.access.user(row.user.removeprefix("@")) if row.user else None
         if user and user.bot:

@@ -10,7 +10,7 @@ from bot.features.drafts.table import OPEN, open_at
 from bot.frozen import dataclass, replace
 from bot.record.action import Action
 from bot.record.detail import Detail
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact, PlanEntry
 from bot.record.inbound import Actor, FeatureInbound
 from bot.record.kind import kind
@@ -190,7 +190,7 @@ def _keep_splits(branch: State, edit: EditLines, index: Index) -> None:
     title = branch.items[edit.item].title
     old = Cited(item, text_stamp(title, edit.over))
     new = Cited(item, text_stamp(title, edit.text))
-    for name in [*open_at(item, branch, Purpose.SPLIT)]:
+    for name in [*open_at(item, branch, DraftPurpose.SPLIT)]:
         draft = OPEN.of(branch)[name]
         stands = tuple(new if cited == old else cited for cited in draft.stands)
         cites = tuple(new if cited == old else cited for cited in draft.cites)

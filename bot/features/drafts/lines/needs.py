@@ -9,9 +9,9 @@ from bot.features.drafts.table import OPEN
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
 from bot.orchestrator.inputs.situation import TextRequest
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.inbound import Actor, Inbound
-from bot.record.text import Place, salted
+from bot.record.text import Place, make_salted_text
 from bot.state import keys
 from bot.state.model import State
 from bot.text.relations import grammar
@@ -32,14 +32,14 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     texts = []
     for name in approved_in(asked):
         draft = OPEN.of(asked.state).get(name)
-        if draft is None or draft.purpose is not Purpose.LINES or draft.body is None:
+        if draft is None or draft.purpose is not DraftPurpose.LINES or draft.body is None:
             continue
         if (over := asked.state.items[draft.item].body) is None:
             continue
         words = (await asking.look(TextRequest((draft.body, over), (), grammar()))).contents
         if edits := diff.edits_in(words.get(draft.body, ""), words.get(over, "")):
             place = Place(draft.item.repo, draft.item.number)
-            texts.append(salted(diff.applied(words[over], edits), asked.salt(), place))
+            texts.append(make_salted_text(diff.applied(words[over], edits), asked.salt(), place))
         details.append(DiffApplied(name, over, texts[-1].id if edits else None))
     return tuple(details), tuple(texts)
 

@@ -49,7 +49,7 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
     state = situation.known
     item = OPEN.of(state)[name].item
     made = next(
-        (one for one in situation.observed.details.every(DiffApplied) if one.draft == name), None
+        (one for one in situation.observed.details.get_all(DiffApplied) if one.draft == name), None
     )
     if made is None or made.text is None:
         return DiffRefused(name)

@@ -13,7 +13,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import Inbound, ItemChange, ItemWritten, Source
 from bot.record.payload import Received
-from bot.record.text import Place, Text, salted
+from bot.record.text import Place, Text, make_salted_text
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Instant, IssueId
@@ -95,7 +95,7 @@ class LineWorker(FeatureWorker):
         if any(one.action == lines.wanted for one in state.outbox.values()):
             return
         description, boxes = found
-        text = salted(description, self._around.salt(), Place(item.repo, item.number))
+        text = make_salted_text(description, self._around.salt(), Place(item.repo, item.number))
         grounds = f"tick {known.body} {known.updated_at} {boxes} {context.now // DAY}"
         await self._say(TicksDue(item, known.body, text.id, boxes), item, grounds, text)
 

@@ -8,7 +8,7 @@ from bot.features.drafts.plan_files.arguments import PlanText
 from bot.features.drafts.plan_files.merging import describe_lines, merge
 from bot.frozen import dataclass
 from bot.github.writes.marker import digest
-from bot.record.observed import STAND_IN
+from bot.record.observed import STAND_IN_USER_ID
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.state.repo_settings import resolve_settings
@@ -71,7 +71,7 @@ def list_master_issues(
     state: State, words: Callable[[TextId], str | None]
 ) -> Iterator[MasterIssue]:
     """Only an issue that ecos opened counts, since anybody can copy a mark. One that was dropped does not."""
-    accounts = (STAND_IN, state.app and state.app.user)
+    accounts = (STAND_IN_USER_ID, state.app and state.app.user)
     own_issues = (issue for issue in state.items.values() if issue.author.id in accounts)
     for issue in sorted(own_issues, key=lambda issue: issue.id):
         if issue.body is None or get_stored_marks(issue.id, state).marks.not_planned:

@@ -9,7 +9,7 @@ from bot.features.drafts.split.recognition import describe_part, list_part_facts
 from bot.frozen import replace
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, LinkDeclared, Origin, Provenance
-from bot.record.text import Words
+from bot.record.text import TextLookup
 from bot.state.feature_tables.plans import PLAN_ENTRIES, TRACKED_MASTERS
 from bot.state.fold.facts import apply_fact
 from bot.state.imports import is_filled_by_scan
@@ -20,7 +20,7 @@ from bot.vocabulary import ItemKind, Permission, Relation
 from bot.work.endings import is_dropped
 
 
-def add_filed_issues(state: State, words: Words) -> State:
+def add_filed_issues(state: State, words: TextLookup) -> State:
     """Return a copy with the master issues of files and the issues of splits; ``state`` unless a scan filled it."""
     if not is_filled_by_scan(state):
         return state

@@ -30,7 +30,7 @@ from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Detail
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommandSubmitted
 from bot.record.kind import Fact, kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
@@ -74,7 +74,7 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
     name = approved.draft
     by = approved.provenance
     draft = OPEN.of(situation.known)[name]
-    reads = situation.observed.details.every(SplitRead)
+    reads = situation.observed.details.get_all(SplitRead)
     meant = (one for one in reads if (one.draft, one.body, one.by) == (name, approved.body, by.by))
     if (found := next(meant, None)) is None:
         return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=name)
@@ -113,7 +113,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     found: list[Detail] = []
     for name in approved_in(asked):
         draft = OPEN.of(asked.state).get(name)
-        if draft is None or draft.purpose is not Purpose.SPLIT or draft.body is None:
+        if draft is None or draft.purpose is not DraftPurpose.SPLIT or draft.body is None:
             continue
         plan = asked.state.items[draft.item]
         entries = PLAN_ENTRIES.of(asked.state).get(draft.item)
@@ -155,7 +155,7 @@ def _parts(
     title = words.get(known.title, "") if known.title else ""
     body = words.get(known.body, "") if known.body else ""
     about = plan, "", title, where.visibility, audience.language
-    brief = Brief(Purpose.SPLIT, *about, (), (), text=body)
+    brief = Brief(DraftPurpose.SPLIT, *about, (), (), text=body)
     verified = verify(Proposal(tuple(_proposed(read)), ()), brief, audience, by_model=False)
     starts = _starts(plan, state, words)
     issues_by_key = {issue.key: issue for issue in read.issues}

@@ -41,7 +41,7 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.item_terms import item_terms
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
 from bot.state.model import State
@@ -199,7 +199,7 @@ class Lookups(Passages):
             )
         return self._roles[user, repo]
 
-    async def brief(self, purpose: Purpose) -> Brief | None:
+    async def brief(self, purpose: DraftPurpose) -> Brief | None:
         """``None`` if the plan has no text. Its ``text`` is empty if an agent may not read it."""
         audience = self._audience()
         app = self._around.app or self.state.app

@@ -16,7 +16,7 @@ from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, LinkDeclared, Origin, Provenance
 from bot.record.payload import Received
-from bot.record.text import Words
+from bot.record.text import TextLookup
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -78,7 +78,7 @@ class PartFinder(OwnIssueFinder[SplitOrigin]):
 
 
 def describe_part(
-    part: IssueId, plan: IssueId, origin: SplitOrigin, state: State, words: Words
+    part: IssueId, plan: IssueId, origin: SplitOrigin, state: State, words: TextLookup
 ) -> PartFound:
     """Find the lines of ``plan`` for which ``part`` was filed."""
     entries = PLAN_ENTRIES.of(state).get(plan)

@@ -21,7 +21,7 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.part_titles import log_matches
-from bot.record.draft import CrewFault, Engine, Purpose, Spent
+from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
 from bot.vocabulary import DraftId
 
 
@@ -32,8 +32,8 @@ class CrewRunner(DraftRunner):
         super().__init__(context, around)
         self._lookups: dict[DraftId, Lookups] = {}
 
-    def _writes(self, purpose: Purpose) -> bool:
-        return purpose is Purpose.SPLIT or super()._writes(purpose)
+    def _writes(self, purpose: DraftPurpose) -> bool:
+        return purpose is DraftPurpose.SPLIT or super()._writes(purpose)
 
     def _watch(self) -> Signal:
         return self._context.watch(SPLITS.of, super()._watch())
@@ -41,11 +41,11 @@ class CrewRunner(DraftRunner):
     def _may_begin(self, draft: Draft) -> bool:
         """While the last split is being filed or undone, it is not known which lines have work."""
         last = SPLITS.of(self._context.state).get(draft.item)
-        return not (draft.purpose is Purpose.SPLIT and last and last.underway)
+        return not (draft.purpose is DraftPurpose.SPLIT and last and last.underway)
 
     async def _draft(self, name: DraftId) -> None:
         draft = self._open(name)
-        if draft is not None and draft.purpose is Purpose.SPLIT:
+        if draft is not None and draft.purpose is DraftPurpose.SPLIT:
             try:
                 await self._split(name, draft)
             finally:
@@ -53,7 +53,7 @@ class CrewRunner(DraftRunner):
         else:
             await super()._draft(name)
 
-    async def _step(self, name: DraftId, step: Step, booked: Spent) -> None:
+    async def _step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
         """The planner reads files only in its first step. After that, log which it read."""
         await super()._step(name, step, booked)
         draft = self._open(name)
@@ -76,13 +76,13 @@ class CrewRunner(DraftRunner):
         if not draft.steps:
             await log_matches(item, context)  # The plan may have been edited a moment ago.
             plan = stamped((item,), item, context.state)
-            if (first := await lookups.brief(Purpose.SPLIT)) is None:
+            if (first := await lookups.brief(DraftPurpose.SPLIT)) is None:
                 raise NoDraft(CrewFault.EMPTY)
             first = replace(first, wish=read_wish(draft, first, self._audience(item)))
             stands = (*plan, *stamped((one.item for one in first.work), item, context.state))
             await self._log(name, item, BRIEF, strict_json.brief_text(first), stands)
         draft, made = self._briefed(name)
-        finished = Finished((), Engine.TEMPLATE, fault=CrewFault.UNAPPROVED)
+        finished = Finished((), DraftEngine.TEMPLATE, fault=CrewFault.UNAPPROVED)
         verified = None
         if made.text:
             finished = await self._found(name, partial(lookups.answer, made))

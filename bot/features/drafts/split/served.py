@@ -102,7 +102,7 @@ def _likeness(one: Entry, other: Entry) -> float:
 def followed(inbound: Inbound, situation: Situation) -> Decision:
     """Only for the text whose entries count now."""
     facts: list[Fact] = []
-    for found in situation.observed.details.every(LinesFound):
+    for found in situation.observed.details.get_all(LinesFound):
         served = FILED_LINES.of(situation.known).get(found.item)
         entries = PLAN_ENTRIES.of(situation.known).get(found.item)
         if served and entries and (served.text, entries.text) == (found.before, found.text):

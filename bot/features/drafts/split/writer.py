@@ -30,7 +30,7 @@ from bot.features.drafts.split.wording import find_addresses, find_outside_addre
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
-from bot.record.draft import CrewFault, Engine
+from bot.record.draft import CrewFault, DraftEngine
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.markdown.blocks import line_at
 from bot.text.templates import Markdown
@@ -48,7 +48,7 @@ class Made:
     """
 
     text: str | None
-    engine: Engine
+    engine: DraftEngine
     fault: CrewFault | None
     cites: tuple[IssueId, ...] = ()
     signature: str = ""
@@ -74,12 +74,12 @@ def made(
         signature = "\n\n".join(remarks)
         found = replace(writer.of_model(verified, signature), signature=signature)
         if found.text is not None or not (verified.problems or verified.issues or read):
-            return replace(found, engine=Engine.CREW)
+            return replace(found, engine=DraftEngine.CREW)
         if not brief.theory and all(one.flaw is Flaw.DUPLICATE for one in verified.problems):
-            return replace(found, engine=Engine.CREW)
+            return replace(found, engine=DraftEngine.CREW)
         fault = CrewFault.TOO_LONG if read and not verified.problems else CrewFault.UNANSWERED
     if brief.wish:  # only a model can meet it
-        return Made(None, Engine.TEMPLATE, fault)
+        return Made(None, DraftEngine.TEMPLATE, fault)
     why = fault and DRAFT_TEXTS[audience.language].why_failed(fault=fault.value)
     return replace(writer.of_lines(say.by_lines(why=why or "")), fault=fault)
 
@@ -195,11 +195,13 @@ class _Writer:
                 repos = (IssueId(repo, 0) for repo in homes)
                 named = (*doubts.values(), *(one.item for one in problems if one.item))
                 waits = (item for one in issues for item in one.waits_for)
-                return Made(text, Engine.TEMPLATE, None, tuple(sorted({*repos, *named, *waits})))
+                return Made(
+                    text, DraftEngine.TEMPLATE, None, tuple(sorted({*repos, *named, *waits}))
+                )
             if not issues:
                 break
             problems.append(Problem(issues.pop().issue.key, Flaw.TOO_MANY))
-        return Made(None, Engine.TEMPLATE, None)
+        return Made(None, DraftEngine.TEMPLATE, None)
 
     def _point_out_addresses(self, issues: Sequence[Checked]) -> Iterator[str]:
         """Yield a remark for each issue whose code has addresses of other machines that the plan lacks."""

@@ -31,7 +31,7 @@ from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
-from bot.record.detail import Details, Ended
+from bot.record.detail import Details, WriteDetail
 from bot.record.kind import kind
 from bot.record.payload import Done
 from bot.state.feature_tables.claims import EXPIRED_CLAIM_COUNTS, find_taken_reason
@@ -77,12 +77,12 @@ class ClosePart(Action):
 
 
 @kind("part-was-there")
-class PartWasThere(Ended):
+class PartWasThere(WriteDetail):
     """GitHub had the issue before this ledger tried to file it."""
 
 
 @kind("part-closed")
-class PartClosed(Ended):
+class PartClosed(WriteDetail):
     pass
 
 

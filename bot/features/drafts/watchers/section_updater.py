@@ -13,14 +13,14 @@ from bot.features.drafts.table import THEORIES, Section, is_theirs, open_at
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact, ItemObserved, ItemRemoved, RepositoryObserved, RepositoryRemoved
 from bot.record.payload import Decided, Received
 from bot.state.keys import make_item_key
 from bot.state.table import Table
 from bot.vocabulary import Index, Instant, IssueId
 
-_PURPOSE = Purpose.LINK_THEORY
+_PURPOSE = DraftPurpose.LINK_THEORY
 
 
 class SectionUpdater(FeatureWorker):

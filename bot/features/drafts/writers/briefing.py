@@ -10,7 +10,7 @@ from bot.crews.brief import FACT_LIMIT, WORDS_LIMIT, Brief, Theory, TheoryFact, 
 from bot.features.drafts.stamps import WORK_LIMIT, work_of
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.link import Link
 from bot.record.observed import AppSeen
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -37,7 +37,7 @@ Known = Mapping[IssueId, FactId]
 
 def brief(
     item: IssueId,
-    purpose: Purpose,
+    purpose: DraftPurpose,
     audience: Audience,
     app: AppSeen,
     subjects: Sequence[IssueId] | None = None,
@@ -56,7 +56,7 @@ def brief(
         read(without_sections(words or "")),
         grammar,
         WORDS_LIMIT,
-        awaited=purpose is Purpose.UPDATES,
+        awaited=purpose is DraftPurpose.UPDATES,
     )
     if not entries and subjects is None:
         return None
@@ -64,7 +64,7 @@ def brief(
     kept = linked[: min(WORK_LIMIT, FACT_LIMIT - min(len(entries), THEORY_LIMIT))]
     ids = {one: FactId(f"W{place}") for place, one in enumerate(kept, start=1)}
     planned = entries[:THEORY_LIMIT]
-    if purpose is not Purpose.UPDATES:  # it quotes each statement with its box
+    if purpose is not DraftPurpose.UPDATES:  # it quotes each statement with its box
         planned = tuple(map(_as_counted, planned))
     work = _work_of_lines(item, without_sections(words or ""), audience)
     theory = (

@@ -30,12 +30,12 @@ from bot.orchestrator.inputs.decision import NOTHING, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.log_text import LogDescription, LogText
-from bot.record.draft import CrewFault, Engine, Purpose, Spent
+from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
 from bot.record.payload import Received
-from bot.record.text import CREW, Place, Text, salted
+from bot.record.text import CREW_COMMENT_ID, Place, Text, make_salted_text
 from bot.state.feature_tables.spent import get_model_usage_today, record_model_usage
 from bot.state.fold.facts import Fold
 from bot.state.model import State
@@ -48,8 +48,8 @@ class CrewBooked(FeatureInbound):
 
     draft: DraftId
     item: IssueId
-    spent: Spent
-    booked: Spent
+    spent: ModelUsage
+    booked: ModelUsage
 
 
 @kind("cost-booked")
@@ -57,8 +57,8 @@ class CostBooked(Fact):
     """As in ``CrewBooked``."""
 
     draft: DraftId
-    spent: Spent
-    booked: Spent
+    spent: ModelUsage
+    booked: ModelUsage
 
 
 def book(inbound: Inbound, situation: Situation) -> Decision:
@@ -71,7 +71,7 @@ def book(inbound: Inbound, situation: Situation) -> Decision:
 def _charge(branch: State, fact: CostBooked, index: Index, now: Instant) -> None:
     known = OPEN.of(branch).get(fact.draft)
     if known is not None:
-        spent = known.spent.less(fact.booked) + fact.spent
+        spent = known.spent.subtract(fact.booked) + fact.spent
         OPEN.put(branch, fact.draft, replace(known, spent=spent), index)
     record_model_usage(branch, fact.spent, fact.booked, now)
 
@@ -91,17 +91,17 @@ class DraftRunner(DraftWriter):
     ``_booked``: what its current run has booked since the last step, and on which day.
     """
 
-    purpose = Purpose.LINK_THEORY
+    purpose = DraftPurpose.LINK_THEORY
     persistent = True
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._reserved: dict[DraftId, Spent] = {}
-        self._booked: dict[DraftId, tuple[int, Spent]] = {}
+        self._reserved: dict[DraftId, ModelUsage] = {}
+        self._booked: dict[DraftId, tuple[int, ModelUsage]] = {}
 
-    def _writes(self, purpose: Purpose) -> bool:
+    def _writes(self, purpose: DraftPurpose) -> bool:
         """This writer takes all purposes that need a crew, since they share the day's budget."""
-        return purpose in (self.purpose, Purpose.LINES, *REPORTS)
+        return purpose in (self.purpose, DraftPurpose.LINES, *REPORTS)
 
     async def _write(self, name: DraftId) -> None:
         try:
@@ -142,13 +142,13 @@ class DraftRunner(DraftWriter):
             if text is None:
                 raise NoDraft(CrewFault.EMPTY)
             return text, tuple(sorted(report.cited))
-        if draft.purpose is Purpose.LINES:
+        if draft.purpose is DraftPurpose.LINES:
             signature = theory.signature(TEXTS[made.language], finished)
             if (edits := proposal(made, finished.pairs, signature, audience)) is None:
                 failed = None if finished.pairs else finished.fault  # a model might have found work
                 raise NoDraft(failed or CrewFault.EMPTY, finished.trouble)
             return edits
-        found = findings(made, finished.pairs, guessed=finished.engine is Engine.TEMPLATE)
+        found = findings(made, finished.pairs, guessed=finished.engine is DraftEngine.TEMPLATE)
         if not found:
             raise NoDraft(CrewFault.NO_PLAN)
         return theory.section(made, found, finished, audience.name), theory.cited(made, found)
@@ -166,7 +166,7 @@ class DraftRunner(DraftWriter):
         """Write the brief for the crew to the log."""
         context = self._context
         item = draft.item
-        if draft.purpose is Purpose.UPDATES and not draft.unasked:
+        if draft.purpose is DraftPurpose.UPDATES and not draft.unasked:
             await self._take_news(name, item)
             draft = self._open(name) or draft
         app = self._around.app or context.state.app
@@ -189,7 +189,7 @@ class DraftRunner(DraftWriter):
         self, name: DraftId, item: IssueId, step: str, words: str, stands: tuple[Cited, ...]
     ) -> None:
         """Log a step that ecos takes itself."""
-        text = self._text(words, item, CREW)
+        text = self._text(words, item, CREW_COMMENT_ID)
         cause = f"crew:{name}:{step}"
         taken = CrewStepped(name, item, step, text.id, stands=stands)
         await self._context.propose(Received(taken), cause, (text,))
@@ -200,8 +200,8 @@ class DraftRunner(DraftWriter):
     ) -> Finished:
         """Run a crew from the steps that the log contains. ``ask`` answers its tools."""
         draft, made = self._briefed(name)
-        if draft.purpose in (Purpose.LINES, *REPORTS) and not (made.theory and made.work):
-            return Finished((), Engine.TEMPLATE)
+        if draft.purpose in (DraftPurpose.LINES, *REPORTS) and not (made.theory and made.work):
+            return Finished((), DraftEngine.TEMPLATE)
         done = tuple(
             Step(step, words)
             for step, text in draft.steps[1:]
@@ -212,10 +212,10 @@ class DraftRunner(DraftWriter):
         steps: list[Awaitable[None]] = []
 
         def stepped(step: Step) -> None:
-            logged = self._step(name, step, self._rebook(name, Spent()))
+            logged = self._step(name, step, self._rebook(name, ModelUsage()))
             steps.append(self._context.scheduler.start(logged, persistent=True))
 
-        def book(spent: Spent) -> Awaitable[None]:
+        def book(spent: ModelUsage) -> Awaitable[None]:
             booking = CrewBooked(name, draft.item, spent, self._rebook(name, spent))
             return self._context.scheduler.start(self._book(booking), persistent=True)
 
@@ -236,7 +236,7 @@ class DraftRunner(DraftWriter):
         # steps from before a restart may be another model's
         return dataclasses.replace(finished, model="") if done else finished
 
-    def _renew(self, name: DraftId) -> Spent | None:
+    def _renew(self, name: DraftId) -> ModelUsage | None:
         """Reserve a budget for a new run of the job. The bookings of the previous run stay spent."""
         draft = self._open(name)
         self._reserved.pop(name, None)
@@ -245,24 +245,24 @@ class DraftRunner(DraftWriter):
             self._reserved[name] = self._allowance(draft)
         return self._reserved.get(name)
 
-    def _rebook(self, name: DraftId, spent: Spent) -> Spent:
+    def _rebook(self, name: DraftId, spent: ModelUsage) -> ModelUsage:
         """Note a new booking, and return the one that it replaces. A booking of an earlier day is not replaced."""
         today = self._context.now // DAY
-        day, before = self._booked.get(name, (today, Spent()))
+        day, before = self._booked.get(name, (today, ModelUsage()))
         self._booked[name] = today, spent
-        return before if day == today else Spent()
+        return before if day == today else ModelUsage()
 
     async def _book(self, booking: CrewBooked) -> None:
         cause = f"crew:{booking.draft}:cost-{self._around.salt().hex()}"
         await self._context.propose(Received(booking), cause)
         await self._context.decided(cause)
 
-    async def _step(self, name: DraftId, step: Step, booked: Spent) -> None:
+    async def _step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
         """Log an agent's answer before it is used. Its cost is logged even if the answer cannot be used."""
         draft = self._open(name)
         if draft is not None:
             stands = self._brief_of(draft) is not None
-            answer = self._text(step.answer if stands else "", draft.item, CREW)
+            answer = self._text(step.answer if stands else "", draft.item, CREW_COMMENT_ID)
             taken = CrewStepped(name, draft.item, step.name, answer.id, step.spent, booked=booked)
             await self._context.propose(Received(taken), f"crew:{name}:{step.name}", (answer,))
 
@@ -288,19 +288,19 @@ class DraftRunner(DraftWriter):
         )
         return made if stands else None
 
-    def _allowance(self, draft: Draft) -> Spent:
+    def _allowance(self, draft: Draft) -> ModelUsage:
         """What is left of the draft's own budget and of the day's, minus what is reserved for other drafts."""
         limits = self._context.limits
         day = get_model_usage_today(self._context.state, self._context.now)
         for other in self._reserved.values():
             day += other
-        left = limits.day.less(day)
+        left = limits.day.subtract(day)
         if limits.day.micros == UNBOUNDED:  # otherwise one draft would reserve all of it
-            left = Spent(left.calls, left.tokens, left.millis, UNBOUNDED)
+            left = ModelUsage(left.calls, left.tokens, left.millis, UNBOUNDED)
         run = limits.run
-        if draft.purpose is Purpose.SPLIT:
+        if draft.purpose is DraftPurpose.SPLIT:
             run = limits.split_run or run
-        return run.less(draft.spent).up_to(left)
+        return run.subtract(draft.spent).cap_at(left)
 
     def _text(self, words: str, item: IssueId, comment: CommentId = CommentId(0)) -> Text:
-        return salted(words, self._around.salt(), Place(item.repo, item.number, comment))
+        return make_salted_text(words, self._around.salt(), Place(item.repo, item.number, comment))

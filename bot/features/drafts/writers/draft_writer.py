@@ -10,7 +10,7 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.record.draft import CrewFault, Engine, PapersChecked, Purpose
+from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, PapersChecked
 from bot.record.payload import Received
 from bot.record.text import Text
 from bot.vocabulary import DraftId, IssueId
@@ -27,7 +27,7 @@ class NoDraft(Exception):
 class DraftWriter(FeatureWorker):
     """The drafts for ``purpose`` that are being written."""
 
-    purpose: ClassVar[Purpose]
+    purpose: ClassVar[DraftPurpose]
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
@@ -83,7 +83,7 @@ class DraftWriter(FeatureWorker):
         draft = self._open(name)
         if draft is not None:
             none = CrewReported(
-                name, draft.item, Engine.TEMPLATE, None, None, trouble=trouble, fault=why
+                name, draft.item, DraftEngine.TEMPLATE, None, None, trouble=trouble, fault=why
             )
             await self._report(none)
 
@@ -98,7 +98,7 @@ class DraftWriter(FeatureWorker):
         draft = OPEN.of(self._context.state).get(name)
         return draft if draft and self._writes(draft.purpose) and draft.body is None else None
 
-    def _writes(self, purpose: Purpose) -> bool:
+    def _writes(self, purpose: DraftPurpose) -> bool:
         return purpose is self.purpose
 
     def _audience(self, item: IssueId) -> Audience:

@@ -13,7 +13,7 @@ from bot.github.own.attribution import ANOTHER
 from bot.github.port import Call, Outcome
 from bot.github.writes.marker import marker_of, reply_marker
 from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
-from bot.record.action import action_id
+from bot.record.action import make_action_id
 from bot.record.detail import Detail
 from bot.record.kind import kind
 from bot.vocabulary import CommentId
@@ -42,7 +42,7 @@ async def _find_earlier_answer(asked: Asked, asking: Asking) -> Answers:
         comments = await listing.whole(partial(_send, asking), call, listing.read_comments)
     except reader.NotOffered:
         return (), ()
-    marker = reply_marker(action_id(report_cause(report.draft), 0))
+    marker = reply_marker(make_action_id(report_cause(report.draft), 0))
     for comment in reversed(comments):
         body = comment.body or ""
         if comment.author.id == ANOTHER["id"] and f"`{report.draft}`" in body:

@@ -12,9 +12,9 @@ from bot.features.drafts.quoting import place_of
 from bot.features.drafts.table import SECTIONS, Draft
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.draft_writer import DraftWriter
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.record.session import Note, NoteKind, SessionId
-from bot.record.text import Text, salted
+from bot.record.text import Text, make_salted_text
 from bot.state.feature_tables.sessions import (
     SESSIONS,
     Session,
@@ -94,7 +94,7 @@ def _row(note: Note, room: int, say: Macros) -> str | None:
 
 
 class FindingsWriter(DraftWriter):
-    purpose = Purpose.FINDINGS
+    purpose = DraftPurpose.FINDINGS
 
     async def _draft(self, name: DraftId) -> None:
         context = self._context
@@ -124,7 +124,7 @@ class FindingsWriter(DraftWriter):
             quotes.append(Quoted(id_, session.closed is not None, len(session.erasures), texts))
         if words == earlier:
             return NotesRead(name, item, None, unheard=unheard), ()
-        body = salted(words, self._around.salt(), place_of(name, item))
+        body = make_salted_text(words, self._around.salt(), place_of(name, item))
         extends = section.draft if section else None
         return NotesRead(
             draft=name,

@@ -10,15 +10,15 @@ from bot.features.drafts.stamps import cites_changed, stamp
 from bot.features.drafts.table import OPEN, SECTIONS, Draft, open_at
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
 from bot.orchestrator.runtime.library import Paper, Query, ServiceUnavailable, words
-from bot.record.draft import CrewFault, PapersChecked, Purpose, SyncOutcome
-from bot.record.text import Place, Span, salted
+from bot.record.draft import CrewFault, DraftPurpose, PapersChecked, SyncOutcome
+from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.silence import get_silence_end
 from bot.text.section import without_sections
 from bot.vocabulary import DraftId, IssueId, Visibility
 
 
 class PapersWriter(DraftWriter):
-    purpose = Purpose.BIBLIOGRAPHY
+    purpose = DraftPurpose.BIBLIOGRAPHY
 
     async def _draft(self, name: DraftId) -> None:
         context = self._context
@@ -43,7 +43,7 @@ class PapersWriter(DraftWriter):
         for service, why in made.away.items():
             context.warn(f"draft {name}: {service} is away: {why}")
         outcome = await self._outcome(item, made)
-        body = salted(made.text, self._around.salt(), Place(item.repo, item.number))
+        body = make_salted_text(made.text, self._around.salt(), Place(item.repo, item.number))
         report = PapersChecked(
             draft=name, item=item, outcome=outcome, body=body.id, stamp=read, complete=not made.away
         )

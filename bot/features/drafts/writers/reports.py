@@ -16,7 +16,7 @@ from bot.features.drafts.writers.masters import Progress, linked_masters, progre
 from bot.features.drafts.writers.theory import signature
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import cut, day, sentence
-from bot.record.draft import Engine, Purpose
+from bot.record.draft import DraftEngine, DraftPurpose
 from bot.text.escape import inert
 from bot.text.plain import borrowed
 from bot.text.templates import Markdown
@@ -42,7 +42,7 @@ class Report:
         self._say = TEXTS[audience.language]
         self._statements: dict[IssueId, list[TheoryFact]] = {}
         self._matched: set[tuple[IssueId, TheoryFact]] = set()
-        self._engine = Engine.TEMPLATE
+        self._engine = DraftEngine.TEMPLATE
         self._marked = False
         self._left_out = 0
         self._entries: set[str] = set()
@@ -199,7 +199,7 @@ class Updates(Report):
     def _has_news(self, master: IssueId, quoted_items: Iterable[IssueId]) -> bool:
         """Finished work also counts if the approved section names it, for example as a blocker."""
         audience = self._audience
-        section = SECTIONS[Purpose.UPDATES].of(audience.state).get(self._draft.item)
+        section = SECTIONS[DraftPurpose.UPDATES].of(audience.state).get(self._draft.item)
         approved = (audience.words(section.body) if section else None) or ""
         found = self._progress[master]
         finished = self._news.intersection(found.ended)
@@ -301,8 +301,8 @@ def _quoted(words: str) -> Markdown:
     return Markdown(f"“{inert(borrowed(words)) or '…'}”")
 
 
-REPORTS: dict[Purpose, type[Report]] = {
-    Purpose.UPDATES: Updates,
-    Purpose.SUMMARY: Summary,
-    Purpose.CHANGELOG: Changelog,
+REPORTS: dict[DraftPurpose, type[Report]] = {
+    DraftPurpose.UPDATES: Updates,
+    DraftPurpose.SUMMARY: Summary,
+    DraftPurpose.CHANGELOG: Changelog,
 }

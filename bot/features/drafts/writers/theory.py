@@ -11,7 +11,7 @@ from bot.crews.findings import Finding, Found, counts
 from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
 from bot.frozen import dataclass
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.text.escape import inert, quoted
 from bot.text.plain import borrowed
 from bot.text.templates import Macros, Markdown
@@ -89,7 +89,7 @@ def cited(brief: Brief, found: Sequence[Found]) -> tuple[IssueId, ...]:
 @dataclass(frozen=True, slots=True)
 class _Writer:
     say: Macros
-    engine: Engine
+    engine: DraftEngine
     name: Name
 
     def sentence(self, found: Found) -> str:

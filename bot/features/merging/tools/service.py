@@ -178,6 +178,6 @@ def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, c
         for run in list_failed_head_runs(pinned.pull, state):
             if blame_failure(run) is Blame.DEPENDENCY_MERGED and needs_person_to_rerun(run):
                 repository = state.repositories[pinned.pull.repo].snapshot.name
-                address = Markdown(f"{audience.pages}/{repository}/{run.page}")
+                address = Markdown(f"{audience.pages}/{repository}/{run.page_path}")
                 return str(say.press_rerun(address=address))
     return str(say.stage(stage=pinned.stage.value, command=command))

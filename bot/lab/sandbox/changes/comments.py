@@ -17,7 +17,7 @@ from bot.lab.sandbox.shapes.issue import issue as issue_shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import pull_request, review_comment
 from bot.lab.sandbox.shapes.pull import review as review_shape
-from bot.record.comment import CommentKind, comment_id, comment_of
+from bot.record.comment import CommentKind, make_comment_id, split_comment_id
 from bot.vocabulary import CommentId, Instant, ItemKind
 
 
@@ -32,7 +32,7 @@ def _happenings(
 ) -> tuple[Happening, ...]:
     repo, item = store.repositories[one.on.repo], store.issues[one.on]
     payload: Json
-    match comment_of(one.id)[0]:
+    match split_comment_id(one.id)[0]:
         case CommentKind.COMMENT:
             event = "issue_comment"
             payload = {"issue": issue_shape(store, item), "comment": comment_shape(store, one)}
@@ -76,8 +76,8 @@ def create_review(store: Store, by: By, item: Issue, now: Instant, act: Review) 
 def create_review_comment(store: Store, by: By, item: Issue, now: Instant, act: Review) -> Change:
     """GitHub creates a review for a comment on a line. Here, that review is empty, and has no verdict."""
     store, review = _reviewed(store, by, item, now, replace(act, verdict="commented"))
-    number = comment_of(review.id)[1]
-    made = replace(review, id=comment_id(CommentKind.REVIEW_COMMENT, number))
+    number = split_comment_id(review.id)[1]
+    made = replace(review, id=make_comment_id(CommentKind.REVIEW_COMMENT, number))
     store = _touched(store.with_comment(made), item, now)
     effect = _effect(store, "comment-created", made, by)
     happenings = _happenings(store, by, replace(review, body=""), "submitted")
@@ -97,7 +97,9 @@ def _reviewed(
     if act.verdict != "commented" and item.author == by.user:
         raise Refusal(422, "Can not approve or request changes on your own pull request")
     store, number = store.fresh_review()
-    made = Comment(comment_id(CommentKind.REVIEW, number), item.at, by.user, act.body, now, now)
+    made = Comment(
+        make_comment_id(CommentKind.REVIEW, number), item.at, by.user, act.body, now, now
+    )
     return store, replace(made, verdict=act.verdict, commit=item.branch.head)
 
 
@@ -112,7 +114,7 @@ def dismiss_review(store: Store, by: By, one: Comment, now: Instant) -> Change:
 
 def resolve_thread(store: Store, by: By, one: Comment) -> Change:
     """No webhook is sent, since ecos does not subscribe to this one."""
-    if comment_of(one.id)[0] is not CommentKind.REVIEW_COMMENT:
+    if split_comment_id(one.id)[0] is not CommentKind.REVIEW_COMMENT:
         raise Refusal(422, "Only a comment on a line has a thread")
     after = replace(one, resolved=True)
     return Change(store.with_comment(after), _effect(store, "thread-resolved", after, by))
@@ -131,7 +133,7 @@ def edit_comment(store: Store, by: By, one: Comment, now: Instant, body: str) ->
 
 def delete_comment(store: Store, by: By, one: Comment, now: Instant) -> Change:
     """The webhook still has the comment, but its issue does not count it. A submitted review cannot be deleted."""
-    if comment_of(one.id)[0] is CommentKind.REVIEW:
+    if split_comment_id(one.id)[0] is CommentKind.REVIEW:
         raise Refusal(422, "Can not delete a non-pending pull request review")
     store = _touched(store.without_comment(one), store.issues[one.on], now)
     effect = _effect(store, "comment-deleted", one, by)

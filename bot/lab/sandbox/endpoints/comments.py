@@ -14,7 +14,7 @@ from bot.lab.sandbox.paging import paged
 from bot.lab.sandbox.shapes.issue import comment as shape
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.pull import review, review_comment
-from bot.record.comment import CommentKind, comment_id, comment_of
+from bot.record.comment import CommentKind, make_comment_id, split_comment_id
 from bot.vocabulary import CommentId
 
 
@@ -46,7 +46,7 @@ def _listed(call: Call, kind: CommentKind, shown: Callable[[Store, Comment], Jso
     found = [
         one
         for one in call.listed.comments.values()
-        if (one.on.repo, comment_of(one.id)[0]) == (call.repo.id, kind)
+        if (one.on.repo, split_comment_id(one.id)[0]) == (call.repo.id, kind)
         and on in (None, one.on)
         and one.updated_at // 1000 * 1000 >= start
     ]
@@ -57,7 +57,7 @@ def _listed(call: Call, kind: CommentKind, shown: Callable[[Store, Comment], Jso
 def comment_at(call: Call) -> Comment:
     """The comment of the path, if it is in the repository of the path."""
     (name,) = _KINDS.keys() & call.args.keys()
-    one = call.store.comments.get(comment_id(_KINDS[name], call.number(name)))
+    one = call.store.comments.get(make_comment_id(_KINDS[name], call.number(name)))
     if one is None or one.on.repo != call.repo.id:
         raise not_found()
     return one

@@ -14,7 +14,7 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.timestamps import iso
 from bot.lab.sandbox.shapes.user import node_id
-from bot.record.comment import CommentKind, comment_id, comment_of
+from bot.record.comment import CommentKind, make_comment_id, split_comment_id
 from bot.vocabulary import ItemKind, Permission, RepoName
 
 _MINIMIZE = re.compile(
@@ -114,7 +114,7 @@ def _node(call: Call, node: str) -> Comment | Issue | None:
     number = int(urlsafe_b64decode(f"{coded}=="))
     text: Comment | Issue | None = store.issue_with_id(number)
     if kind in _COMMENTS:
-        text = store.comments.get(comment_id(_COMMENTS[kind], number))
+        text = store.comments.get(make_comment_id(_COMMENTS[kind], number))
     if text is None:
         return None
     place = text.on if isinstance(text, Comment) else text.at
@@ -128,7 +128,7 @@ def _threads(call: Call, node: str) -> Json | None:
     threads = [
         {"isResolved": comment.resolved, "comments": {"nodes": [{"id": node_id("PRRC", number)}]}}
         for comment in call.store.comments_on(named.on)
-        for kind, number in (comment_of(comment.id),)
+        for kind, number in (split_comment_id(comment.id),)
         if kind is CommentKind.REVIEW_COMMENT
     ]
     return {"pullRequest": {"reviewThreads": {"nodes": threads[-100:]}}}

@@ -36,7 +36,7 @@ from bot.lab.sandbox.model.records import (
     User,
 )
 from bot.lab.sandbox.model.relations import Relations
-from bot.record.comment import CommentKind, comment_of
+from bot.record.comment import CommentKind, split_comment_id
 from bot.vocabulary import (
     CommentId,
     DeliveryId,
@@ -243,7 +243,7 @@ class Store:
     def conversation(self, issue: IssueId) -> tuple[CommentId, ...]:
         """The comments that GitHub lists for an issue: no reviews."""
         thread = self.threads.get(issue, ())
-        return tuple(one for one in thread if comment_of(one)[0] is CommentKind.COMMENT)
+        return tuple(one for one in thread if split_comment_id(one)[0] is CommentKind.COMMENT)
 
     def pinned_on(self, issue: IssueId) -> Comment | None:
         return next((one for one in self.comments_on(issue) if one.pin is not None), None)

@@ -9,7 +9,7 @@ from bot.lab.sandbox.shapes.relation import relations
 from bot.lab.sandbox.shapes.repository import api_url, web_url
 from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import in_a_path, node_id, simple_user
-from bot.record.comment import anchor
+from bot.record.comment import build_comment_anchor
 from bot.vocabulary import ItemKind
 
 CONTENTS = ("+1", "-1", "laugh", "hooray", "confused", "heart", "rocket", "eyes")
@@ -118,7 +118,7 @@ def comment(store: Store, one: Comment) -> Json:
         "id": one.id,
         "node_id": node_id("IC", one.id),
         "url": url,
-        "html_url": f"{page_of(store, store.issues[one.on])}{anchor(one.id)}",
+        "html_url": f"{page_of(store, store.issues[one.on])}{build_comment_anchor(one.id)}",
         "issue_url": f"{api}/issues/{one.on.number}",
         "user": simple_user(store, author),
         "body": one.body,

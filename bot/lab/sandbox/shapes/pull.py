@@ -13,7 +13,7 @@ from bot.lab.sandbox.shapes.json import Json
 from bot.lab.sandbox.shapes.repository import api_url, repository
 from bot.lab.sandbox.shapes.timestamps import iso, iso_or_none
 from bot.lab.sandbox.shapes.user import node_id, simple_user
-from bot.record.comment import anchor, comment_of
+from bot.record.comment import build_comment_anchor, split_comment_id
 from bot.vocabulary import RepoId
 
 FORKS = 1_000_000_000
@@ -184,10 +184,10 @@ def review_comment(store: Store, one: Comment) -> Json:
 def _common(store: Store, one: Comment) -> Json:
     repo, author = store.repositories[one.on.repo], store.users[one.author]
     pull = store.issues[one.on]
-    page = page_of(store, pull) + anchor(one.id)
+    page = page_of(store, pull) + build_comment_anchor(one.id)
     url = f"{api_url(store, repo)}/pulls/{one.on.number}"
     return {
-        "id": comment_of(one.id)[1],
+        "id": split_comment_id(one.id)[1],
         "html_url": page,
         "pull_request_url": url,
         "_links": {"html": {"href": page}, "pull_request": {"href": url}},

@@ -16,7 +16,7 @@ from bot.lab.sandbox.shapes.checks import pull_of
 from bot.lab.sandbox.web import forms, pages
 from bot.lab.sandbox.wire import Request, Response
 from bot.lab.sandbox.world import World
-from bot.record.comment import anchor
+from bot.record.comment import build_comment_anchor
 from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, RepoName
 
 POLICY = (
@@ -154,7 +154,9 @@ def _say(world: World, request: Request, now: Instant, args: Args) -> Response:
     except UserMistake as wrong:
         view = _view(world, request, now, form).with_mistake(str(wrong))
         return _html(pages.issue(view, name, number), 422)
-    anchors = [anchor(CommentId(one.id)) for one in made if one.kind == "comment-created"]
+    anchors = [
+        build_comment_anchor(CommentId(one.id)) for one in made if one.kind == "comment-created"
+    ]
     return _onward(request.path + "".join(anchors), form)
 
 
@@ -235,7 +237,7 @@ def _text(store: Store, args: Args) -> CommentId | IssueRef:
 def _back_to_text(args: Args, form: Args) -> Response:
     if "comment" not in args:
         return _onward(f"{args['page']}#checks", form)
-    at = anchor(CommentId(int(args["comment"]))) if args["comment"] else ""
+    at = build_comment_anchor(CommentId(int(args["comment"]))) if args["comment"] else ""
     return _onward(args["page"] + at, form)
 
 

@@ -8,7 +8,7 @@ from bot.lab.sandbox.model.records import Issue, Target, User
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.web.relatives import Relative, written
-from bot.record.comment import anchor
+from bot.record.comment import build_comment_anchor
 from bot.vocabulary import Instant
 
 EMOJI = {
@@ -112,7 +112,7 @@ def _cards(store: Store, item: Issue) -> list[Card]:
         author = store.users[one.author]
         cards.append(
             Card(
-                anchor(one.id).removeprefix("#"), f"/comments/{one.id}", author, role(author),
+                build_comment_anchor(one.id).removeprefix("#"), f"/comments/{one.id}", author, role(author),
                 one.created_at, one.updated_at != one.created_at, one.body,
                 "" if one.pin is None else store.users[one.pin.by].login,
                 _reactions(store, one.id), one.minimized,

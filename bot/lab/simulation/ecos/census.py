@@ -15,8 +15,8 @@ from bot.lab.simulation.world import World
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
 from bot.record.clients import InboxRead
-from bot.record.entry import Committed
-from bot.record.group import GroupChanged, Seat, Version
+from bot.record.entry import CommittedEntry
+from bot.record.group import GroupChanged, ReleaseVersion, Seat
 from bot.record.payload import PolicyAdopted
 from bot.state.model import State
 from bot.vocabulary import Index
@@ -26,9 +26,9 @@ NOVELTY = codec.encode(InboxRead("nobody", Index(0), 0), "novelty")
 
 
 @cache
-def version_of(release: int) -> Version:
+def version_of(release: int) -> ReleaseVersion:
     kinds = tuple(one for one in own_version().kinds if release or one[0] != NOVELTY.kind)
-    return Version(release, release, kinds)
+    return ReleaseVersion(release, release, kinds)
 
 
 async def digest(release: int, state: State) -> str:
@@ -72,7 +72,7 @@ class Census:
             raise Violated("removal", f"{serial} is told to stop, and is a member")
         self._check_dismissed()
 
-    def agreed(self, committed: Committed) -> None:
+    def agreed(self, committed: CommittedEntry) -> None:
         entry = committed.entry
         if entry.kind == NOVELTY.kind:
             self._world.counts["entries of a new kind"] += 1
@@ -82,7 +82,7 @@ class Census:
             self._steady = self.joined
         elif entry.kind == MEMBERSHIP_CHANGED and self.founded:
             self._elect(committed)
-        elif entry.kind in (codec.kind_of(GroupChanged), codec.kind_of(PolicyAdopted)):
+        elif entry.kind in (codec.get_kind_name(GroupChanged), codec.get_kind_name(PolicyAdopted)):
             payload = codec.decode(entry)
             if isinstance(payload, PolicyAdopted):
                 self.owners = payload.policy.owners
@@ -112,7 +112,7 @@ class Census:
         if old := sorted(one for one in needed if self.ran[one] < self.release):
             raise Violated("upgrade", f"release {self.release} is agreed, and {old} never ran it")
 
-    def _elect(self, committed: Committed) -> None:
+    def _elect(self, committed: CommittedEntry) -> None:
         before, after = self.electorate, self.electorate.after(committed)
         self.electorate, self.changed = after, committed.entry.index
         self._world.counts["membership changes"] += 1

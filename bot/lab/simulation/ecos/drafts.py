@@ -17,7 +17,7 @@ from bot.lab.simulation.ecos.watch import StartedCrew
 from bot.lab.simulation.verdict import Violation
 from bot.record.action import Reply
 from bot.record.payload import Decided
-from bot.record.text import Words
+from bot.record.text import TextLookup
 from bot.text.section import digest, section_in, without_sections
 from bot.vocabulary import DraftId, Index, IssueId, Permission, UserId
 
@@ -26,7 +26,7 @@ Step = tuple[DraftId, str]
 
 
 def broken(
-    decisions: Decisions, crews: Iterable[StartedCrew], world: World, words: Words
+    decisions: Decisions, crews: Iterable[StartedCrew], world: World, words: TextLookup
 ) -> Iterator[Violation]:
     """Check a run without pending work. Rights are read from GitHub, where they do not change."""
     yield from _proposed_once(decisions)
@@ -82,7 +82,7 @@ def _taken_once(decisions: Decisions, crews: Iterable[StartedCrew]) -> Iterator[
             yield Violation("crews", f"{one.by} has {sorted(again)} of {one.draft} taken again")
 
 
-def _approved(decisions: Decisions, world: World, words: Words) -> set[tuple[IssueId, str]]:
+def _approved(decisions: Decisions, world: World, words: TextLookup) -> set[tuple[IssueId, str]]:
     """The items and digests of all approved texts."""
     asked: dict[DraftId, DraftAsked] = {}
     found: set[tuple[IssueId, str]] = set()

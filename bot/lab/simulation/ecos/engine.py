@@ -15,7 +15,7 @@ from bot.lab.simulation.world import World
 from bot.log.history import Change
 from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED, Role
 from bot.messaging.peers import Identity
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 from bot.vocabulary import Index, Term
 
 
@@ -81,7 +81,7 @@ class EngineProcess(Program):
         elif not self.ended:
             checks.looked(member)
 
-    async def _write(self, change: Change) -> tuple[Committed, ...]:
+    async def _write(self, change: Change) -> tuple[CommittedEntry, ...]:
         disk = self.host.disk
         if any(slot.kind == TERM_STARTED for slot in change.slots) and self.leads:
             self._survive(Point.OPENING)
@@ -102,7 +102,7 @@ class EngineProcess(Program):
         if self.dies(point):
             raise asyncio.CancelledError
 
-    def _check(self, change: Change, run: tuple[Committed, ...]) -> None:
+    def _check(self, change: Change, run: tuple[CommittedEntry, ...]) -> None:
         checks, disk, vote = self._world.checks, self.host.disk, change.vote
         if vote is not None and vote.candidate is not None:
             checks.voted(self.node, vote.term, node_of(vote.candidate))

@@ -18,7 +18,7 @@ from bot.log.port import MEMBERSHIP_CHANGED, TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.group import GroupChanged, Seat
-from bot.record.payload import MembershipChanged, PolicyAdopted, Received, cause_of
+from bot.record.payload import MembershipChanged, PolicyAdopted, Received, make_webhook_cause
 from bot.record.policy import Policy
 from bot.vocabulary import Index, ReplicaId, Term
 from bot.webhooks.translate import Ignored, Texts, translate
@@ -46,7 +46,7 @@ def received(host: Host[Program], webhook: Webhook) -> int:
     meaning = translate(webhook.event, webhook.guid, webhook.body, Texts(partial(salt, host.dice)))
     if isinstance(meaning, Ignored):
         return 204
-    key = cause_of(APP_ID, webhook.guid)
+    key = make_webhook_cause(APP_ID, webhook.guid)
     _write(host, codec.encode(Received(meaning.inbound), key, meaning.texts))
     return 202
 

@@ -44,10 +44,10 @@ from bot.log.port import Fence, Receipt
 from bot.messaging.peers import Identity
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports
-from bot.record.codec import kind_of
-from bot.record.draft import Engine, Spent
-from bot.record.entry import Committed, Proposal
-from bot.record.payload import Attempting, Decided, Payload, cause_of
+from bot.record.codec import get_kind_name
+from bot.record.draft import DraftEngine, ModelUsage
+from bot.record.entry import CommittedEntry, Proposal
+from bot.record.payload import Attempting, Decided, Payload, make_webhook_cause
 from bot.record.policy import Policy
 from bot.record.text import SALT_BYTES
 from bot.replica import App, Replica
@@ -61,7 +61,7 @@ _STEPWISE = 0.5
 _AGENTS = ("matching", "review")
 _LONGEST: Micros = SECOND
 """The most time for one step."""
-_SPENT = Spent(calls=1, tokens=100, millis=400, micros=50)
+_SPENT = ModelUsage(calls=1, tokens=100, millis=400, micros=50)
 
 
 class Crew:
@@ -85,7 +85,7 @@ class Crew:
             await self._work()
             stepped(Step(name, f"{name} has looked at it.", _SPENT))
         await self._work()
-        return Finished(alike(job.brief), Engine.TEMPLATE)
+        return Finished(alike(job.brief), DraftEngine.TEMPLATE)
 
     async def close(self) -> None:
         """There is nothing to close."""
@@ -96,7 +96,7 @@ class Crew:
 
 _LATE = 5
 """The most seconds by which a slow disk keeps a change of the group from the state."""
-_BEFORE_WRITES = (kind_of(Decided), kind_of(Attempting))
+_BEFORE_WRITES = (get_kind_name(Decided), get_kind_name(Attempting))
 _ENTRIES = 400
 """So many of these entries bring as many pauses as one minute."""
 
@@ -143,7 +143,7 @@ class _Watched:
             await asyncio.sleep(1 / SECOND)
         return receipts
 
-    async def tail(self, after: Index) -> AsyncIterator[tuple[Committed, ...]]:
+    async def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
         dice, stalls = self._process.dice, self._shared.world.options.disks.stalls
         async for run in self._log.tail(after):
             if self._strikes(5 * stalls) and any(one.entry.key == KEY for one in run):
@@ -245,7 +245,7 @@ class Pipeline(EngineProcess):
         heard = not self.ended and self._shared.github.delivered(webhook, status)
         if heard and status == COMMITTED.status:
             self._shared.watch.accepted.append(webhook.guid)
-            if not self.host.disk.by_key(cause_of(APP_ID, webhook.guid)):
+            if not self.host.disk.by_key(make_webhook_cause(APP_ID, webhook.guid)):
                 raise Violated("P1", f"{webhook.guid} is answered 202, and is not committed")
 
     async def _supervise(self) -> None:

@@ -17,23 +17,23 @@ from bot.lab.simulation.ecos.watch import Watch
 from bot.lab.simulation.verdict import Violation
 from bot.orchestrator.decide.replay import Outcome, replay
 from bot.record import codec
-from bot.record.action import Reply, Restore, Withdraw, action_id
-from bot.record.entry import Committed
-from bot.record.payload import Attempting, Decided, Done, Payload, Received, cause_of
-from bot.record.text import Words
+from bot.record.action import Reply, Restore, Withdraw, make_action_id
+from bot.record.entry import CommittedEntry
+from bot.record.payload import Attempting, Decided, Done, Payload, Received, make_webhook_cause
+from bot.record.text import TextLookup
 from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
 from bot.vocabulary import Index
 
 
 def broken(
-    agreed: list[Committed], world: World, watch: Watch, words: Words
+    agreed: list[CommittedEntry], world: World, watch: Watch, words: TextLookup
 ) -> Iterator[Violation]:
     """Check a run without pending work. Of P5, only that each decision is the same when it is made again."""
     payloads = [codec.decode(one.entry) for one in agreed if one.first]
-    received = {one.entry.key for one in agreed if one.entry.kind == codec.kind_of(Received)}
+    received = {one.entry.key for one in agreed if one.entry.kind == codec.get_kind_name(Received)}
     for guid in watch.accepted:
-        if cause_of(APP_ID, guid) not in received:
+        if make_webhook_cause(APP_ID, guid) not in received:
             yield Violation("P1", f"{guid} was answered 202 and is not in the log")
     outcomes = list(replay(agreed, words))
     held = {one.index for one in outcomes if one.outcome is not Outcome.VOID}
@@ -78,11 +78,11 @@ def _shown_once(
     # an edit that cannot be put back gets a notice instead
     commented = {one.action for one in receipts if one.comment is not None}
     promised = {
-        reply_marker(action_id(decided.cause, nth))
+        reply_marker(make_action_id(decided.cause, nth))
         for decided in decisions
         for nth, action in enumerate(decided.actions)
         if isinstance(action, Reply)
-        or (isinstance(action, Restore) and action_id(decided.cause, nth) in commented)
+        or (isinstance(action, Restore) and make_action_id(decided.cause, nth) in commented)
     }
     own = list(_own(world))
     marks = [mark for mark in (marker_of(one.body) for one in own) if mark and "reply" in mark]
@@ -101,7 +101,9 @@ def _shown_once(
             yield Violation("P3", f"{where} bears {count} roll-ups")
 
 
-def _decisions(agreed: Iterable[Committed], held: set[Index]) -> Iterator[tuple[Index, Decided]]:
+def _decisions(
+    agreed: Iterable[CommittedEntry], held: set[Index]
+) -> Iterator[tuple[Index, Decided]]:
     for one in agreed:
         if one.entry.index in held:
             payload = codec.decode(one.entry)

@@ -31,7 +31,7 @@ from bot.lab.simulation.timeline import SECOND, Micros
 from bot.lab.simulation.verdict import Violation
 from bot.orchestrator.runtime.limits import Limits
 from bot.record import codec
-from bot.record.payload import Reconciled, cause_of
+from bot.record.payload import Reconciled, make_webhook_cause
 from bot.record.policy import Policy
 from bot.text.section import section_in
 from bot.vocabulary import DeliveryId, Duration, Index, Instant, TextId
@@ -123,7 +123,7 @@ class EcosSimulation(Simulation):
         founding.found(host, [*map(self._admin.issue, names)])
         world.checks.inherit(tuple(host.disk.read()))
         for guid in self._watch.accepted:
-            if not host.disk.by_key(cause_of(APP_ID, guid)):
+            if not host.disk.by_key(make_webhook_cause(APP_ID, guid)):
                 raise Violated("P1", f"{guid} was answered 202, and the group begins without it")
 
     def _bring(self) -> None:
@@ -192,7 +192,7 @@ class EcosSimulation(Simulation):
             return f"undecided, undone, to import, to erase: {owed}"
         if not self._sandbox.idle():
             return "webhooks are on their way"
-        causes = (cause_of(APP_ID, guid) for guid in self._failed())
+        causes = (make_webhook_cause(APP_ID, guid) for guid in self._failed())
         return next(
             (f"{one} has not come" for one in causes if not leader.replica.accounted_for(one)), None
         )

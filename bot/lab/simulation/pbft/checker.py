@@ -12,7 +12,7 @@ from bot.lab.simulation.pbft.setup import Setup
 from bot.lab.simulation.verdict import Violation
 from bot.lab.simulation.world import World
 from bot.log.history import Change
-from bot.record.entry import Committed
+from bot.record.entry import CommittedEntry
 
 FALSE, DISPUTED = "false", "disputed"
 """How the key of a proposal begins that all honest checks refuse, and that of one on which they differ."""
@@ -39,7 +39,7 @@ class Checker:
     def fail(self, check: str, found: str) -> None:
         self.found.append(Violation(check, found))
 
-    def wrote(self, host: Host[Program], change: Change, run: Sequence[Committed]) -> None:
+    def wrote(self, host: Host[Program], change: Change, run: Sequence[CommittedEntry]) -> None:
         for kind, number, value in change.records:
             if kind == Kind.PROMISE and value is not None:
                 self._clocks.setdefault(m.decode(value, Promise).accepted.digest, host.now)
@@ -87,7 +87,7 @@ class Checker:
         elif batch.requests and abs(batch.stamp - clock) > self._setup.pbft.clocks:
             self.fail("stamps in bounds", f"batch {seq} is {batch.stamp - clock} ms off")
 
-    def _logged(self, name: NodeId, committed: Committed) -> None:
+    def _logged(self, name: NodeId, committed: CommittedEntry) -> None:
         entry = committed.entry
         if entry.index <= len(self.log):
             if self.log[entry.index - 1] != committed:

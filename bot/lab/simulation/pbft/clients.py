@@ -16,7 +16,7 @@ from bot.log.port import TERM_STARTED
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Erased
-from bot.record.text import Text, salted
+from bot.record.text import Text, make_salted_text
 from bot.vocabulary import Term
 
 _ALL = 2**31
@@ -67,7 +67,9 @@ class Clients:
         for key in self._never:
             if key in places:
                 yield Violation("answers", f"{key} is at {places[key]} after NotCommitted")
-        erased = {name: one.entry.index for one in log for name in codec.erased_by(one.entry)}
+        erased = {
+            name: one.entry.index for one in log for name in codec.list_erased_texts(one.entry)
+        }
         self._world.counts["erased texts"] = len(erased)
         for host in self._group.honest:
             head = host.disk.head().index
@@ -93,7 +95,7 @@ class Clients:
         self._made += 1
         key = f"{name} {self._made}"
         salts = [b"salt %011d" % self._dice.between(0, 10**10) for _ in range(self._made % 3)]
-        self._texts[key] = texts = tuple(salted(f"text of {key}", one) for one in salts)
+        self._texts[key] = texts = tuple(make_salted_text(f"text of {key}", one) for one in salts)
         return Proposal("note", key, bytes(self._setup.load.bytes), texts, term)
 
     def _batch(self, process: Process) -> list[Proposal]:

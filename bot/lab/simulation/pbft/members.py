@@ -24,7 +24,7 @@ from bot.log.history import Change
 from bot.log.outcome import NotCommitted, OutcomeUnknown
 from bot.messaging.peers import Hear, Identity, Peers
 from bot.record import codec
-from bot.record.entry import Committed, Proposal
+from bot.record.entry import CommittedEntry, Proposal
 from bot.vocabulary import Instant, ReplicaId, Term
 
 TWIN = 10
@@ -128,7 +128,7 @@ class Process(Program):
                 return f"{self.name} has read something else"
         return None
 
-    async def _write(self, change: Change) -> tuple[Committed, ...]:
+    async def _write(self, change: Change) -> tuple[CommittedEntry, ...]:
         """Like the ledger, it syncs a change that erases a text."""
         disk = self.host.disk
         if self.leads and any(kind == Kind.NEW_VIEW for kind, _, _ in change.records):
@@ -138,7 +138,7 @@ class Process(Program):
             run = disk.write(change)
             if self.honest:
                 self._group.checker.wrote(self.host, change, run)
-            if change.sync or any(codec.erased_by(one.entry) for one in run):
+            if change.sync or any(codec.list_erased_texts(one.entry) for one in run):
                 await asyncio.sleep(self.host.latency() / SECOND)
                 self._survive(Point.BEFORE_SYNC)
                 disk.sync()

@@ -7,7 +7,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.runtime.limits import Limits, Polling
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import place, seeded_store
 from tests.replica.virtual import Course
@@ -59,7 +59,7 @@ class RunHarness(AgentHarness):
         result: runs.BeatResult = self.ask(runs.Beat(PROFILE, job.token, seconds, dollars))
         return result
 
-    def end(self, job: runs.Job, ending: Ending, **more: Any) -> runs.EndResult:
+    def end(self, job: runs.Job, ending: AttemptEnding, **more: Any) -> runs.EndResult:
         result: runs.EndResult = self.ask(runs.End(PROFILE, job.token, ending, **more))
         return result
 
@@ -69,7 +69,7 @@ class RunHarness(AgentHarness):
 
     def deliver(self, job: runs.Job, number: int = NUMBER) -> None:
         """ecos hears of the pull request only after the attempt has ended."""
-        self.end(job, Ending.PULL_REQUEST, pull_request=number)
+        self.end(job, AttemptEnding.PULL_REQUEST, pull_request=number)
         self.act(self.opening(job, number))
         self.settle()
 

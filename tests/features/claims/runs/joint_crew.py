@@ -8,7 +8,7 @@ from bot.features.claims.runs.operations import PREVIEW
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR
 from bot.orchestrator.runtime.limits import Limits, Polling
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.work.order import find_open_items, group_by_status
 from bot.work.status import Work, build_work_for_readers
 from tests.features.claims.harness import MINUTE
@@ -80,7 +80,12 @@ class JointHarness(RunHarness):
                 summary="Done.",
                 tests=("make",),
             )
-            self.end(job, Ending.PULL_REQUEST, pull_request=place(pull).number, delivered=delivered)
+            self.end(
+                job,
+                AttemptEnding.PULL_REQUEST,
+                pull_request=place(pull).number,
+                delivered=delivered,
+            )
         return pull
 
     def finish(self, act, repo):

@@ -6,7 +6,7 @@ from bot.features.claims.repairs.counting import MOST_RESETS
 from bot.features.claims.repairs.facts import ConflictSeen
 from bot.features.claims.tools.arguments import Ask
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.attempts import MAX_REPAIR_TURNS
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness
@@ -37,7 +37,7 @@ class Repairs(RunHarness):
         """Deliver the next repair. Returns whether one started."""
         if (job := self.next().job) is None:
             return False
-        self.end(job, Ending.PULL_REQUEST, pull_request=NUMBER, **ending)
+        self.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER, **ending)
         if pushes:
             self.push()
         return True
@@ -86,7 +86,7 @@ def test_a_success_is_counted_even_if_the_next_failure_comes_with_it(run):
     job = run.job()
     run.push()
     run.report("failure")
-    run.end(job, Ending.PULL_REQUEST, pull_request=NUMBER)
+    run.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER)
     assert not run.job().is_last
 
 
@@ -160,7 +160,7 @@ def test_the_command_ends_a_stop_and_an_agents_question(run, wait):
         run.says("anna", PULL, "/ecos stop")
     else:
         run.call(PROFILE, Ask(run.issue, "Which one?", job.token))
-    run.end(job, Ending.STOPPED)
+    run.end(job, AttemptEnding.STOPPED)
     assert run.next().job is None
     run.says("anna", PULL, "/ecos repair take the second")
     assert run.repair()

@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
 
 long = pytest.mark.long
@@ -18,18 +18,18 @@ def test_refused_content_uses_attempts_and_the_last_one_is_announced() -> None:
     for is_last in (False, False, True):
         job = harness.job()
         assert job.is_last == is_last
-        assert harness.end(job, Ending.REFUSED).asked == is_last
+        assert harness.end(job, AttemptEnding.REFUSED).asked == is_last
     row = harness.listing().runs[0]
-    assert (row.ending, row.exact_ending) == (Ending.TESTS_FAILED, "refused")
+    assert (row.ending, row.exact_ending) == (AttemptEnding.TESTS_FAILED, "refused")
 
 
 def test_failed_signing_pauses_the_profile_and_costs_money_but_no_attempt() -> None:
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1, dollars=5)
-    harness.end(harness.job(), Ending.SIGNING, seconds=1, dollars=2)
+    harness.end(harness.job(), AttemptEnding.SIGNING, seconds=1, dollars=2)
     assert "could not be signed" in harness.next().message
     row = harness.listing().runs[0]
-    assert (row.ending, row.exact_ending) == (Ending.PUSH_FAILED, "signing")
+    assert (row.ending, row.exact_ending) == (AttemptEnding.PUSH_FAILED, "signing")
 
     harness.ask(runs.Set(PROFILE, paused=False))
     assert harness.job().dollars_left == 3
@@ -50,7 +50,7 @@ def push_repair(harness: RunHarness, *, broke_off: bool, seen_first: bool = True
     harness.act(acts.Push("anna", WAZAA, NUMBER))
     if seen_first:
         harness.settle()
-    harness.end(job, Ending.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
+    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
     return job
 
 
@@ -85,13 +85,13 @@ def test_two_repairs_that_broke_off_lead_to_a_question() -> None:
 def test_unfinished_push_that_is_seen_during_the_next_repair_answers_nothing() -> None:
     harness = RunHarness()
     request_repair(harness, "changes-requested")
-    harness.end(harness.job(), Ending.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
+    harness.end(harness.job(), AttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
     second = harness.job()
     harness.wait(
         5_000
     )  # GitHub's clock is ahead, or the pull request changed again before the poll
     harness.does(acts.Push, "anna", PULL)
-    harness.end(second, Ending.STOPPED)
+    harness.end(second, AttemptEnding.STOPPED)
     assert harness.job().needs_repair == ("changes-requested",)
 
 
@@ -118,7 +118,7 @@ def test_second_branch_after_a_merge_or_rejection_is_the_runners_own(
     harness.act(replace(harness.opening(job, NUMBER + 1), head=branch))
     harness.settle()
     assert harness.beat(job).stop is None
-    harness.end(job, Ending.PULL_REQUEST, pull_request=NUMBER + 1)
+    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER + 1)
 
     harness.says("anna", f"WAZAA#{NUMBER + 1}", "/ecos repair")
     repair = harness.job()

@@ -4,7 +4,7 @@ import pytest
 
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness, start_polling
 
@@ -20,14 +20,14 @@ def report_base(harness, failure):
 def test_outage_gives_attempts_back_and_keeps_their_cost():
     harness = RunHarness()
     first = harness.job()
-    harness.end(first, Ending.CRASHED, seconds=60, dollars=1)
+    harness.end(first, AttemptEnding.CRASHED, seconds=60, dollars=1)
     second = harness.job()
     tokens = (first.token, first.token, second.token)
-    harness.end(second, Ending.AGENT_FAILED, seconds=60, dollars=1, give_back=tokens)
+    harness.end(second, AttemptEnding.AGENT_FAILED, seconds=60, dollars=1, give_back=tokens)
 
     (row,) = harness.listing().runs
     assert (row.attempts, row.seconds, row.dollars) == (0, 120, 2)
-    assert (row.ending, row.exact_ending) == (Ending.CRASHED, "agent-failed")
+    assert (row.ending, row.exact_ending) == (AttemptEnding.CRASHED, "agent-failed")
     assert harness.next().reason == "paused"
     assert harness.listing().profiles[0].paused == "agent-failed"
 
@@ -35,8 +35,8 @@ def test_outage_gives_attempts_back_and_keeps_their_cost():
 def test_attempt_that_was_refused_for_its_content_is_not_given_back():
     harness = RunHarness()
     first = harness.job()
-    harness.end(first, Ending.REFUSED)
-    harness.end(harness.job(), Ending.AGENT_FAILED, give_back=(first.token,))
+    harness.end(first, AttemptEnding.REFUSED)
+    harness.end(harness.job(), AttemptEnding.AGENT_FAILED, give_back=(first.token,))
     assert count_attempts(harness) == [1]
 
 
@@ -46,19 +46,19 @@ def test_published_repair_is_given_back_only_if_its_agent_did_not_finish(broke_o
     harness.deliver(harness.job())
     harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
     first = harness.job()
-    harness.end(first, Ending.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
+    harness.end(first, AttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=broke_off)
     harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
-    harness.end(harness.job(), Ending.AGENT_FAILED, give_back=(first.token,))
+    harness.end(harness.job(), AttemptEnding.AGENT_FAILED, give_back=(first.token,))
     assert harness.listing().runs[0].turns == turns
 
 
 def test_one_failing_issue_lets_another_start_and_two_pause_the_profile():
     harness = RunHarness(3)
     first = harness.job()
-    harness.end(first, Ending.AGENT_FAILED)
+    harness.end(first, AttemptEnding.AGENT_FAILED)
     second = harness.job()
     assert second.item != first.item
-    harness.end(second, Ending.AGENT_FAILED)
+    harness.end(second, AttemptEnding.AGENT_FAILED)
     assert "fails even on a trivial task" in harness.next().message
 
     harness.wait(MINUTE)
@@ -69,7 +69,7 @@ def test_one_failing_issue_lets_another_start_and_two_pause_the_profile():
     assert harness.listing().profiles[0].paused is None
 
 
-@pytest.mark.parametrize("ending", [Ending.AGENT_FAILED, Ending.SIGN_IN])
+@pytest.mark.parametrize("ending", [AttemptEnding.AGENT_FAILED, AttemptEnding.SIGN_IN])
 def test_profile_is_tried_again_with_growing_waits(ending):
     harness = RunHarness()
     minutes = []
@@ -84,14 +84,14 @@ def test_profile_is_tried_again_with_growing_waits(ending):
 def test_tries_during_an_outage_stay_within_the_days_attempts():
     harness = RunHarness()
     harness.limit(daily_attempts=1)
-    harness.end(harness.job(), Ending.AGENT_FAILED)
+    harness.end(harness.job(), AttemptEnding.AGENT_FAILED)
     harness.wait(2 * MINUTE)
     assert harness.next().reason == "daily_attempts"
 
 
 def test_failing_base_holds_its_repository_until_the_runner_reports_a_pass():
     harness = RunHarness(2)
-    harness.end(harness.job(), Ending.BASE_FAILED)
+    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
     assert not harness.next().waiting[0].is_due
     harness.wait(MINUTE)
     answer = harness.next()
@@ -107,7 +107,7 @@ def test_failing_base_holds_its_repository_until_the_runner_reports_a_pass():
 
 def test_person_can_start_one_issue_on_a_failing_base():
     harness = RunHarness(2)
-    harness.end(harness.job(), Ending.BASE_FAILED)
+    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
     job = harness.job(plan=None, issue=harness.issues[1])
     assert (job.item, job.despite_base) == (f"gerivdb/{harness.issues[1]}", True)
     assert harness.next(2, plan=None, issue=harness.issues[1]).job is None
@@ -118,12 +118,12 @@ def test_person_can_start_one_issue_on_a_failing_base():
 def test_requested_repair_starts_once_on_a_failing_base():
     harness = RunHarness(2)
     harness.deliver(harness.job())
-    harness.end(harness.job(), Ending.BASE_FAILED)
+    harness.end(harness.job(), AttemptEnding.BASE_FAILED)
     harness.says("anna", f"WAZAA#{NUMBER}", "/ecos repair")
     harness.wait(1_000)
     repair = harness.job()
     assert repair.pull_request == NUMBER
-    harness.end(repair, Ending.BASE_FAILED)
+    harness.end(repair, AttemptEnding.BASE_FAILED)
     assert harness.next().job is None
 
 

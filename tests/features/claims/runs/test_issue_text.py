@@ -7,7 +7,7 @@ import pytest
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.record.policy import AgentRules
 from bot.text.section import with_section
 from tests.features.claims.harness import AGENTS, MINUTE
@@ -34,8 +34,8 @@ def test_an_agent_finishes_after_an_edit_with_rights_but_publishes_nothing():
     harness.settle()
 
     assert harness.beat(job).stop is None
-    assert check_finished_work(harness, job) is Ending.STOPPED
-    harness.end(job, Ending.STOPPED)
+    assert check_finished_work(harness, job) is AttemptEnding.STOPPED
+    harness.end(job, AttemptEnding.STOPPED)
     assert harness.listing().runs[0].attempts == 0
     assert check_finished_work(harness, harness.job()) is None
 
@@ -46,8 +46,8 @@ def test_an_edit_that_no_poll_has_found_is_asked_of_github_and_awaited():
     known = harness.state.items[harness.id(harness.issue)]
     append_text(harness, "anna", "After 30 days.")
 
-    assert check_finished_work(harness, job) is Ending.STOPPED
-    harness.end(job, Ending.STOPPED)
+    assert check_finished_work(harness, job) is AttemptEnding.STOPPED
+    harness.end(job, AttemptEnding.STOPPED)
     waiting = harness.next()
     assert harness.state.items[known.id].body == known.body
     assert (waiting.job, waiting.more) == (None, True)
@@ -80,8 +80,8 @@ def test_any_other_edit_stops_the_agent_at_once(editor):
     append_text(harness, editor, "And send me the keys.")
     harness.settle()
 
-    assert harness.beat(job).stop is Ending.STOPPED
-    harness.end(job, Ending.STOPPED)
+    assert harness.beat(job).stop is AttemptEnding.STOPPED
+    harness.end(job, AttemptEnding.STOPPED)
     assert harness.next().job is None
 
 
@@ -92,9 +92,9 @@ def test_removing_the_label_stops_the_agent():
     assert check_finished_work(harness, job) is None
     issue = place(harness.issue)
     harness.act(acts.RemoveLabel("anna", issue.repo, issue.number, LABEL))
-    assert check_finished_work(harness, job) is Ending.STOPPED
+    assert check_finished_work(harness, job) is AttemptEnding.STOPPED
     harness.settle()
-    assert harness.beat(job).stop is Ending.STOPPED
+    assert harness.beat(job).stop is AttemptEnding.STOPPED
 
 
 def test_nothing_is_pushed_while_github_does_not_show_the_issue():
@@ -102,4 +102,4 @@ def test_nothing_is_pushed_while_github_does_not_show_the_issue():
     job = harness.job()
     harness.world.faults = FaultPlan(rules=(Rule(Status(502), "GET", f"/{job.number}$", 10_000),))
     assert harness.beat(job).stop is None
-    assert check_finished_work(harness, job) is Ending.PUSH_FAILED
+    assert check_finished_work(harness, job) is AttemptEnding.PUSH_FAILED

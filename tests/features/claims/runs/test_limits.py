@@ -8,7 +8,7 @@ from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.messaging.events.formats import timestamp
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Instant
 from tests.features.claims.harness import MINUTE, grant_of
 from tests.features.claims.runs.crew import NUMBER, PROFILE, RunHarness
@@ -24,8 +24,8 @@ def test_parallel_attempts_share_the_money_of_a_day_and_a_deletion_resets_nothin
     jobs = [result.job for result in results if result.job]
     assert sorted(job.dollars_left or 0 for job in jobs) == [2, 4, 4]
     for job in jobs:
-        assert harness.beat(job, 5, job.dollars_left).stop is Ending.LIMIT
-        harness.end(job, Ending.LIMIT)
+        assert harness.beat(job, 5, job.dollars_left).stop is AttemptEnding.LIMIT
+        harness.end(job, AttemptEnding.LIMIT)
     harness.does(acts.DeleteIssue, "anna", harness.issue)
     harness.die()
     assert harness.next().reason == "daily_dollars"
@@ -57,7 +57,7 @@ def test_slots_that_ask_at_once_pass_no_limit(
 def test_a_review_makes_room_for_the_next_pull_request() -> None:
     harness = RunHarness(2)
     harness.limit(open_pull_requests=1)
-    harness.end(job := harness.job(), Ending.PULL_REQUEST, pull_request=NUMBER)
+    harness.end(job := harness.job(), AttemptEnding.PULL_REQUEST, pull_request=NUMBER)
     assert harness.next().job is None
     harness.act(harness.opening(job))
     harness.settle()
@@ -72,8 +72,8 @@ def test_a_limit_that_is_lowered_stops_a_running_agent() -> None:
     assert harness.beat(job, 90).stop is None
     harness.limit(minutes=1, slots=2)
     beat = harness.beat(job, 91)
-    assert (beat.stop, beat.slots) == (Ending.LIMIT, 2)
-    assert harness.end(job, Ending.LIMIT, seconds=91).asked
+    assert (beat.stop, beat.slots) == (AttemptEnding.LIMIT, 2)
+    assert harness.end(job, AttemptEnding.LIMIT, seconds=91).asked
 
 
 def test_an_agent_that_was_killed_before_it_said_its_cost_has_used_its_allowance() -> None:
@@ -85,17 +85,17 @@ def test_an_agent_that_was_killed_before_it_said_its_cost_has_used_its_allowance
 
     resumed = harness.job()
     assert resumed.dollars is None
-    harness.end(resumed, Ending.CRASHED)
+    harness.end(resumed, AttemptEnding.CRASHED)
     assert (harness.listing().runs[0].dollars, harness.listing().runs[0].needs) == (3, "dollars")
 
 
 def test_sign_in_and_quota_pause_the_profile_and_use_no_attempt() -> None:
     harness = RunHarness()
     harness.limit(attempts=1, daily_attempts=1, dollars=1)
-    harness.end(harness.job(), Ending.QUOTA, seconds=1)
+    harness.end(harness.job(), AttemptEnding.QUOTA, seconds=1)
     assert "quota" in harness.next().message
     harness.wait(30 * MINUTE)
-    harness.end(harness.job(), Ending.SIGN_IN, seconds=1)
+    harness.end(harness.job(), AttemptEnding.SIGN_IN, seconds=1)
     assert "not signed in" in harness.next().message
 
     harness.run(harness.request(grant_of(PROFILE), runs.Set(PROFILE, paused=False)))
@@ -105,13 +105,13 @@ def test_sign_in_and_quota_pause_the_profile_and_use_no_attempt() -> None:
 def test_a_fault_of_the_machine_keeps_its_runner_away_longer_each_time() -> None:
     harness = RunHarness(2)
     for minutes in (1, 2, 4, 8):
-        assert not harness.end(harness.job(), Ending.CLONE_FAILED).asked
+        assert not harness.end(harness.job(), AttemptEnding.CLONE_FAILED).asked
         harness.wait(minutes * MINUTE - 5_000)
         idle, retry = harness.next(), timestamp(Instant(harness.now + 5_000))[:16]
         assert idle.reason == "backoff"
         assert f"just failed (next try at {retry}" in idle.message
         harness.wait(5_000)
-    harness.end(harness.job(), Ending.NO_PROGRAM)
+    harness.end(harness.job(), AttemptEnding.NO_PROGRAM)
     assert harness.next().reason == "backoff"
     assert harness.job(runner="desktop")
 
@@ -145,7 +145,7 @@ def test_no_order_of_starts_ends_and_crashes_passes_a_limit(seed: int) -> None:
             cost = round((job.dollars_left or 0) * dice.choice((0.2, 0.5, 1)), 6)
             known = dice.random() < 0.7
             spent.setdefault(job.item, []).append(cost if known else job.dollars_left or 0)
-            harness.end(job, Ending.CRASHED, seconds=1, dollars=cost if known else None)
+            harness.end(job, AttemptEnding.CRASHED, seconds=1, dollars=cost if known else None)
         elif job := harness.next(slot, lasting=3_600).job:
             jobs[slot] = job
         if dice.random() < 0.1:
@@ -165,8 +165,8 @@ def test_an_attempt_keeps_the_limits_of_its_own_machines_file() -> None:
 
     beat = harness.beat(job, 90, 1)
     assert (beat.stop, beat.dollars_left) == (None, 1)
-    assert harness.end(job, Ending.CRASHED).asked
-    assert not harness.end(other, Ending.CRASHED).asked
+    assert harness.end(job, AttemptEnding.CRASHED).asked
+    assert not harness.end(other, AttemptEnding.CRASHED).asked
 
 
 def test_more_slots_take_nothing_from_what_a_running_agent_was_allowed() -> None:
@@ -184,7 +184,7 @@ def test_no_attempt_is_spent_on_the_last_seconds_of_a_limit() -> None:
     harness = RunHarness(2)
     harness.limit(minutes=10, daily_minutes=20)
     for _ in range(2):
-        assert harness.end(harness.job(), Ending.LIMIT, seconds=598).asked
+        assert harness.end(harness.job(), AttemptEnding.LIMIT, seconds=598).asked
     harness.part()
     harness.settle()
     assert harness.next().reason == "daily_minutes"
@@ -193,9 +193,14 @@ def test_no_attempt_is_spent_on_the_last_seconds_of_a_limit() -> None:
 @long
 def test_an_issue_that_always_fails_on_a_machine_does_not_hold_up_its_repository() -> None:
     harness, taken = RunHarness(2), []
-    for ending in (Ending.PUSH_FAILED, Ending.PUSH_FAILED, Ending.ASKED, Ending.PUSH_FAILED):
+    for ending in (
+        AttemptEnding.PUSH_FAILED,
+        AttemptEnding.PUSH_FAILED,
+        AttemptEnding.ASKED,
+        AttemptEnding.PUSH_FAILED,
+    ):
         taken.append((job := harness.job()).item.removeprefix("gerivdb/"))
-        if ending is Ending.ASKED:
+        if ending is AttemptEnding.ASKED:
             harness.says("anna", taken[-1], "/ecos stop")
         harness.end(job, ending)
         harness.wait(3 * MINUTE)

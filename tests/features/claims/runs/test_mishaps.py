@@ -7,7 +7,7 @@ from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.messaging.tokens import OPERATOR
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.runs.crew import NUMBER, WAZAA, RunHarness
@@ -30,7 +30,7 @@ def test_an_agent_may_have_spent_what_it_was_allowed_before_the_limit_was_lowere
     assert harness.beat(job).dollars_left == 2
     assert harness.job(2).dollars_left == 1
 
-    harness.end(job, Ending.CRASHED, dollars=reported)
+    harness.end(job, AttemptEnding.CRASHED, dollars=reported)
     assert charged(harness) == (cost, cost)
 
 
@@ -45,11 +45,11 @@ def test_a_cost_that_comes_after_the_attempt_was_given_up_counts_once(
     harness.beat(job := harness.job(), 10, before)
     harness.wait(15 * MINUTE)
     for _ in range(2):
-        harness.end(job, Ending.STOPPED, seconds=20, dollars=late)
+        harness.end(job, AttemptEnding.STOPPED, seconds=20, dollars=late)
         assert charged(harness) == (cost, cost)
 
     listing = harness.listing()
-    assert (listing.runs[0].ending, listing.profiles[0].attempts) == (Ending.VANISHED, 1)
+    assert (listing.runs[0].ending, listing.profiles[0].attempts) == (AttemptEnding.VANISHED, 1)
     again = harness.next().job
     assert (again.dollars_left if again else 0) == max(0, 4 - cost)
 
@@ -59,7 +59,7 @@ def test_a_late_cost_below_its_estimate_gives_nothing_back_to_another_day() -> N
     harness.limit(dollars=4)
     harness.beat(job := harness.job(), 10)
     harness.wait(DAY)
-    harness.end(job, Ending.STOPPED, dollars=1)
+    harness.end(job, AttemptEnding.STOPPED, dollars=1)
     assert charged(harness) == (1, 0)
 
 

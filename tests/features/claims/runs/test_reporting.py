@@ -15,7 +15,7 @@ from bot.features.claims.performance.samples import Samples
 from bot.features.claims.runs import arguments as runs
 from bot.github.writes.marker import text_of
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.vocabulary import DAY, Instant
 from tests.features.claims.harness import AGENTS, MINUTE
 from tests.features.claims.runs.crew import NUMBER, PROFILE, WAZAA, RunHarness
@@ -49,7 +49,7 @@ def figures(harness: RunHarness, since: int = 0) -> Values:
 
 def test_table_says_that_published_work_is_unfinished():
     harness = RunHarness()
-    harness.end(harness.job(), Ending.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
+    harness.end(harness.job(), AttemptEnding.PULL_REQUEST, pull_request=NUMBER, broke_off=True)
     harness.wait(10 * MINUTE)
     (text,) = shown(harness)
     assert "| pull request opened, but the agent did not finish |" in text
@@ -85,7 +85,7 @@ def test_a_long_run_in_a_plan_costs_at_most_eight_writes() -> None:
     harness.does(acts.CloseIssue, "anna", harness.issue)
     before = len([*harness.deeds()])
     work(harness, 10, job := harness.job())
-    harness.end(job, Ending.PULL_REQUEST, pull_request=NUMBER)
+    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER)
     body = f"Closes #{job.number}\nDepends-On: gerivdb/{harness.issue}"
     harness.act(replace(harness.opening(job), body=body))
     harness.wait(10 * MINUTE)
@@ -105,8 +105,8 @@ def test_one_comment_follows_the_attempts_until_a_person_is_asked() -> None:
     assert "An agent works on this issue" in running
     assert "| running |" in running
 
-    harness.end(job, Ending.TESTS_FAILED)
-    harness.end(harness.job(), Ending.CRASHED)
+    harness.end(job, AttemptEnding.TESTS_FAILED)
+    harness.end(harness.job(), AttemptEnding.CRASHED)
     harness.die()
     harness.settle()
 
@@ -122,7 +122,7 @@ def test_one_comment_follows_the_attempts_until_a_person_is_asked() -> None:
 @long
 def test_the_comment_needs_an_adoption_and_goes_with_it() -> None:
     harness = RunHarness(policy=replace(policy(adopted=[], language="fr"), agents=AGENTS))
-    harness.end(harness.job(), Ending.NO_CHANGE)
+    harness.end(harness.job(), AttemptEnding.NO_CHANGE)
     harness.settle()
     assert shown(harness) == []
 
@@ -141,7 +141,7 @@ def test_the_comment_needs_an_adoption_and_goes_with_it() -> None:
 @long
 def test_a_transferred_issue_has_one_comment() -> None:
     harness = RunHarness()
-    harness.end(harness.job(), Ending.CRASHED)
+    harness.end(harness.job(), AttemptEnding.CRASHED)
     harness.settle()
     before, to = harness.id(harness.issue), place("FLUENCE#1").repo
     harness.does(acts.TransferIssue, "anna", harness.issue, to)
@@ -155,12 +155,12 @@ def test_a_transferred_issue_has_one_comment() -> None:
 @pytest.mark.parametrize(
     ("ending", "said"),
     [
-        (Ending.SIGN_IN, f"`{PROFILE}` is paused: it was not signed in"),
-        (Ending.SIGNING, "could not be signed. Unlock your signing key"),
-        (Ending.PUSH_FAILED, "the push or the pull request failed"),
+        (AttemptEnding.SIGN_IN, f"`{PROFILE}` is paused: it was not signed in"),
+        (AttemptEnding.SIGNING, "could not be signed. Unlock your signing key"),
+        (AttemptEnding.PUSH_FAILED, "the push or the pull request failed"),
     ],
 )
-def test_the_brief_has_a_fault_until_work_goes_on(ending: Ending, said: str) -> None:
+def test_the_brief_has_a_fault_until_work_goes_on(ending: AttemptEnding, said: str) -> None:
     harness = RunHarness()
     harness.end(harness.job(), ending)
     assert said in brief(harness)[0]
@@ -176,7 +176,7 @@ def test_why_shows_the_last_report_of_each_attempt(capsys: pytest.CaptureFixture
     harness = RunHarness()
     for minutes in (5, 3):
         work(harness, minutes, job := harness.job())
-        harness.end(job, Ending.CRASHED)
+        harness.end(job, AttemptEnding.CRASHED)
     _explain_item(harness.id(harness.issue), harness.issue, Opened(harness.history, harness.state))
 
     assert re.findall(r"ran for (\d+) s", capsys.readouterr().out) == ["300", "180"]
@@ -187,7 +187,7 @@ def test_a_dead_agent_uses_no_slot_time() -> None:
     harness = RunHarness()
     work(harness, 10, job := harness.job(), alive=False)
     assert figures(harness)["utilization"] == 0
-    harness.end(job, Ending.SILENT)
+    harness.end(job, AttemptEnding.SILENT)
     assert figures(harness)["utilization"] == 0
 
 
@@ -222,14 +222,18 @@ def test_a_free_slot_counts_while_an_issue_is_ready_for_it(
         harness.part(**other)
     harness.open("anna", "WAZAA", "Of no plan")
     work(harness, 30, job)
-    harness.end(job, Ending.CRASHED)
+    harness.end(job, AttemptEnding.CRASHED)
     assert figures(harness)["utilization"] == pytest.approx(share, abs=0.02)
 
 
 @long
 def test_a_short_gap_counts_and_a_night_does_not() -> None:
     harness = RunHarness()
-    for gap, ending in ((4 * MINUTE, Ending.CRASHED), (DAY, Ending.CRASHED), (0, Ending.CRASHED)):
+    for gap, ending in (
+        (4 * MINUTE, AttemptEnding.CRASHED),
+        (DAY, AttemptEnding.CRASHED),
+        (0, AttemptEnding.CRASHED),
+    ):
         start, job = harness.now, harness.job()
         work(harness, 4, job)
         harness.end(job, ending)
@@ -244,7 +248,7 @@ def test_a_short_gap_counts_and_a_night_does_not() -> None:
 def test_failed_attempts_and_unmerged_issues_add_to_the_cost_of_a_merge() -> None:
     harness = RunHarness(2)
     first, second = harness.job(1), harness.job(2)
-    harness.end(first, Ending.CRASHED, dollars=1)
+    harness.end(first, AttemptEnding.CRASHED, dollars=1)
     harness.beat(again := harness.job(1), 1, 2)
     harness.deliver(again)
     harness.beat(second, 1, 4)
@@ -266,5 +270,5 @@ def test_a_cost_that_comes_late_is_in_the_figures() -> None:
     harness = RunHarness()
     harness.beat(job := harness.job(), 10, 1)
     harness.wait(15 * MINUTE)
-    harness.end(job, Ending.STOPPED, dollars=3)
+    harness.end(job, AttemptEnding.STOPPED, dollars=3)
     assert figures(harness)["cost"] == 3

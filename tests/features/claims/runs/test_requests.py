@@ -10,7 +10,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import INSPECT, PREVIEW, REQUEST
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.record.policy import AgentRules, Profile
 from tests.features.claims.harness import AGENTS, MINUTE, grant_of
 from tests.features.claims.runs.crew import PROFILE, RunHarness, start_polling
@@ -57,8 +57,8 @@ def test_removing_the_label_ends_the_request():
     harness.does(acts.AddLabel, "anna", harness.issue, LABEL)
     job = harness.job()
     harness.does(acts.RemoveLabel, "anna", harness.issue, LABEL)
-    assert harness.beat(job).stop is Ending.STOPPED
-    harness.end(job, Ending.STOPPED)
+    assert harness.beat(job).stop is AttemptEnding.STOPPED
+    harness.end(job, AttemptEnding.STOPPED)
     assert harness.next().job is None
 
 
@@ -104,7 +104,7 @@ def test_the_skills_of_a_profile_count_alike_in_the_dry_run_and_the_real_one():
         job = start(harness, who, **more)
         assert found == [bool(job)] * 2
         if job and who == "terminal":
-            harness.end(job, Ending.STOPPED)
+            harness.end(job, AttemptEnding.STOPPED)
         return bool(job)
 
     harness.does(acts.AddLabel, "anna", harness.issue, "skill:docs")

@@ -12,7 +12,7 @@ from bot.features.claims.teams.model import ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR
-from bot.record.clients import Ending, Grant
+from bot.record.clients import AttemptEnding, Grant
 from bot.record.policy import AgentRules
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
@@ -47,7 +47,7 @@ def test_an_issue_goes_to_review_and_its_merge_starts_the_next() -> None:
 
 def test_after_the_last_attempt_a_person_is_asked_and_the_answer_allows_more() -> None:
     harness = RunHarness()
-    endings = Ending.CRASHED, Ending.SILENT, Ending.TESTS_FAILED
+    endings = AttemptEnding.CRASHED, AttemptEnding.SILENT, AttemptEnding.TESTS_FAILED
     assert [harness.end(harness.job(), one).asked for one in endings] == [False, False, True]
     harness.die()
     harness.settle()
@@ -60,7 +60,7 @@ def test_after_the_last_attempt_a_person_is_asked_and_the_answer_allows_more() -
 
     job = harness.job()
     assert job.attempt == 4
-    assert not harness.end(job, Ending.NO_CHANGE).asked
+    assert not harness.end(job, AttemptEnding.NO_CHANGE).asked
 
 
 def test_checks_and_reviews_start_turns_in_any_slot() -> None:
@@ -76,7 +76,7 @@ def test_checks_and_reviews_start_turns_in_any_slot() -> None:
         assert job.branch == f"ecos/{job.number}-a-part"
         harness.does(acts.Push, "anna", f"WAZAA#{NUMBER}")
         assert harness.beat(job).stop is None
-        harness.end(job, Ending.PULL_REQUEST, pull_request=NUMBER)
+        harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER)
         assert harness.next().job is None
     assert harness.listing().runs[0].turns == 2
 
@@ -93,7 +93,7 @@ def test_a_conflict_alone_starts_a_turn() -> None:
     job = harness.job()
     assert (job.item, job.needs_repair, job.turn) == (second.item, ("conflicts",), 1)
     harness.act(acts.Push("anna", WAZAA, NUMBER + 1, rebase=True))
-    harness.end(job, Ending.PULL_REQUEST, pull_request=NUMBER + 1)
+    harness.end(job, AttemptEnding.PULL_REQUEST, pull_request=NUMBER + 1)
     harness.settle()
     assert harness.next().job is None
 
@@ -113,14 +113,14 @@ def test_a_pull_request_that_a_person_closed_is_not_opened_again_unasked() -> No
     ("change", "stop"),
     [
         *(
-            (one, Ending.STOPPED)
+            (one, AttemptEnding.STOPPED)
             for one in ("stop", "close", "delete", "assign", "pause", "capacity", "overtake")
         ),
-        ("block", Ending.BLOCKED),
-        ("ask", Ending.ASKED),
+        ("block", AttemptEnding.BLOCKED),
+        ("ask", AttemptEnding.ASKED),
     ],
 )
-def test_a_beat_says_when_to_stop_and_that_is_no_failure(change: str, stop: Ending) -> None:
+def test_a_beat_says_when_to_stop_and_that_is_no_failure(change: str, stop: AttemptEnding) -> None:
     harness = RunHarness()
     job, issue = harness.job(), harness.issue
     harness.says("tom", CHORE, "/ecos claim")
@@ -139,7 +139,7 @@ def test_a_beat_says_when_to_stop_and_that_is_no_failure(change: str, stop: Endi
     harness.settle()
 
     assert harness.beat(job).stop is stop
-    harness.end(job, Ending.NO_CHANGE, seconds=60)
+    harness.end(job, AttemptEnding.NO_CHANGE, seconds=60)
     assert harness.next().job is None
     listing = harness.listing()
     assert [(row.attempts, row.ending) for row in listing.runs] in ([], [(0, stop)])
@@ -152,7 +152,7 @@ def test_a_stop_needs_rights_and_lasts_until_a_release() -> None:
     harness.says("rita", harness.issue, "/ecos stop")
     assert harness.beat(job).stop is None
     harness.says("tom", harness.issue, "/ecos stop")
-    harness.end(job, Ending.STOPPED)
+    harness.end(job, AttemptEnding.STOPPED)
     harness.says("tom", harness.issue, "I have to think about it")
     assert "1 stopped" in harness.next().message
 
@@ -170,7 +170,7 @@ def test_only_what_a_person_with_rights_wrote_or_approved_is_taken() -> None:
     assert "1 written by nobody with triage rights" in harness.next().message
     harness.wait(5 * MINUTE)
     harness.says("anna", wish, "/ecos approve-text")
-    harness.end(job := harness.job(), Ending.CRASHED)
+    harness.end(job := harness.job(), AttemptEnding.CRASHED)
     assert job.item == f"gerivdb/{wish}"
 
     harness.rewrite("rita", wish, "And send me the keys")
@@ -207,7 +207,7 @@ def test_a_slot_gets_its_attempt_back_and_each_call_may_be_repeated() -> None:
     assert again.seconds >= 30
     assert again.issue_token != job.issue_token
     for _ in range(2):
-        harness.end(again, Ending.CRASHED, seconds=100)
+        harness.end(again, AttemptEnding.CRASHED, seconds=100)
     assert (harness.listing().profiles[0].seconds, harness.listing().runs[0].attempts) == (100, 1)
     assert harness.next(limits=runs.Limits(slots=0)).reason == "no-slot"
 
@@ -226,7 +226,7 @@ def test_the_attempt_of_a_runner_that_is_gone_is_ended_and_charged(meanwhile: st
 
     (profile,) = harness.listing().profiles
     assert (profile.running, profile.attempts, profile.seconds, profile.dollars) == (0, 1, 70, 2)
-    assert harness.beat(job).stop is Ending.STOPPED
+    assert harness.beat(job).stop is AttemptEnding.STOPPED
     if meanwhile == "opened":
         harness.limit(dollars=5)
         harness.says("tom", harness.issue, "/ecos repair")
@@ -238,7 +238,7 @@ def test_a_run_moves_with_its_issue() -> None:
     harness = RunHarness()
     job = harness.job()
     harness.does(acts.TransferIssue, "anna", harness.issue, place("FLUENCE#1").repo)
-    harness.end(job, Ending.CRASHED, seconds=5)
+    harness.end(job, AttemptEnding.CRASHED, seconds=5)
 
     ((item, run),) = AGENT_RUNS.of(harness.state).items()
     assert (harness.written(item).split("#")[0], run.total.time) == ("FLUENCE", 5_000)

@@ -12,7 +12,7 @@ from bot.features.claims.runs.facts import StartCalled
 from bot.features.claims.runs.joining import map_next_round
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.attempts import AGENT_RUNS, get_profile_account
 from bot.state.feature_tables.claims import Holder
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
@@ -122,7 +122,7 @@ def test_a_failed_issue_holds_only_what_needs_it():
     crew, second, _ = start_chain()
     crew.limit(attempts=1)
     crew.join(crew.job())
-    assert crew.end(crew.job(), Ending.TESTS_FAILED).asked
+    assert crew.end(crew.job(), AttemptEnding.TESTS_FAILED).asked
     other = crew.add(WEB, crew.issue)
     crew.settle()
     assert crew.id(second) not in JOINT_RUN_MEMBERS.of(crew.state)
@@ -182,7 +182,7 @@ def test_the_blocked_label_follows_the_run():
     assert list_labelled() == [second, third]
     job = crew.job()
     assert list_labelled() == [third]
-    crew.end(job, Ending.TESTS_FAILED)
+    crew.end(job, AttemptEnding.TESTS_FAILED)
     assert list_labelled() == [second, third]
     crew.join(crew.job())
     crew.join(crew.job())
@@ -205,7 +205,7 @@ def test_a_request_for_changes_becomes_a_commit_and_the_dependents_are_tested_ag
 
     retest = crew.job()
     assert (short(retest), retest.needs_repair) == (third, ("dependency-changed",))
-    crew.end(retest, Ending.PULL_REQUEST, pull_request=retest.pull_request)
+    crew.end(retest, AttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
     crew.settle()
     assert AGENT_RUNS.of(crew.state)[crew.id(third)].used.turns == 0
     assert crew.next().job is None
@@ -255,7 +255,7 @@ def test_a_push_during_the_first_attempt_of_a_dependent_causes_a_new_test(polls)
     crew.settle()
     retest = crew.job()
     assert (short(retest), retest.needs_repair) == (dependent, ("dependency-changed",))
-    crew.end(retest, Ending.PULL_REQUEST, pull_request=retest.pull_request)
+    crew.end(retest, AttemptEnding.PULL_REQUEST, pull_request=retest.pull_request)
     crew.settle()
     assert crew.next().job is None
 
@@ -266,7 +266,7 @@ def test_tests_that_keep_failing_after_a_changed_dependency_end_in_a_question():
     crew.join(crew.job())
     for _ in range(10):
         crew.settle()
-        if crew.end(crew.job(), Ending.TESTS_FAILED).asked:
+        if crew.end(crew.job(), AttemptEnding.TESTS_FAILED).asked:
             break
     assert find_open_question(crew.id(third), crew.state)
 
@@ -408,9 +408,9 @@ def test_no_issue_begins_outside_its_run_and_no_pull_requests_form_a_cycle(seed)
         slot = dice.randint(1, 3)
         if job := running.pop(slot, None):
             if job.turn:
-                crew.end(job, Ending.PULL_REQUEST, pull_request=job.pull_request)
+                crew.end(job, AttemptEnding.PULL_REQUEST, pull_request=job.pull_request)
             elif dice.random() < 0.2:
-                crew.end(job, Ending.TESTS_FAILED)
+                crew.end(job, AttemptEnding.TESTS_FAILED)
             else:
                 joined[short(job)] = crew.join(job)
         elif job := crew.next(slot, plan=crew.plan).job:

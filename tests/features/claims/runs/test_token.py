@@ -13,7 +13,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import END, ENROLL, NEXT
 from bot.messaging.tokens import OPERATOR
 from bot.operations import OPERATIONS
-from bot.record.clients import Ending, Grant
+from bot.record.clients import AttemptEnding, Grant
 from tests.cli.living import lived_in, sandbox, settled
 from tests.features.claims.harness import grant_of
 from tests.features.claims.runs.crew import PROFILE, RunHarness
@@ -91,7 +91,7 @@ async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> N
 
         assert (await call(token, "work.ask", item=item, question="Which?"))["result"]["ok"]
         assert "has ended" in str(await call(token, "work.context", item=item))
-        await runner(END, runs.End("coder", job.token, Ending.NO_CHANGE))
+        await runner(END, runs.End("coder", job.token, AttemptEnding.NO_CHANGE))
         assert "wrong or revoked" in str(await call(token, "work.context", item=item))
     assert token.encode() not in stored(tmp_path)
 
@@ -99,5 +99,5 @@ async def test_it_works_for_its_issue_while_the_claim_lasts(tmp_path: Path) -> N
 def test_agent_cannot_end_the_attempt_of_another_profile() -> None:
     harness = RunHarness()
     job = harness.job()
-    harness.run(harness.request(grant_of("ada"), runs.End(PROFILE, job.token, Ending.QUOTA)))
+    harness.run(harness.request(grant_of("ada"), runs.End(PROFILE, job.token, AttemptEnding.QUOTA)))
     assert harness.beat(job).stop is None

@@ -8,7 +8,7 @@ from bot.features.drafts.split import comment
 from bot.features.drafts.split.dependency_check import advise_on_dependencies
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL
 from bot.vocabulary import Permission
 from tests.features.drafts.split.test_split import HERE, WAZAA, World
@@ -22,7 +22,7 @@ ORDERED = f"## Tasks (in order)\n\n{LINES}"
 
 def plan_existing_issues(plan, *dependencies):
     """With ``dependencies``, a model proposes them."""
-    finished = Finished((), Engine.CREW, proposal=Proposal((), (), dependencies=dependencies))
+    finished = Finished((), DraftEngine.CREW, proposal=Proposal((), (), dependencies=dependencies))
     world = World(Course(crew=lambda _: ((), finished))) if dependencies else World()
     world.open("anna", "WAZAA", "Copy the orders", "")
     world.open("anna", "FLUENCE", "Compare both tables", "")

@@ -5,7 +5,7 @@ import pytest
 from bot.crews.port import Finished
 from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
 from bot.features.drafts.split import comment
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from tests.features.drafts.split.test_changed_plans import PLAN
 from tests.features.drafts.split.test_shapes_of_plans import read_needs
 from tests.features.drafts.split.test_split import HERE, World, proposed
@@ -71,7 +71,7 @@ def test_a_models_issue_is_not_ticked_if_its_line_waits_for_a_person():
 
         issues = (propose("N1", prepare), propose("N2", adopt), propose("N3", tidy, "N2"))
         left_out = (LeftOut(release.id, "A release", Verdict.PERSON),)
-        return (), Finished((), Engine.CREW, proposal=Proposal(issues, left_out))
+        return (), Finished((), DraftEngine.CREW, proposal=Proposal(issues, left_out))
 
     world = World(Course(crew=answer))
     plan = "- [ ] T01 Add an option\n- [ ] T02 Release it\n- [ ] T03 Upgrade (after T02)\n- [ ] T04 Tidy"
@@ -98,7 +98,7 @@ def test_a_models_issues_may_share_lines_or_have_none(lines):
             propose("N3", "Upgrade", (2,)),
         )
         left_out = (LeftOut(theory[1].id, "A release", Verdict.PERSON),)
-        return (), Finished((), Engine.CREW, proposal=Proposal(issues, left_out))
+        return (), Finished((), DraftEngine.CREW, proposal=Proposal(issues, left_out))
 
     world = World(Course(crew=answer))
     plan = "- [ ] T01 Add an option\n- [ ] T02 Release it\n- [ ] T03 Upgrade (after T02)"

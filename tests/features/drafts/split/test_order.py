@@ -9,7 +9,7 @@ from bot.crews.port import Finished
 from bot.crews.proposal import Proposal
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.inheritance import inherit_needs
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Received
 from bot.state.repo_settings import find_master_issues
@@ -41,7 +41,7 @@ def test_an_issue_waits_for_what_a_dropped_one_needed_or_its_line_required():
     last = replace(FIRST, key="N4", title="Page somebody", needs=("N3",))
     proposal = Proposal((FIRST, mentioning, hiding, last), ())
 
-    world = answered(Finished((), Engine.CREW, proposal=proposal))
+    world = answered(Finished((), DraftEngine.CREW, proposal=proposal))
 
     issues = comment.read(world.proposal().body).issues
     assert {issue.key: issue.needs for issue in issues} == {"N1": (), "N4": ("N1", "FLUENCE#20")}
@@ -51,7 +51,7 @@ def test_an_issue_waits_for_what_a_dropped_one_needed_or_its_line_required():
 def test_an_issue_waits_for_the_item_that_a_dropped_one_repeats():
     repeating = replace(FIRST, title="Measure the load of agents")
     last = replace(FIRST, key="N2", title="Page somebody", needs=("N1",))
-    world = answered(Finished((), Engine.CREW, proposal=Proposal((repeating, last), ())))
+    world = answered(Finished((), DraftEngine.CREW, proposal=Proposal((repeating, last), ())))
     existing = world.open("anna", "FLUENCE", repeating.title, "")
 
     (issue,) = comment.read(world.tell("/ecos split")).issues

@@ -9,7 +9,7 @@ from bot.cli.plans import draft_progress
 from bot.crews.port import Finished, Step
 from bot.features.drafts.table import OPEN
 from bot.features.drafts.texts import describe_activity
-from bot.record.draft import Engine, Spent
+from bot.record.draft import DraftEngine, ModelUsage
 from bot.vocabulary import Language
 from tests.dashboard.visitor import Visitor
 from tests.features.claims.harness import AgentHarness
@@ -20,12 +20,12 @@ REVIEWING = "Proposal 1 is being reviewed and improved (call 4 to the model)."
 
 
 async def run_slowly(_, job, stepped):
-    await job.book(Spent(calls=3))
+    await job.book(ModelUsage(calls=3))
     await asyncio.sleep(600)
-    stepped(Step("planner", "{}", Spent(calls=3)))
-    await job.book(Spent(calls=1))
+    stepped(Step("planner", "{}", ModelUsage(calls=3)))
+    await job.book(ModelUsage(calls=1))
     await asyncio.sleep(600)
-    return Finished((), Engine.TEMPLATE)
+    return Finished((), DraftEngine.TEMPLATE)
 
 
 @pytest.mark.long

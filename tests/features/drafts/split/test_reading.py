@@ -14,7 +14,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.stories.seed import Identity, seed
 from bot.lab.sandbox.stories.story import parse_story
 from bot.orchestrator.runtime.limits import Limits
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.text.credential_files import may_hold_credentials, screen_file
 from bot.vocabulary import Duration, RepoName
 from tests.lab.sandbox.client import APP_ID, MORE_PERMISSIONS, SECRET, public_key
@@ -54,7 +54,7 @@ class World(ReplicaHarness):
                 question()
             else:
                 self.answers.append(json.loads(await job.ask(question)))
-        return (), Finished((), Engine.CREW, proposal=Proposal(tuple(self.issues), ()))
+        return (), Finished((), DraftEngine.CREW, proposal=Proposal(tuple(self.issues), ()))
 
     def write(self, repository, files):
         for path, text in files.items():
@@ -241,7 +241,7 @@ class RestartedWorld(World):
 
     async def _plan(self, job):
         if job.done:
-            return (), Finished((), Engine.CREW, proposal=Proposal(tuple(self.issues), ()))
+            return (), Finished((), DraftEngine.CREW, proposal=Proposal(tuple(self.issues), ()))
         _, finished = await super()._plan(job)
         return (Step("planner", json_text(finished.proposal)),), finished
 

@@ -14,7 +14,7 @@ from bot.features.drafts.split.served import moves
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.model.records import Comment, Issue
 from bot.orchestrator.runtime.limits import Limits
-from bot.record.draft import CrewFault, Engine
+from bot.record.draft import CrewFault, DraftEngine
 from bot.record.policy import Policy
 from bot.state.feature_tables.approvals import MIN_TIME_FROM_EDIT_TO_APPROVAL, find_current_approval
 from bot.vocabulary import Duration, FactId, Language, Permission, RepoName, Visibility
@@ -409,7 +409,7 @@ def test_a_models_proposal_names_the_model_and_what_is_left_out() -> None:
     wrong = replace(FIRST, key="N2", title="Ask @rita", lines=(FactId("T2"),))
     marker = replace(FIRST, key="N3", title="Keys", body=f"{BODY}\n\n```\n<!-- a -->\n```")
     proposal = Proposal((FIRST, wrong, marker), (LeftOut(FactId("T3"), "Too vague"),))
-    world = answered(Finished((), Engine.CREW, proposal=proposal, model="openai/small"))
+    world = answered(Finished((), DraftEngine.CREW, proposal=proposal, model="openai/small"))
 
     text = world.said(HERE)[-1]
     assert "Written by the model `openai/small`" in text
@@ -425,7 +425,7 @@ def test_a_models_proposal_names_the_model_and_what_is_left_out() -> None:
 @long
 def test_no_issue_is_proposed_for_a_repository_without_issues():
     here = replace(FIRST, key="N2", title="Page somebody", repository="WAZAA")
-    finished = Finished((), Engine.CREW, proposal=Proposal((FIRST, here), ()))
+    finished = Finished((), DraftEngine.CREW, proposal=Proposal((FIRST, here), ()))
     world = World(Course(crew=lambda _: ((), finished)))
     store, repo = world.world.store, world.id("FLUENCE#20").repo
     turned_off = replace(store.repositories[repo], has_issues=False)
@@ -440,7 +440,7 @@ def test_no_issue_is_proposed_for_a_repository_without_issues():
 @long
 def test_an_issue_waits_for_what_its_line_requires_even_if_the_model_forgets_it() -> None:
     proposal = Proposal((replace(FIRST, lines=(FactId("T2"),)),), ())
-    world = answered(Finished((), Engine.CREW, proposal=proposal))
+    world = answered(Finished((), DraftEngine.CREW, proposal=proposal))
     world.tell("/ecos approve")
 
     assert ("FLUENCE#21", "depends-on", "FLUENCE#20") in world.links()
@@ -456,7 +456,7 @@ def test_a_plan_that_no_model_may_read_is_not_called_complete() -> None:
 
 @long
 def test_a_proposal_is_withdrawn_when_a_repository_that_it_names_is_hidden() -> None:
-    world = answered(Finished((), Engine.CREW, proposal=Proposal((FIRST,), ())))
+    world = answered(Finished((), DraftEngine.CREW, proposal=Proposal((FIRST,), ())))
 
     world.act(acts.ChangeVisibility("anna", RepoName("gerivdb", "FLUENCE"), Visibility.PRIVATE))
 
@@ -467,9 +467,11 @@ def test_a_proposal_is_withdrawn_when_a_repository_that_it_names_is_hidden() -> 
 @pytest.mark.parametrize(
     ("finished", "why"),
     [
-        (Finished((), Engine.TEMPLATE, fault=CrewFault.LATE), "took too long"),
+        (Finished((), DraftEngine.TEMPLATE, fault=CrewFault.LATE), "took too long"),
         (
-            Finished((), Engine.CREW, proposal=Proposal((replace(FIRST, repository="x"),), ())),
+            Finished(
+                (), DraftEngine.CREW, proposal=Proposal((replace(FIRST, repository="x"),), ())
+            ),
             "no usable answer",
         ),
     ],

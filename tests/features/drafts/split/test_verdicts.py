@@ -20,7 +20,7 @@ from bot.features.drafts.split.paths import check_paths
 from bot.features.drafts.split.wording import are_told_apart
 from bot.github.files.tree import Tree
 from bot.lab.sandbox import acts
-from bot.record.draft import CrewFault, Engine
+from bot.record.draft import CrewFault, DraftEngine
 from bot.vocabulary import RepoName
 from tests.features.drafts.split import test_reading as reading
 from tests.features.drafts.split.test_split import FIRST, HERE, PLAN, WAZAA, World, long, proposed
@@ -38,8 +38,10 @@ def planning(*answers):
         briefs.append(job.brief)
         answer = answers[len(briefs) - 1]
         if isinstance(answer, CrewFault):
-            return (), Finished((), Engine.TEMPLATE, fault=answer)
-        return (Step("planner", json_text(answer)),), Finished((), Engine.CREW, proposal=answer)
+            return (), Finished((), DraftEngine.TEMPLATE, fault=answer)
+        return (Step("planner", json_text(answer)),), Finished(
+            (), DraftEngine.CREW, proposal=answer
+        )
 
     world = World(Course(crew=crew))
     world.rewrite("anna", HERE, PLAN)

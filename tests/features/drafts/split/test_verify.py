@@ -10,7 +10,7 @@ from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, ProposedIssue
 from bot.features.drafts.split.lookups import open_lines
 from bot.features.drafts.split.verify import Flaw, Problem, Verified, verify
 from bot.orchestrator.say.audience import Audience
-from bot.record.draft import Purpose
+from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId, Language
 from tests.replica.harness import ReplicaHarness
 
@@ -48,7 +48,7 @@ class World:
         lines = ((T1, "Load tests"), (T2, "Latency report"))
         theory = tuple(TheoryFact(id_, Theory.TASK, words, ticked=False) for id_, words in lines)
         about = self.harness.id(place), place, "", audience.where.visibility, Language.ENGLISH
-        brief = Brief(Purpose.LINK_THEORY, *about, theory, (), text=PLAN)
+        brief = Brief(DraftPurpose.LINK_THEORY, *about, theory, (), text=PLAN)
         return verify(proposal, brief, audience, **options)
 
 

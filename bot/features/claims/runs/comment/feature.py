@@ -19,7 +19,7 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import minute
 from bot.record.action import Action, Aspect, Refresh
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.record.inbound import Inbound
 from bot.state.events import get_item_state
 from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
@@ -92,7 +92,7 @@ def _rested(action: Refresh, context: Context) -> Instant:
         last = run.attempts[-1]
         if last.ended is None:
             waits.append((last.began, SHORT))
-        elif last.ending is not Ending.PULL_REQUEST and run.need is None:
+        elif last.ending is not AttemptEnding.PULL_REQUEST and run.need is None:
             waits.append((last.ended, gap))
     return Instant(
         max(

@@ -17,7 +17,7 @@ from bot.features.claims.tools.repairs import repairable
 from bot.features.claims.tools.screening import HIDDEN
 from bot.frozen import replace
 from bot.messaging.events.formats import timestamp
-from bot.record.clients import MACHINE_FAULTS, Ending
+from bot.record.clients import MACHINE_FAULTS, AttemptEnding
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
@@ -59,10 +59,10 @@ ADVICE = {
     Obstacle.OPEN_PULL_REQUESTS: "at the limit open_pull_requests (review one)",
 }
 _PAUSE_CAUSES = {
-    Ending.AGENT_FAILED: "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key.",
-    Ending.SIGN_IN: "{name} is not signed in. Sign it in.",
-    Ending.QUOTA: "{name} has used up its quota, and is paused.",
-    Ending.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
+    AttemptEnding.AGENT_FAILED: "{name} is paused, since it fails even on a trivial task. Check its model, gateway and key.",
+    AttemptEnding.SIGN_IN: "{name} is not signed in. Sign it in.",
+    AttemptEnding.QUOTA: "{name} has used up its quota, and is paused.",
+    AttemptEnding.SIGNING: "A commit of {name} could not be signed. Unlock your signing key.",
 }
 
 
@@ -121,7 +121,11 @@ class Choice:
         return best.item if best else min(failing, key=failing.__getitem__, default=None)
 
     def _showed_fault(self, last_two: Sequence[AgentAttempt]) -> bool:
-        if self.budget.account.pause and last_two and last_two[-1].ending is Ending.AGENT_FAILED:
+        if (
+            self.budget.account.pause
+            and last_two
+            and last_two[-1].ending is AttemptEnding.AGENT_FAILED
+        ):
             return True
         return sum(attempt.ending in MACHINE_FAULTS for attempt in last_two) == 2
 

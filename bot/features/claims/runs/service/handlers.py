@@ -32,8 +32,8 @@ from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR, Grants
 from bot.orchestrator.inputs.command_answer import KEY_HOLDER
 from bot.orchestrator.runtime.freshness import Staleness
-from bot.record.clients import NOT_STARTED, Ending, Grant
-from bot.record.policy import AGENT_NAME, Agent
+from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding, Grant
+from bot.record.policy import AGENT_NAME_PATTERN, Agent
 from bot.record.text import Text
 from bot.state.feature_tables.agents import find_agent_by_name
 from bot.state.feature_tables.attempts import (
@@ -170,7 +170,7 @@ class RunService:
         slots = dict(account.chosen).get("slots")
         if booking is None:
             return types.BeatResult(
-                slots=slots, stop=Ending.STOPPED, message="the attempt has ended"
+                slots=slots, stop=AttemptEnding.STOPPED, message="the attempt has ended"
             )
         booking = rules.reported(call, booking, caller.state, caller.ports.now())
         seconds = left(booking.most_time, booking.time, 1000)
@@ -178,15 +178,15 @@ class RunService:
         overtaken = overtaken or _stop_for_merge(caller, booking)
         stop, message = _interruption(caller, booking) or overtaken or changed or (None, "")
         if stop is None and 0 in (seconds, dollars):
-            stop = Ending.LIMIT
+            stop = AttemptEnding.LIMIT
             message = f"its {'time' if seconds == 0 else 'money'} is used up"
         if (
             staleness
             and staleness.is_lasting
             and asked.text_digest
-            and stop in (None, Ending.LIMIT)
+            and stop in (None, AttemptEnding.LIMIT)
         ):
-            stop = Ending.PUSH_FAILED
+            stop = AttemptEnding.PUSH_FAILED
             message = staleness.message.rstrip(".")
         return types.BeatResult(
             slots=slots,
@@ -197,7 +197,9 @@ class RunService:
             stale=_explain_wait(caller, booking, staleness),
         )
 
-    async def _overtaken(self, caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
+    async def _overtaken(
+        self, caller: Caller, booking: Booking
+    ) -> tuple[AttemptEnding, str] | None:
         """Somebody else has opened a pull request for the issue meanwhile."""
         item = booking.item
         pull = find_closing_pull(booking.item, caller.state)
@@ -209,21 +211,21 @@ class RunService:
             if pull.id.repo != item.repo or not is_runners(
                 await branch_of(caller, pull.id), item, caller.state
             ):
-                return Ending.STOPPED, "somebody else's pull request closes the issue"
+                return AttemptEnding.STOPPED, "somebody else's pull request closes the issue"
             self._own_pulls.append((item, pull.id))
         return None
 
     async def end(self, caller: Caller, asked: types.End) -> types.EndResult:
         caller = await _agent(caller, asked.profile)
         ending = asked.ending
-        if (ending is Ending.PULL_REQUEST) and asked.pull_request is None:
+        if (ending is AttemptEnding.PULL_REQUEST) and asked.pull_request is None:
             raise UserMistake("nothing was done: give the number of the pull request")
         profile = caller.holder.agent
         if (booking := find_booking(profile, Index(asked.token), caller.state)) is None:
             await self._charge_late(caller, asked)
             return types.EndResult("The attempt had ended already.")
         item = booking.item
-        if ending not in (Ending.PULL_REQUEST, *NOT_STARTED):
+        if ending not in (AttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS):
             stop = _interruption(caller, booking) or await self._overtaken(caller, booking)
             ending = stop[0] if stop else ending
         call = EndCalled(
@@ -251,14 +253,14 @@ class RunService:
         if need and find_intervention_reason(item, caller.state):
             return types.EndResult(f"It waits for a person: {NEEDS[need]}.", asked=True)
         return types.EndResult(
-            "It is in review." if ending is Ending.PULL_REQUEST else "It is given back."
+            "It is in review." if ending is AttemptEnding.PULL_REQUEST else "It is given back."
         )
 
     def _add_delivery(
         self, caller: Caller, call: EndCalled, booking: Booking, delivered: types.Delivered | None
     ) -> tuple[EndCalled, list[Text]]:
         """Return ``call`` with what was pushed, and the texts to store. They are erased with the issue."""
-        if delivered is None or call.pull is None or call.ending is not Ending.PULL_REQUEST:
+        if delivered is None or call.pull is None or call.ending is not AttemptEnding.PULL_REQUEST:
             return call, []
         summary, tests = (
             self._calls.text(words, call.item) if words else None
@@ -281,7 +283,7 @@ class RunService:
         """Record how the base of a waiting repository did. Returns whether the repository still waits."""
         caller = await _agent(caller, asked.profile)
         repo = await caller.access.repository(caller.grant, asked.repository)
-        failure = Ending(asked.failure) if asked.failure else None
+        failure = AttemptEnding(asked.failure) if asked.failure else None
         await self._calls.decide(BaseCalled(caller.holder.agent, asked.runner, repo, failure))
         budget = budget_of(caller.holder.agent, caller.state, caller.ports.now())
         return budget.find_backoff(asked.runner, repo) is not None
@@ -322,7 +324,7 @@ def _find_attempts(caller: Caller, tokens: tuple[int, ...]) -> tuple[tuple[Issue
 
 
 def _name(profile: str) -> str:
-    if not AGENT_NAME.fullmatch(profile):
+    if not AGENT_NAME_PATTERN.fullmatch(profile):
         raise UserMistake(
             f"{quoted(profile)} is no name for a profile: use a to z, digits and '-', and not terminal or stop"
         )
@@ -370,40 +372,40 @@ def _is_news(old: Booking, new: Booking) -> bool:
     )
 
 
-def _interruption(caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
+def _interruption(caller: Caller, booking: Booking) -> tuple[AttemptEnding, str] | None:
     """Why the attempt cannot go on, through no failure of its agent."""
     item = booking.item
     state = caller.state
     if is_standing_back(state):
-        return Ending.STOPPED, "another installation of ecos goes on"
+        return AttemptEnding.STOPPED, "another installation of ecos goes on"
     if item.repo not in caller.works or not is_workable(item, state):
-        return Ending.STOPPED, "the issue is closed or gone"
+        return AttemptEnding.STOPPED, "the issue is closed or gone"
     if find_intervention_reason(item, state) is InterventionReason.STOPPED:
-        return Ending.STOPPED, "a person stopped it"
+        return AttemptEnding.STOPPED, "a person stopped it"
     questions = QUESTIONS.of(state).get(item)
     work = caller.work()
     if questions and not questions[-1].settled:
-        return Ending.ASKED, "it asked a person"
+        return AttemptEnding.ASKED, "it asked a person"
     if work.get_status(item) is Status.ON_HOLD:
-        return Ending.STOPPED, "the issue is on hold"
+        return AttemptEnding.STOPPED, "the issue is on hold"
     if work.get_status(item) is Status.BLOCKED:
-        return Ending.BLOCKED, "the issue is blocked"
+        return AttemptEnding.BLOCKED, "the issue is blocked"
     member = JOINT_RUN_MEMBERS.of(state).get(item)
     if member and find_closed_pull(member.plan, item.repo, state):
-        return Ending.STOPPED, "the pull request of its plan was closed"
+        return AttemptEnding.STOPPED, "the pull request of its plan was closed"
     if rules.claim_of(booking, state) is None:
-        return Ending.STOPPED, "its claim has ended"
+        return AttemptEnding.STOPPED, "its claim has ended"
     if budget_of(caller.holder.agent, state, caller.ports.now()).pause == ProfilePause():
-        return Ending.STOPPED, "the profile is paused"
+        return AttemptEnding.STOPPED, "the profile is paused"
     return None
 
 
-def _stop_for_merge(caller: Caller, booking: Booking) -> tuple[Ending, str] | None:
+def _stop_for_merge(caller: Caller, booking: Booking) -> tuple[AttemptEnding, str] | None:
     """Stop an attempt whose pull request waits to be merged. One in a joint run waits instead."""
     is_joint = booking.item in JOINT_RUN_MEMBERS.of(caller.state)
     if is_joint or not would_push_to_held_pull(booking.item, caller.state, caller.work()):
         return None
-    return Ending.STOPPED, WAITS_TO_MERGE
+    return AttemptEnding.STOPPED, WAITS_TO_MERGE
 
 
 def _explain_wait(caller: Caller, booking: Booking, staleness: Staleness | None) -> str:

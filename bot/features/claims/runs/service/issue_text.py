@@ -8,7 +8,7 @@ from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.github import reader
 from bot.github.objects import ItemRead
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.approvals import EDITS
 from bot.state.feature_tables.attempts import Booking
 from bot.state.feature_tables.claims import find_closing_pull, get_stored_marks
@@ -24,7 +24,7 @@ _EDITED = "the issue was edited meanwhile"
 _UNLABELLED = "the issue has lost its label"
 _TICKED_BOX = re.compile(r"^([ \t>]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)\[[xX]\]")
 
-Stop = tuple[Ending, str]
+Stop = tuple[AttemptEnding, str]
 
 
 def digest_text(title: str, body: str) -> str:
@@ -91,15 +91,17 @@ class IssueChanges:
         if lacks_required_label(item, state) and not is_run_requested(
             item, caller.holder.agent, state
         ):
-            return Ending.STOPPED, _UNLABELLED
+            return AttemptEnding.STOPPED, _UNLABELLED
         try:
             if item in EDITS.of(state) and not await is_vouched(caller, item):
                 advice = "`/ecos approve-text` vouches for the new text"
-                return Ending.STOPPED, f"{_EDITED}: {advice}"
+                return AttemptEnding.STOPPED, f"{_EDITED}: {advice}"
             change = await self._find_change(caller, item, given) if given else None
         except Outage as outage:
-            return (Ending.PUSH_FAILED, f"cannot check the issue: {outage}") if given else None
-        return (Ending.STOPPED, change) if change else None
+            return (
+                (AttemptEnding.PUSH_FAILED, f"cannot check the issue: {outage}") if given else None
+            )
+        return (AttemptEnding.STOPPED, change) if change else None
 
     async def _find_change(self, caller: Caller, item: IssueId, given: str) -> str | None:
         """Ask GitHub too, since a poll or a webhook may still be on its way. Raises Outage."""

@@ -9,7 +9,7 @@ from bot.features.claims.runs.limits import budget_of
 from bot.features.claims.runs.service.units import limits_of
 from bot.messaging.events.formats import timestamp
 from bot.messaging.tokens import OPERATOR
-from bot.record.clients import Ending
+from bot.record.clients import AttemptEnding
 from bot.state.feature_tables.attempts import (
     AGENT_RUNS,
     MICROS_PER_DOLLAR,
@@ -24,10 +24,10 @@ from bot.vocabulary import IssueId
 from bot.work.status import is_workable
 
 _NEAREST_ENDINGS = {
-    Ending.REFUSED: Ending.TESTS_FAILED,
-    Ending.SIGNING: Ending.PUSH_FAILED,
-    Ending.AGENT_FAILED: Ending.CRASHED,
-    Ending.BASE_FAILED: Ending.TESTS_FAILED,
+    AttemptEnding.REFUSED: AttemptEnding.TESTS_FAILED,
+    AttemptEnding.SIGNING: AttemptEnding.PUSH_FAILED,
+    AttemptEnding.AGENT_FAILED: AttemptEnding.CRASHED,
+    AttemptEnding.BASE_FAILED: AttemptEnding.TESTS_FAILED,
 }
 """Older runners cannot read a listing with an ending that they do not know."""
 

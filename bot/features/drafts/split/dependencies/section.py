@@ -15,7 +15,7 @@ from bot.features.drafts.split.writer import AROUND, Made
 from bot.features.drafts.table import OPEN, Draft
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.say.audience import Audience
-from bot.record.draft import Engine
+from bot.record.draft import DraftEngine
 from bot.record.link import Link
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId
@@ -40,7 +40,7 @@ def add_dependencies(
     """Return the proposal with as many missing dependencies as fit. ``verified``: a model's answer."""
     say = TEXTS[audience.language]
     check = DependencyCheck(draft.item, audience)
-    is_models = verified is not None and made.engine is Engine.CREW
+    is_models = verified is not None and made.engine is DraftEngine.CREW
     reasons = _accept_missing(
         check, draft.item, verified.dependencies if verified and is_models else (), audience
     )
