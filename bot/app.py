@@ -88,7 +88,7 @@ from bot.system.garbage_collector import resting_collector
 from bot.system.supervisor import Supervisor
 from bot.vocabulary import Instant
 from bot.webhooks.endpoint import WebhookSettings
-from bot.webhooks.metrics import Meters
+from bot.webhooks.metrics import RequestMetrics
 
 if TYPE_CHECKING:
     from bot.cluster.group.service import GroupService
@@ -316,8 +316,8 @@ class Bot:
 
     def _measure(self) -> None:
         self.registry = CollectorRegistry()
-        self.meters = Meters(self.registry)
-        self.meters.missing(lambda: len(self.state.missed))
+        self.meters = RequestMetrics(self.registry)
+        self.meters.track_missing_deliveries(lambda: len(self.state.missed))
         self.registry.register(self.replica.meters())
         self.registry.register(self.messaging)
         if self.group is not None:
@@ -396,7 +396,7 @@ class Bot:
         secrets = tuple(secret.encode() for secret in self.settings.webhook_secrets)
         hook = self._hook(self.settings.app_id, secrets)
         group = self.group
-        endpoint = self.replica.endpoint(hook, self.meters.webhook, self.pbft or self.member)
+        endpoint = self.replica.endpoint(hook, self.meters.count_webhook, self.pbft or self.member)
         if self.pbft is not None:
             endpoint = self.pbft.connect(self.replica, self.agreement, self._ports.github, endpoint)
         leader = group.check if group else self._leader_check

@@ -37,10 +37,10 @@ from bot.state.feature_tables.agents import is_registered_bot
 from bot.state.imports import is_synthetic_installation
 from bot.state.model import State
 from bot.vocabulary import Duration, InstallationId, TextId
-from bot.webhooks.endpoint import Lag, WebhookEndpoint, WebhookSettings
-from bot.webhooks.metrics import Waiting, WorkMeters
+from bot.webhooks.endpoint import LaggingMember, WebhookEndpoint, WebhookSettings
+from bot.webhooks.metrics import BacklogSize, WorkMetricsCollector
 from bot.webhooks.translate import Texts, Translated
-from bot.webhooks.translate.table import handles
+from bot.webhooks.translate.table import has_translator
 
 NOTICEABLE = Duration(5_000)
 """Shorter pauses between calls are usual."""
@@ -97,7 +97,7 @@ class Replica:
         self.freshness.is_exempt = app.duty is Duty.DECIDE
         self.fetched: Callable[[Attempt, bytes], None] = lambda *_: None
         self._own_endpoint = self._endpoint(WebhookSettings(app.id, ()), lambda *_: None)
-        inbox = Inbox(app.id, handles, self.accounted_for, self._take)
+        inbox = Inbox(app.id, has_translator, self.accounted_for, self._take)
         self.leader = (
             Primary(context, around)
             if app.duty is Duty.DECIDE
@@ -135,11 +135,11 @@ class Replica:
         """Whether the log contains the webhook of this ``cause``, or says that it was read and is ignored."""
         return any(one.entry.kind in _FINAL_KINDS for one in self._ports.history.by_key(cause))
 
-    def meters(self) -> WorkMeters:
+    def meters(self) -> WorkMetricsCollector:
         """What waits in this replica, and what GitHub refused it, for ``/metrics``."""
-        return WorkMeters(self._waiting, lambda: self._context.notices.refused)
+        return WorkMetricsCollector(self._waiting, lambda: self._context.notices.refused)
 
-    def _waiting(self) -> Iterator[Waiting]:
+    def _waiting(self) -> Iterator[BacklogSize]:
         """Without what waits by intention: for a suspended installation, or for a list that GitHub does not show."""
         state = self.state
         now = self._context.now
@@ -152,7 +152,7 @@ class Replica:
         for what in BacklogKind:
             mine = [one for one in groups if one.what is what]
             age = max(0, now - min((one.since for one in mine), default=now))
-            yield Waiting(what, sum(len(one.works) for one in mine), age / 1000)
+            yield BacklogSize(what, sum(len(one.works) for one in mine), age / 1000)
 
     def report(self) -> Mapping[str, Any]:
         """What only this process knows of work that waits, as JSON."""
@@ -227,7 +227,7 @@ class Replica:
         self,
         hook: WebhookSettings,
         count: Callable[[str, str], None] = lambda *_: None,
-        lag: Lag | None = None,
+        lag: LaggingMember | None = None,
     ) -> WebhookEndpoint:
         """``count`` is called with the event and the outcome of each delivery.
 
@@ -242,7 +242,9 @@ class Replica:
         It has no signature, and needs none: GitHub showed it to the App's key.
         """
         self.fetched(attempt, payload)
-        return (await self._own_endpoint.receive(attempt.event, attempt.delivery, payload)).status
+        return (
+            await self._own_endpoint.receive_delivery(attempt.event, attempt.delivery, payload)
+        ).status
 
     def _endpoint(
         self, hook: WebhookSettings, standing: Callable[[Place, str], TextId | None]

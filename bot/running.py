@@ -102,11 +102,11 @@ async def running(
         token = operator_token(settings.data_dir, shared.token if shared else None)
         front, end_requests = bot.web(token)
         tasks += (_started(stack, bot, name, work) for name, work in _essential(bot))
-        server = Server(front, bot.meters.connection)
+        server = Server(front, bot.meters.count_refused_connection)
         serving = supervisor.start("server", server.serve(sockets=[listening]))
         stack.push_async_callback(_stopped, server, serving)
         if shared is not None and group is not None:
-            second = Server(front, bot.meters.connection)
+            second = Server(front, bot.meters.count_refused_connection)
             sharing = supervisor.start(
                 "shared server", shared.serve(second, bot.pbft or bot.member)
             )
@@ -148,7 +148,7 @@ async def _dashboard(
         member=bot.member,
     )
     serving = service.serving(
-        settings, parts, bot.meters.connection, bot.supervisor, adapters.dashboard
+        settings, parts, bot.meters.count_refused_connection, bot.supervisor, adapters.dashboard
     )
     return await stack.enter_async_context(serving), own.key
 

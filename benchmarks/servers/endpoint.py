@@ -20,7 +20,7 @@ from bot.log.solo import Solo
 from bot.replica import ONCE_KINDS
 from bot.vocabulary import Instant, ReplicaId
 from bot.webhooks.endpoint import WebhookEndpoint, WebhookSettings
-from bot.webhooks.metrics import Meters
+from bot.webhooks.metrics import RequestMetrics
 from bot.webhooks.translate import Texts
 
 
@@ -32,14 +32,14 @@ async def endpoint() -> AsyncIterator[ASGIApp]:
     hook = WebhookSettings(
         int(os.environ["ECOS_APP_ID"]), (os.environ["ECOS_WEBHOOK_SECRET"].encode(),)
     )
-    meters = Meters(CollectorRegistry())
+    meters = RequestMetrics(CollectorRegistry())
     yield Router(
         WebhookEndpoint(
             hook,
             lambda proposal: solo.append([proposal]),
             lambda inbound: True,
             Texts(salt),
-            meters.webhook,
+            meters.count_webhook,
         ),
         Starlette(),
     )

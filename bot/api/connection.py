@@ -20,7 +20,7 @@ from uvicorn.server import ServerState
 
 from bot.frozen import dataclass
 from bot.system.files import open_file_limit
-from bot.webhooks.client_limits import RETRY_AFTER, Quota, address_of
+from bot.webhooks.client_limits import RETRY_AFTER_SECONDS, Quota, get_client_address
 
 STREAMS = "ecos.streams"
 """In the scope of a stream or a waiting call. These have their own limits, and take no room from webhooks."""
@@ -48,7 +48,7 @@ class Connection(HttpToolsProtocol):
 
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]
         super().connection_made(transport)
-        self.address = address_of(self.client, self.server)
+        self.address = get_client_address(self.client, self.server)
         self.since = monotonic()  # the loop's own clock gives the same time to several connections
         self.request = self.cycle
         self.header = 0
@@ -98,7 +98,7 @@ class Connections(ServerState):
     def make_room(self, new: Connection) -> None:
         """Close the connection that has waited longest, if ``new`` is one too many."""
         counted = [one for one in self._of_http() if not (one.cycle and STREAMS in one.cycle.scope)]
-        group = self.limits.connections.exceeded_by(new, counted)
+        group = self.limits.connections.find_uses_over_limit(new, counted)
         waiting = [one for one in group if one.waits and not one.transport.is_closing()]
         if waiting:
             longest = min(waiting, key=lambda one: one.since)
@@ -121,7 +121,11 @@ class Connections(ServerState):
 
 def _answer(status: HTTPStatus, why: str) -> bytes:
     body = f"{why}\n"
-    later = f"retry-after: {RETRY_AFTER}\r\n" if status == HTTPStatus.SERVICE_UNAVAILABLE else ""
+    later = (
+        f"retry-after: {RETRY_AFTER_SECONDS}\r\n"
+        if status == HTTPStatus.SERVICE_UNAVAILABLE
+        else ""
+    )
     return (
         f"HTTP/1.1 {status.value} {status.phrase}\r\ncontent-type: text/plain; charset=utf-8\r\n"
         f"content-length: {len(body)}\r\n{later}connection: close\r\n\r\n{body}"

@@ -25,7 +25,7 @@ from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
 from bot.messaging.group import Group
 from bot.record.clients import Grant
 from bot.system.files import open_file_limit
-from bot.webhooks.request_body import Disconnected, Refused
+from bot.webhooks.request_body import BodyRefused, Disconnected
 
 HEARTBEAT = 15.0
 """Seconds of silence after which a comment is sent, so that both ends notice a dead connection."""
@@ -81,7 +81,7 @@ class Stream:
             finally:
                 self.readers[grant.name] -= 1
                 del scope[STREAMS]
-        except (Refused, UserMistake, Outage) as error:
+        except (BodyRefused, UserMistake, Outage) as error:
             status = _status(error)
             answer = JSONResponse({"error": str(error)}, status, ADVICE.get(status))
             await answer(scope, receive, send)
@@ -91,13 +91,13 @@ class Stream:
         if grant.agent:
             self._access.agent(grant)
         if grant.only:
-            raise Refused(403, "the token of one issue reads no events")
+            raise BodyRefused(403, "the token of one issue reads no events")
         if grant.queues:
-            raise Refused(403, "a worker's token reads no events: see `ecos token add --help`")
+            raise BodyRefused(403, "a worker's token reads no events: see `ecos token add --help`")
         if self.readers[grant.name] >= MOST_BY_TOKEN:
-            raise Refused(429, f"{MOST_BY_TOKEN} readers use this token already")
+            raise BodyRefused(429, f"{MOST_BY_TOKEN} readers use this token already")
         if self.readers.total() >= self._most:
-            raise Refused(429, f"{self._most} readers are connected already")
+            raise BodyRefused(429, f"{self._most} readers are connected already")
         return grant
 
     async def _asked(self, request: Request, grant: Grant) -> _Asked:
@@ -135,7 +135,7 @@ class Stream:
         try:
             async for chunk in self._chunks(asked):
                 await send({"type": "http.response.body", "body": chunk, "more_body": True})
-        except (Outage, Refused, UserMistake) as error:
+        except (Outage, BodyRefused, UserMistake) as error:
             end = f"event: interrupted\ndata: {error}\n\n".encode()
         await send({"type": "http.response.body", "body": end})
 
@@ -173,7 +173,7 @@ class Stream:
 
 
 def _status(error: Exception) -> int:
-    if isinstance(error, Refused):
+    if isinstance(error, BodyRefused):
         return error.status
     if isinstance(error, Outage):
         return 503

@@ -14,7 +14,7 @@ from bot.api.connection import STREAMS
 from bot.errors import Outage
 from bot.messaging.group import Group
 from bot.record.clients import Grant
-from bot.webhooks.request_body import Disconnected, Refused
+from bot.webhooks.request_body import BodyRefused, Disconnected
 
 Result = TypeVar("Result")
 
@@ -53,7 +53,7 @@ async def catch_up(group: Group, request: Request, seconds: float | None = None)
         if "authorization" in request.headers:
             await group.catch_up(seconds)
     except Outage as outage:
-        raise Refused(503, f"nothing was done, since {outage}") from None
+        raise BodyRefused(503, f"nothing was done, since {outage}") from None
 
 
 async def sender(
@@ -62,7 +62,7 @@ async def sender(
     """Whose body is to be read. Check again after :func:`catch_up`, once the method is known. Raises Refused."""
     try:
         return caller(request)
-    except Refused:
+    except BodyRefused:
         await catch_up(group, request, seconds)
         return caller(request)
 

@@ -23,7 +23,7 @@ from bot.errors import Outage, UserMistake
 from bot.messaging import jsonrpc
 from bot.messaging.tokens import Tokens
 from bot.record.clients import Grant
-from bot.webhooks.request_body import Disconnected, Refused, read_body
+from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
 TOO_LARGE = f"the request has more than {SMALL:,} bytes, so nothing was done: send a shorter text"
 _HEADERS = ADVICE | {405: {"allow": "POST"}}
@@ -49,7 +49,7 @@ class McpEndpoint:
                 headers[SESSION] = secrets.token_hex(16)
         except ProtocolError as error:
             reply = error_reply(error)
-        except Refused as refused:
+        except BodyRefused as refused:
             await upload.discard()
             status = refused.status
             message = TOO_LARGE if status == 413 else str(refused)
@@ -84,26 +84,26 @@ class McpEndpoint:
         host = request.headers.get("host", "")
         origin = request.headers.get("origin")
         if host_in(host) not in self.settings.hosts:
-            raise Refused(421, f"the host {quoted(host)} is not allowed: add it to {MCP_HOSTS}")
+            raise BodyRefused(421, f"the host {quoted(host)} is not allowed: add it to {MCP_HOSTS}")
         own = {origin_in(f"{scheme}://{host}") for scheme in ("http", "https")}
         if origin is not None and origin_in(origin) not in self.settings.origins | own:
             why = f"the origin {quoted(origin)} is not allowed: add it to {MCP_ORIGINS}"
-            raise Refused(403, why)
+            raise BodyRefused(403, why)
         await sender(self.tokens.group, request, self._grant, self.settings.deadline / 1000)
         if request.method != "POST":
-            raise Refused(405, "use POST: this is streamable HTTP without sessions")
+            raise BodyRefused(405, "use POST: this is streamable HTTP without sessions")
 
     def _grant(self, request: Request) -> Grant:
         try:
             grant = self.tokens.caller(request, self.operator.sent)
-        except Refused:
-            raise Refused(
+        except BodyRefused:
+            raise BodyRefused(
                 401,
                 "the agent's token is missing, wrong or revoked: send `Authorization: Bearer TOKEN`; "
                 "`ecos agent add` makes one",
             ) from None
         if not has_right(grant, Right.AGENT):
-            raise Refused(403, "this needs the token of an agent: `ecos agent add` makes one")
+            raise BodyRefused(403, "this needs the token of an agent: `ecos agent add` makes one")
         return grant
 
     async def _run(self, request: Request, tool: Tool[Any, Any], arguments: Any) -> Any:
@@ -114,7 +114,7 @@ class McpEndpoint:
                     result = await self.run(tool, self._grant(request), arguments)
             self._grant(request)  # the token may have been revoked meanwhile
             return result
-        except Refused as refused:
+        except BodyRefused as refused:
             raise UserMistake(str(refused)) from None
         except TimeoutError:
             raise Outage(

@@ -20,7 +20,7 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.messaging.tokens import OPERATOR
 from bot.record.plain import from_plain
 from bot.vocabulary import Duration
-from bot.webhooks.request_body import Disconnected, Refused, read_body
+from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
 ACT_LIMIT = 64 * 1024
 """Bytes of one request, at most."""
@@ -66,7 +66,7 @@ class Operator:
         try:
             body = await read_body(request.scope, request.receive, ACT_LIMIT, _TIMEOUT)
             act = json.loads(body)
-        except Refused as refusal:
+        except BodyRefused as refusal:
             return _error(refusal.status, str(refusal))
         except Disconnected:
             return Response(status_code=400)

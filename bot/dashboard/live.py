@@ -14,7 +14,7 @@ from bot.dashboard.cache import Cache
 from bot.dashboard.page import Parts
 from bot.errors import Outage, UserMistake
 from bot.system.tasks import wait_for
-from bot.webhooks.client_limits import Quota, address_of
+from bot.webhooks.client_limits import Quota, get_client_address
 
 TICK = 1.0
 """Seconds between two looks at the log."""
@@ -83,8 +83,8 @@ class Stream(StreamingResponse):
 
     def __init__(self, live: Live, look: Look, scope: Scope) -> None:
         self._uses = live.uses
-        self._use = _Use(address_of(scope["client"], scope["server"]))
-        if ROOM.exceeded_by(self._use, {self._use, *live.uses}):
+        self._use = _Use(get_client_address(scope["client"], scope["server"]))
+        if ROOM.find_uses_over_limit(self._use, {self._use, *live.uses}):
             raise Outage("too many pages are open")
         super().__init__(live.events(look), 200, {"x-accel-buffering": "no"}, "text/event-stream")
 

@@ -18,7 +18,7 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, Permission, RepoId
-from bot.webhooks.endpoint import Lag
+from bot.webhooks.endpoint import LaggingMember
 
 if TYPE_CHECKING:
     from bot.cluster.group.service import GroupService
@@ -50,7 +50,7 @@ class Parts:
     reports: Reports = field(default_factory=Reports)
     policy_file: Path | None = None
     """The file whose changes the bot follows."""
-    member: Lag | None = None
+    member: LaggingMember | None = None
     """The member of a Raft or etcd group, which answers on a shared socket only once it has copied the log."""
     _kept: dict[object, object] = field(default_factory=dict)
 

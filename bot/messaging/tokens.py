@@ -22,7 +22,7 @@ from bot.state.feature_tables.attempts import PROFILE_ACCOUNTS
 from bot.state.model import State
 from bot.system.notifier import Notifier
 from bot.vocabulary import Index
-from bot.webhooks.request_body import Refused
+from bot.webhooks.request_body import BodyRefused
 
 KEY = "tokens"
 """Of all entries about tokens."""
@@ -104,12 +104,14 @@ class Tokens(Grants):
         """Who sent ``request``. An agent names its instance as ``TOKEN.NAME``, or in a header. Raises Refused."""
         scheme, _, token = request.headers.get("authorization", "").partition(" ")
         if scheme.lower() != "bearer":
-            raise Refused(401, "send `Authorization: Bearer TOKEN`; `ecos token add` makes a token")
+            raise BodyRefused(
+                401, "send `Authorization: Bearer TOKEN`; `ecos token add` makes a token"
+            )
         grant = self.holder(token.strip())
         if grant is None and (of_run := self._of_run(token.strip())):
             return of_run
         if grant is None and not from_terminal(request):
-            raise Refused(
+            raise BodyRefused(
                 401, "the token is wrong or revoked; `ecos agent add` or `ecos token add` makes one"
             )
         if grant is None or not grant.agent:
@@ -117,7 +119,7 @@ class Tokens(Grants):
         _, dot, name = token.strip().partition(".")
         instance = name if dot else request.headers.get(INSTANCE_HEADER, "")
         if instance and not NAME.fullmatch(instance):
-            raise Refused(400, f"{quoted(instance)} is no name for an instance: {NAME_RULE}")
+            raise BodyRefused(400, f"{quoted(instance)} is no name for an instance: {NAME_RULE}")
         return replace(grant, instance=instance)
 
     def _of_run(self, token: str) -> Grant | None:

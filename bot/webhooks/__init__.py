@@ -1,1 +1,1 @@
-"""``POST /webhooks``: checks a delivery, translates it once, and appends it to the log."""
+"""Implements ``POST /webhooks``, which verifies a delivery, translates it once, and appends it to the log."""

@@ -1,4 +1,4 @@
-"""How much of the server one client may use, and all clients together."""
+"""Limits how much of the server's resources one client may use, and all clients together."""
 
 from collections.abc import Collection
 from ipaddress import IPv6Network
@@ -6,15 +6,15 @@ from typing import Protocol, TypeVar
 
 from bot.frozen import dataclass
 
-Peer = tuple[str, int | None] | None
+SocketAddress = tuple[str, int | None] | None
 """Address and port of one end of a connection, as ASGI has them."""
 
-RETRY_AFTER = 10
-"""Seconds after which a client that was refused may try again."""
+RETRY_AFTER_SECONDS = 10
+"""The time after which a client that was refused may try again."""
 
 
-class Use(Protocol):
-    """Something that a client uses, such as a connection."""
+class ResourceUse(Protocol):
+    """A share of a limited resource that a client holds, such as a connection."""
 
     @property
     def address(self) -> str: ...
@@ -23,30 +23,38 @@ class Use(Protocol):
     def size(self) -> int: ...
 
 
-Used = TypeVar("Used", bound=Use)
+ResourceUseT = TypeVar("ResourceUseT", bound=ResourceUse)
 
 
 @dataclass(frozen=True, slots=True)
 class Quota:
-    """The largest sum of sizes, in all and for one address."""
+    """A limit on the total size of the resources that clients hold."""
 
     in_all: int
+    """The limit for all clients together."""
     by_address: int
+    """The limit for the clients of one address."""
 
-    def exceeded_by(self, new: Used, uses: Collection[Used]) -> list[Used]:
-        """The uses that are too large together with ``new``: those of the same address, or all; else none."""
-        if new.address:
-            same = [use for use in uses if use.address == new.address]
-            if sum(use.size for use in same) > self.by_address:
-                return same
+    def find_uses_over_limit(
+        self, new_use: ResourceUseT, uses: Collection[ResourceUseT]
+    ) -> list[ResourceUseT]:
+        """Return the group of ``uses`` that is over its limit: those with the address of ``new_use``, or else all.
+
+        The list is empty if neither limit is exceeded.
+        """
+        if new_use.address:
+            same_address = [use for use in uses if use.address == new_use.address]
+            if sum(use.size for use in same_address) > self.by_address:
+                return same_address
         return list(uses) if sum(use.size for use in uses) > self.in_all else []
 
 
-def address_of(client: Peer, server: Peer) -> str:
-    """The address that counts as one client. Empty for a client on this machine: it may be the proxy, which serves
-    many.
+def get_client_address(client: SocketAddress, server: SocketAddress) -> str:
+    """Return the address under which a client is counted against its quota.
 
-    A connection from this machine has the same address at both ends, and no other machine can open such a one.
+    It is empty for a client on this machine, since that may be the proxy, which serves many clients. A
+    connection from this machine has the same address at both ends, and no other machine can open such a
+    connection.
     """
     if client is None or server is None or client[0] == server[0]:
         return ""

@@ -1,4 +1,6 @@
-"""The counters of ``/metrics``. Labels come from closed lists: never an issue, a person or a repository."""
+"""Defines the counters of ``/metrics``. Their labels come from fixed lists, and never name an issue, person
+or repository.
+"""
 
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -12,18 +14,18 @@ from prometheus_client.registry import Collector
 
 from bot.webhooks.translate import EVENTS
 
-LIMITED = frozenset({"refused", "no-memory"})
-"""Outcomes of webhooks that a limit caused."""
-UNCHECKED = LIMITED | {"wrong-method"}
+LIMIT_OUTCOMES = frozenset({"refused", "no-memory"})
+"""The outcomes of webhooks that were refused because of a limit."""
+UNVERIFIED_OUTCOMES = LIMIT_OUTCOMES | {"wrong-method"}
 """Outcomes of webhooks whose signature was not checked."""
-LOG_PAUSE = 60.0
-"""Seconds between two log lines of one kind about refused requests: strangers must not fill the disk."""
+LOG_INTERVAL_SECONDS = 60.0
+"""The minimum time between two log lines of one kind about refused requests, so that strangers cannot fill the disk."""
 
 _log = structlog.get_logger("ecos.webhooks")
 
 
 @dataclass(slots=True)
-class Signatures:
+class SignatureCounts:
     """How many webhooks had a valid signature since the start, and how many a wrong one or none."""
 
     valid: int = 0
@@ -32,8 +34,8 @@ class Signatures:
 
 
 @dataclass(frozen=True, slots=True)
-class Waiting:
-    """So many things of one kind, the oldest of which waits for so long."""
+class BacklogSize:
+    """The number of things of one kind that are waiting, and how many seconds the oldest has waited."""
 
     what: str
     number: int
@@ -41,10 +43,13 @@ class Waiting:
 
 
 @dataclass(frozen=True, slots=True)
-class WorkMeters(Collector):
-    """What waits, and what GitHub refused: looked up each time the metrics are read."""
+class WorkMetricsCollector(Collector):
+    """A Prometheus collector for the backlogs, and for the calls that GitHub refused.
 
-    waiting: Callable[[], Iterable[Waiting]]
+    It looks the values up each time the metrics are read.
+    """
+
+    waiting: Callable[[], Iterable[BacklogSize]]
     refused: Callable[[], Mapping[tuple[str, str], int]]
 
     def collect(self) -> Iterator[Metric]:
@@ -52,9 +57,9 @@ class WorkMeters(Collector):
         age = GaugeMetricFamily(
             "ecos_waiting_seconds", "For how long the oldest of each kind waits.", labels=["what"]
         )
-        for one in self.waiting():
-            number.add_metric([one.what], one.number)
-            age.add_metric([one.what], one.seconds)
+        for backlog in self.waiting():
+            number.add_metric([backlog.what], backlog.number)
+            age.add_metric([backlog.what], backlog.seconds)
         refused = CounterMetricFamily(
             "ecos_github_refused",
             "Calls that GitHub refused or did not answer, by reason.",
@@ -65,15 +70,15 @@ class WorkMeters(Collector):
         yield from (number, age, refused)
 
 
-class Meters:
-    """The counters of one process, in the registry that its ``/metrics`` shows."""
+class RequestMetrics:
+    """The counters of webhooks and connections of one process, in the registry that its ``/metrics`` shows."""
 
     def __init__(
         self, registry: CollectorRegistry, now: Callable[[], float] = time.monotonic
     ) -> None:
         self._now = now
-        self._log_again = {"limit": now(), "signature": now()}
-        self.signatures = Signatures()
+        self._next_log_times = {"limit": now(), "signature": now()}
+        self.signatures = SignatureCounts()
         self._connections = Counter(
             "ecos_connections_refused",
             "Connections that a limit closed, by reason.",
@@ -86,51 +91,56 @@ class Meters:
             ["event", "outcome"],
             registry=registry,
         )
-        self._webhook = cache(self._webhooks.labels)  # it checks the labels and takes a lock
-        self._missing = Gauge(
+        self._get_webhook_counter = cache(
+            self._webhooks.labels
+        )  # it checks the labels and takes a lock
+        self._missing_gauge = Gauge(
             "ecos_webhooks_missing",
             "Deliveries that GitHub lists as sent and that have not come; asked for again.",
             registry=registry,
         )
 
-    def missing(self, count: Callable[[], int]) -> None:
-        """Show the current result of ``count`` whenever the metrics are read."""
-        self._missing.set_function(count)
+    def track_missing_deliveries(self, count: Callable[[], int]) -> None:
+        """Make the gauge of missing deliveries show the current result of ``count`` whenever the metrics are read."""
+        self._missing_gauge.set_function(count)
 
-    def webhook(self, event: str, outcome: str) -> None:
-        """Count one delivery. An event without translation counts as ``other``."""
-        self._webhook(event if event in EVENTS else "other", outcome).inc()
-        if outcome in LIMITED:
-            self._log_limit(f"webhook {outcome}")
-        elif outcome not in UNCHECKED:
-            self._signed(outcome != "unsigned")
+    def count_webhook(self, event: str, outcome: str) -> None:
+        """Count one delivery. An event that ecos does not translate counts as ``other``."""
+        self._get_webhook_counter(event if event in EVENTS else "other", outcome).inc()
+        if outcome in LIMIT_OUTCOMES:
+            self._warn_of_limit(f"webhook {outcome}")
+        elif outcome not in UNVERIFIED_OUTCOMES:
+            self._count_signature(outcome != "unsigned")
 
-    def connection(self, reason: str) -> None:
+    def count_refused_connection(self, reason: str) -> None:
         """Count one connection that was refused."""
         self._connections.labels(reason).inc()
-        self._log_limit(f"connection {reason}")
+        self._warn_of_limit(f"connection {reason}")
 
-    def _signed(self, valid: bool) -> None:
-        known = self.signatures
-        known.last_valid = valid
+    def _count_signature(self, valid: bool) -> None:
+        """Count a valid or a wrong signature, and occasionally warn of wrong ones."""
+        counts = self.signatures
+        counts.last_valid = valid
         if valid:
-            known.valid += 1
+            counts.valid += 1
             return
-        known.wrong += 1
+        counts.wrong += 1
         if self._may_log("signature"):
             _log.warning(
                 "webhooks have a wrong signature: if none arrives, compare ECOS_WEBHOOK_SECRET with the App's setting",
-                wrong=known.wrong,
-                valid=known.valid,
+                wrong=counts.wrong,
+                valid=counts.valid,
             )
 
-    def _log_limit(self, refused: str) -> None:
+    def _warn_of_limit(self, refused: str) -> None:
         if self._may_log("limit"):
             _log.warning("a limit refuses clients, /metrics counts them", refused=refused)
 
     def _may_log(self, kind: str) -> bool:
-        """Whether the last line of this ``kind`` is long enough ago."""
-        if self._now() < self._log_again[kind]:
+        """Return whether a log line of this ``kind`` may be written now, and if so start the pause before the
+        next one.
+        """
+        if self._now() < self._next_log_times[kind]:
             return False
-        self._log_again[kind] = self._now() + LOG_PAUSE
+        self._next_log_times[kind] = self._now() + LOG_INTERVAL_SECONDS
         return True

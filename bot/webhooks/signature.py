@@ -12,40 +12,42 @@ from cryptography.hazmat.primitives.hashes import SHA256
 from cryptography.hazmat.primitives.hmac import HMAC
 
 _PREFIX = b"sha256="
-_SIZE = 32
-"""Bytes of a SHA-256."""
+_DIGEST_BYTES = 32
+"""The length of a SHA-256 digest."""
 
 
-def claimed(header: bytes) -> bytes | None:
-    """The digest in ``X-Hub-Signature-256``; None if the header is malformed."""
+def parse_signature_header(header: bytes) -> bytes | None:
+    """Return the digest in an ``X-Hub-Signature-256`` header, or ``None`` if the header is malformed."""
     if not header.startswith(_PREFIX):
         return None
     try:
         digest = unhexlify(header[len(_PREFIX) :])
     except Error:
         return None
-    return digest if len(digest) == _SIZE else None
+    return digest if len(digest) == _DIGEST_BYTES else None
 
 
-def verified(secrets: Iterable[bytes], body: bytes, header: bytes) -> bool:
-    """Whether ``header`` (``X-Hub-Signature-256``) signs the raw ``body`` under one of ``secrets``.
+def has_valid_signature(secrets: Iterable[bytes], body: bytes, header: bytes) -> bool:
+    """Return whether ``header`` (``X-Hub-Signature-256``) signs the raw ``body`` with one of ``secrets``.
 
-    Several secrets allow rotation. All of them are tried, so that the time does not reveal which one fits.
+    Several secrets allow rotation. All of them are tried, so that the timing does not reveal which one fits.
 
     https://docs.github.com/webhooks/using-webhooks/validating-webhook-deliveries
     """
-    digest = claimed(header)
+    digest = parse_signature_header(header)
     if digest is None:
         return False
-    fits = False
+    is_valid = False
     for secret in secrets:
-        signing = _keyed(secret).copy()
-        signing.update(body)
-        fits |= compare_digest(signing.finalize(), digest)
-    return fits
+        mac = _get_hmac_template(secret).copy()
+        mac.update(body)
+        is_valid |= compare_digest(mac.finalize(), digest)
+    return is_valid
 
 
 @lru_cache(maxsize=8)
-def _keyed(secret: bytes) -> HMAC:
-    """OpenSSL copies an HMAC faster than it sets one up."""
+def _get_hmac_template(secret: bytes) -> HMAC:
+    """Return a cached HMAC with the key ``secret``, for the caller to copy. OpenSSL copies one faster than it
+    sets one up.
+    """
     return HMAC(secret, SHA256())

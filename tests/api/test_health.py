@@ -5,7 +5,7 @@ import pytest
 from prometheus_client import CollectorRegistry
 
 from bot.api.health import Check
-from bot.webhooks.metrics import Meters
+from bot.webhooks.metrics import RequestMetrics
 from tests.webhooks.deliveries import comment_created, headers
 from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serving
@@ -72,7 +72,7 @@ def test_other_paths_lead_nowhere(client: httpx.Client) -> None:
 
 def test_the_number_of_missing_webhooks_is_the_one_of_now() -> None:
     registry, missing = CollectorRegistry(), [3]
-    Meters(registry).missing(lambda: missing[0])
+    RequestMetrics(registry).track_missing_deliveries(lambda: missing[0])
     assert registry.get_sample_value("ecos_webhooks_missing") == 3
 
     missing[0] = 0

@@ -14,9 +14,9 @@ from structlog.testing import capture_logs
 
 from bot.api.connection import Limits, usual_limits
 from bot.vocabulary import DAY
-from bot.webhooks.client_limits import Quota, address_of
-from bot.webhooks.endpoint import BODY_LIMIT
-from bot.webhooks.metrics import LOG_PAUSE, Meters
+from bot.webhooks.client_limits import Quota, get_client_address
+from bot.webhooks.endpoint import MAX_BODY_BYTES
+from bot.webhooks.metrics import LOG_INTERVAL_SECONDS, RequestMetrics
 from tests.webhooks.deliveries import COMMENT, ISSUE, headers, payload, sign
 from tests.webhooks.endpoints import EndpointHarness
 from tests.webhooks.serving import serving
@@ -165,7 +165,7 @@ def test_one_address_has_its_own_memory_and_the_proxy_has_all() -> None:
 
 def test_a_signed_body_of_the_largest_size_is_taken() -> None:
     with serving(EndpointHarness().front()) as url:
-        assert b" 202 " in answer(connect(url, b"".join(delivery(BODY_LIMIT))))
+        assert b" 202 " in answer(connect(url, b"".join(delivery(MAX_BODY_BYTES))))
 
 
 @pytest.mark.parametrize("signature", ["", "sha256=", sign(b"")[:-2], "sha1=" + "0" * 40])
@@ -176,21 +176,21 @@ def test_a_malformed_signature_is_refused_before_the_body_comes(signature: str) 
 
 
 def test_a_client_that_is_refused_early_can_still_send_all_and_read_why() -> None:
-    head = b"POST /webhooks HTTP/1.1\r\nhost: x\r\ncontent-length: %d\r\n\r\n" % BODY_LIMIT
+    head = b"POST /webhooks HTTP/1.1\r\nhost: x\r\ncontent-length: %d\r\n\r\n" % MAX_BODY_BYTES
     with serving(EndpointHarness(rest_timeout=DAY).front()) as url:
-        assert b" 401 " in answer(connect(url, head + bytes(BODY_LIMIT)))
+        assert b" 401 " in answer(connect(url, head + bytes(MAX_BODY_BYTES)))
 
 
 def test_refusals_are_counted_and_logged_once_a_minute() -> None:
     now, registry = [0.0], CollectorRegistry()
-    meters = Meters(registry, lambda: now[0])
+    meters = RequestMetrics(registry, lambda: now[0])
     with capture_logs() as lines:
         for _ in range(3):
-            meters.connection("too-slow")
-            meters.webhook("issues", "no-memory")
-        now[0] += LOG_PAUSE
-        meters.webhook("issues", "refused")
-        meters.webhook("issues", "committed")
+            meters.count_refused_connection("too-slow")
+            meters.count_webhook("issues", "no-memory")
+        now[0] += LOG_INTERVAL_SECONDS
+        meters.count_webhook("issues", "refused")
+        meters.count_webhook("issues", "committed")
 
     assert [line["refused"] for line in lines] == ["connection too-slow", "webhook refused"]
     assert registry.get_sample_value("ecos_connections_refused_total", {"reason": "too-slow"}) == 3
@@ -198,14 +198,14 @@ def test_refusals_are_counted_and_logged_once_a_minute() -> None:
 
 def test_wrong_signatures_are_logged_once_a_minute_with_the_setting_to_compare() -> None:
     now = [0.0]
-    meters = Meters(CollectorRegistry(), lambda: now[0])
+    meters = RequestMetrics(CollectorRegistry(), lambda: now[0])
     with capture_logs() as lines:
         for _ in range(50):
-            meters.webhook("issues", "unsigned")
-            meters.connection("too-slow")
-        now[0] += LOG_PAUSE
-        meters.webhook("issues", "committed")
-        meters.webhook("issues", "unsigned")
+            meters.count_webhook("issues", "unsigned")
+            meters.count_refused_connection("too-slow")
+        now[0] += LOG_INTERVAL_SECONDS
+        meters.count_webhook("issues", "committed")
+        meters.count_webhook("issues", "unsigned")
 
     told = [
         (line["wrong"], line["valid"]) for line in lines if "ECOS_WEBHOOK_SECRET" in line["event"]
@@ -216,10 +216,10 @@ def test_wrong_signatures_are_logged_once_a_minute_with_the_setting_to_compare()
 def test_an_address_stands_for_one_client() -> None:
     here = ("127.0.0.1", 8000)
 
-    assert address_of(("127.0.0.1", 4711), here) == ""
-    assert address_of(("192.0.2.7", 4711), here) == "192.0.2.7"
-    assert address_of(("2001:db8:1:2:3::4", 1), ("::1", 2)) == "2001:db8:1:2::/64"
-    assert address_of(None, None) == ""
+    assert get_client_address(("127.0.0.1", 4711), here) == ""
+    assert get_client_address(("192.0.2.7", 4711), here) == "192.0.2.7"
+    assert get_client_address(("2001:db8:1:2:3::4", 1), ("::1", 2)) == "2001:db8:1:2::/64"
+    assert get_client_address(None, None) == ""
 
 
 def test_a_malformed_request_is_counted_and_not_logged(capfd: pytest.CaptureFixture[str]) -> None:

@@ -14,9 +14,14 @@ from bot.api.routes import Router, routes
 from bot.record.entry import Proposal
 from bot.vocabulary import DAY, Duration
 from bot.webhooks.client_limits import Quota
-from bot.webhooks.endpoint import BODY_LIMIT, MEMORY, WebhookEndpoint, WebhookSettings
-from bot.webhooks.metrics import Meters
-from bot.webhooks.request_body import Memory
+from bot.webhooks.endpoint import (
+    BODY_MEMORY_QUOTA,
+    MAX_BODY_BYTES,
+    WebhookEndpoint,
+    WebhookSettings,
+)
+from bot.webhooks.metrics import RequestMetrics
+from bot.webhooks.request_body import BodyMemoryLimiter
 from bot.webhooks.translate import Texts, Translated
 from tests.webhooks.deliveries import OLD_SECRET, SECRET
 
@@ -33,11 +38,11 @@ class EndpointHarness:
     fail: Exception | None = None
     hang: bool = False
     listed: bool = True
-    body_limit: int = BODY_LIMIT
+    body_limit: int = MAX_BODY_BYTES
     body_timeout: Duration = DAY
     commit_timeout: Duration = DAY
     rest_timeout: Duration = Duration(20)
-    memory: Quota = MEMORY
+    memory: Quota = BODY_MEMORY_QUOTA
     registry: CollectorRegistry = field(default_factory=CollectorRegistry)
 
     async def propose(self, proposal: Proposal) -> None:
@@ -64,14 +69,14 @@ class EndpointHarness:
             self.commit_timeout,
             self.rest_timeout,
         )
-        meters = Meters(self.registry)
+        meters = RequestMetrics(self.registry)
         return WebhookEndpoint(
             hook,
             propose or self.propose,
             self.admits,
             Texts(lambda: bytes(16)),
-            meters.webhook,
-            Memory(self.memory),
+            meters.count_webhook,
+            BodyMemoryLimiter(self.memory),
         )
 
     def admits(self, webhook: Translated) -> bool:

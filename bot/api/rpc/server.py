@@ -20,7 +20,7 @@ from bot.messaging.tokens import OPERATOR
 from bot.record.clients import Grant
 from bot.record.plain import from_plain
 from bot.vocabulary import Duration
-from bot.webhooks.request_body import Disconnected, Refused, read_body
+from bot.webhooks.request_body import BodyRefused, Disconnected, read_body
 
 SMALL = 256_000
 """Bytes of a request by others than workers."""
@@ -74,7 +74,7 @@ class Endpoint:
             self._caller(request)  # the token may have been revoked meanwhile
         except _NotJson:
             outcome = _error(jsonrpc.NOT_JSON, "the body is not JSON")
-        except Refused as refused:
+        except BodyRefused as refused:
             await upload.discard()
             status = refused.status
             outcome = _error(jsonrpc.code_of(refused.status), str(refused))
@@ -135,7 +135,7 @@ def _deadline(request: Request) -> Duration:
     if not (
         text.isascii() and text.isdigit() and len(text) < 9 and 0 < int(text) <= jsonrpc.LONGEST
     ):
-        raise Refused(
+        raise BodyRefused(
             400, f"Ecos-Deadline is a number of milliseconds, from 1 to {jsonrpc.LONGEST}"
         )
     return Duration(int(text))
@@ -144,16 +144,16 @@ def _deadline(request: Request) -> Duration:
 async def _document(request: Request, upload: Upload, limit: int) -> Any:
     encoding = request.headers.get("content-encoding", "identity").lower()
     if encoding not in ("gzip", "identity"):
-        raise Refused(415, "send the body as it is, or with gzip")
+        raise BodyRefused(415, "send the body as it is, or with gzip")
     try:
         body = await read_body(request.scope, upload, limit, jsonrpc.LONGEST)
         if encoding == "gzip":
             body = zlib.decompressobj(wbits=31).decompress(body, limit + 1)
         if len(body) > limit:
-            raise Refused(413, "the body is too large")
+            raise BodyRefused(413, "the body is too large")
         return json.loads(body)
-    except Refused as refused:
-        raise Refused(
+    except BodyRefused as refused:
+        raise BodyRefused(
             refused.status, f"{refused}, so nothing was done: send at most {limit:,} bytes"
         ) from None
     except (zlib.error, ValueError, RecursionError):

@@ -19,7 +19,7 @@ from bot.record.payload import DeliveryMissed, make_webhook_cause
 from bot.state.deliveries import get_redelivery_window
 from bot.state.model import State
 from bot.vocabulary import Index, Instant
-from bot.webhooks.translate.table import handles
+from bot.webhooks.translate.table import has_translator
 
 ABOUT = "deliveries"
 SHOWN = 5
@@ -55,7 +55,7 @@ def listed(ask: Ask, app: int, history: Reading, state: State) -> Iterator[Findi
     absent = {
         cause: one
         for one in sent.values()
-        if one.delivery not in ignored and handles(one.event, one.action)
+        if one.delivery not in ignored and has_translator(one.event, one.action)
         if not _arrived(cause := make_webhook_cause(app, one.delivery), history)
     }
     if not sent:

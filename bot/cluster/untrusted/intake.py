@@ -23,7 +23,7 @@ from bot.record.payload import make_webhook_cause
 from bot.replica import Replica
 from bot.vocabulary import Instant
 from bot.webhooks.endpoint import WebhookEndpoint
-from bot.webhooks.translate.table import handles
+from bot.webhooks.translate.table import has_translator
 
 WAITING = 1_000
 """Webhooks that are answered and not committed yet. Further ones get 503."""
@@ -93,7 +93,7 @@ class Sweeper:
 
     def _appeared(self, attempt: Attempt) -> None:
         """Whatever the answer to it was: that may be a lie, too. The replicas get a whole period to commit it."""
-        if attempt.at >= self._since and handles(attempt.event, attempt.action):
+        if attempt.at >= self._since and has_translator(attempt.event, attempt.action):
             self._due[self._round + 2].append((attempt, 0))
 
     async def _tried(self, attempt: Attempt, tries: int) -> bool:
@@ -106,7 +106,7 @@ class Sweeper:
         try:
             payload = await self.deliveries.payload(attempt)
             return (
-                await self._endpoint.receive(attempt.event, attempt.delivery, payload)
+                await self._endpoint.receive_delivery(attempt.event, attempt.delivery, payload)
             ).status == 202
         except Outage as outage:
             log.warning("webhook not committed", key=cause, why=str(outage))

@@ -25,7 +25,7 @@ from bot.messaging.tokens import Tokens
 from bot.record.clients import Grant
 from bot.record.session import SessionId, Strategy
 from bot.state.feature_tables.sessions import SESSIONS, Session
-from bot.webhooks.request_body import Refused
+from bot.webhooks.request_body import BodyRefused
 
 PROTOCOL = "ecos"
 """Browsers cannot set headers, so they offer this subprotocol, and the token as a second one."""
@@ -57,7 +57,7 @@ class SessionEndpoint:
         try:
             current = not token or await self.tokens.group.try_catch_up()
             grant = self._admitted(token)
-        except Refused as refused:
+        except BodyRefused as refused:
             denial = PlainTextResponse(f"{refused}\n", refused.status, ADVICE[refused.status])
             await socket.send_denial_response(denial)
             return
@@ -73,9 +73,9 @@ class SessionEndpoint:
     def _admitted(self, token: str) -> Grant:
         grant = self.tokens.holder(token)
         if grant is None or not grant.agent:
-            raise Refused(401, NO_TOKEN)
+            raise BodyRefused(401, NO_TOKEN)
         if self._open[grant.name] >= MOST_OF_ONE or self._open.total() >= MOST:
-            raise Refused(
+            raise BodyRefused(
                 429, f"a replica takes {MOST} editors, {MOST_OF_ONE} of one agent: close some"
             )
         return grant

@@ -10,7 +10,7 @@ from bot.lab.sandbox.model.records import Delivery, Reaction
 from bot.lab.sandbox.world import World
 from bot.record.payload import make_webhook_cause
 from bot.vocabulary import CommentId
-from bot.webhooks.translate.table import handles
+from bot.webhooks.translate.table import has_translator
 
 Bots = CrashableBot | CrashableGroup | PbftGroup
 _THUMBS = ("+1", "-1")
@@ -62,6 +62,6 @@ def _is_missed(one: Delivery, bot: app.Bot, app_id: int) -> bool:
     failed = all(tried.status is None or not 0 < tried.status < 500 for tried in one.attempts)
     return (
         failed
-        and handles(one.event, one.action)
+        and has_translator(one.event, one.action)
         and not bot.replica.accounted_for(make_webhook_cause(app_id, one.guid))
     )

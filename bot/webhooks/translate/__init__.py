@@ -8,21 +8,23 @@ from bot.record.inbound import Inbound
 from bot.record.policy import RepositoryCandidate
 from bot.record.text import Text
 from bot.vocabulary import DeliveryId
-from bot.webhooks.translate.decoding import read, read_action
+from bot.webhooks.translate.decoding import decode_action, decode_payload
 from bot.webhooks.translate.nouns import TextCollector, Texts
-from bot.webhooks.translate.shapes import InRepository, Malformed
-from bot.webhooks.translate.table import EVENTS, row
+from bot.webhooks.translate.shapes import Malformed, RepositoryEnvelope
+from bot.webhooks.translate.table import EVENTS, find_translator
 
 __all__ = ["EVENTS", "Ignored", "Malformed", "Texts", "Translated", "translate"]
 
 
 @dataclass(frozen=True, slots=True)
 class Translated:
-    """``texts`` are the new ones that ``inbound`` refers to, in order. ``repository``: that of the event, if any."""
+    """A webhook delivery after its translation into ecos's own types."""
 
     inbound: Inbound
     texts: tuple[Text, ...]
+    """The new texts that ``inbound`` refers to, in order."""
     repository: RepositoryCandidate | None = None
+    """The repository of the event, if it has one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,27 +34,27 @@ class Ignored:
     reason: str
 
 
-_NOT_OURS = Ignored("this event and action is not handled")
+_NOT_HANDLED = Ignored("this event and action is not handled")
 _NO_CONTENT = Ignored("what it is about is left out")
 
 
 def translate(event: str, delivery: DeliveryId, body: bytes, ids: Texts) -> Translated | Ignored:
-    """Translate the ``delivery`` of an ``event``. Raises Malformed."""
+    """Translate the JSON ``body`` of a webhook into an inbound, or say why it is ignored. Raises Malformed."""
     if event not in EVENTS:
-        read_action(body)
-        return _NOT_OURS
+        decode_action(body)
+        return _NOT_HANDLED
     try:
-        payload = read(event, body)
+        payload = decode_payload(event, body)
     except Malformed:
-        if row(event, read_action(body)) is None:
-            return _NOT_OURS
+        if find_translator(event, decode_action(body)) is None:
+            return _NOT_HANDLED
         raise
-    translator = row(event, payload.action)
+    translator = find_translator(event, payload.action)
     if translator is None:
-        return _NOT_OURS
+        return _NOT_HANDLED
     collector = TextCollector(delivery, ids)
     inbound = translator(collector, payload)
     if inbound is None:
         return _NO_CONTENT
-    repository = payload.repository.candidate() if isinstance(payload, InRepository) else None
+    repository = payload.repository.candidate() if isinstance(payload, RepositoryEnvelope) else None
     return Translated(inbound, tuple(collector.texts), repository)

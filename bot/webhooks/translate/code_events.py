@@ -1,7 +1,4 @@
-"""What happens to code: requests for checks, merge queues, pushes, and results of CI.
-
-Their shapes, and what becomes of them.
-"""
+"""Defines and translates the webhooks about code: requests for checks, merge queues, pushes, and results of CI."""
 
 import re
 from datetime import datetime
@@ -25,14 +22,18 @@ from bot.record.text import Place
 from bot.text.plan.paths import is_plan_path
 from bot.vocabulary import Instant, IssueId
 from bot.webhooks.translate.nouns import TextCollector
-from bot.webhooks.translate.shapes import HomeRepository, InRepository, ListedPull
+from bot.webhooks.translate.shapes import (
+    PullOfCommit,
+    RepositoryEnvelope,
+    RepositoryWithDefaultBranch,
+)
 
-DYNAMIC = "dynamic"
+DYNAMIC_EVENT = "dynamic"
 """The event of runs that GitHub starts itself, such as Dependabot's updates. They have no workflow file."""
 
 
 class Run(Shape):
-    """``pull_requests`` are those with the same branch today. GitHub does not list those from forks."""
+    """A workflow run, as a webhook describes it."""
 
     id: Id
     workflow_id: Id
@@ -46,26 +47,31 @@ class Run(Shape):
     head_branch: str | None = None
     name: str | None = None
     path: str = ""
-    pull_requests: tuple[ListedPull | None, ...] = ()
+    pull_requests: tuple[PullOfCommit | None, ...] = ()
+    """The pull requests that currently have the same branch. GitHub does not list those from forks."""
 
 
-class WorkflowRunEvent(InRepository, kw_only=True):
-    repository: HomeRepository
+class WorkflowRunEvent(RepositoryEnvelope, kw_only=True):
+    repository: RepositoryWithDefaultBranch
     workflow_run: Run
 
 
-def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound | None:
-    """``None`` for a run that cannot have passed or failed, or that is none of the repository's workflows."""
+def translate_workflow_run(collector: TextCollector, event: WorkflowRunEvent) -> Inbound | None:
+    """Translate the webhook of a completed workflow run.
+
+    Return ``None`` for a run that cannot have passed or failed, or that belongs to none of the repository's
+    workflows.
+    """
     run = event.workflow_run
     repository = event.repository
     name = run.name or run.path
     cancelled = run.conclusion == CANCELLED and not is_gate(name)
     failed = cancelled or FAILED.get(run.conclusion or "")
-    if failed is None or run.event == DYNAMIC:
+    if failed is None or run.event == DYNAMIC_EVENT:
         return None
     of_pull = run.event.startswith("pull_request")
     return WorkflowRan(
-        collector.source(event),
+        collector.build_source(event),
         RunSnapshot(
             id=run.id,
             workflow=run.workflow_id,
@@ -76,76 +82,79 @@ def workflow_ran(collector: TextCollector, event: WorkflowRunEvent) -> Inbound |
             of_pull=of_pull,
             failed=failed,
             at=instant(run.updated_at),
-            name=collector.lay_aside(name, Place(repository.id)) if failed and name else None,
+            name=collector.store_text(name, Place(repository.id)) if failed and name else None,
             kind=RunKind.GATE if is_gate(name) else RunKind.WORKFLOW,
             began=instant(run.run_started_at) if failed and run.run_started_at else Instant(0),
         ),
         tuple(
-            one.number
-            for one in run.pull_requests
-            if one and one.is_in(repository) and one.head == Commit(run.head_sha)
+            pull.number
+            for pull in run.pull_requests
+            if pull and pull.targets_repository(repository) and pull.head == Commit(run.head_sha)
         ),
         cancelled,
     )
 
 
-MOST_COMMITS = 2_048
-"""GitHub leaves out further commits of a push."""
-_ISSUE = re.compile(r"(?<![0-9.])[1-9][0-9]{0,8}(?![0-9a-z.])")
-"""The number of an issue in the name of a branch, as in ``31-fix-login``."""
-_QUEUED = re.compile(r"/pr-([1-9][0-9]{0,15})-[0-9a-f]+$", re.ASCII)
+MAX_COMMITS_IN_PUSH = 2_048
+"""The maximum number of commits that the webhook of a push lists. GitHub leaves out the rest."""
+_ISSUE_NUMBER_PATTERN = re.compile(r"(?<![0-9.])[1-9][0-9]{0,8}(?![0-9a-z.])")
+"""Matches the number of an issue in the name of a branch, as in ``31-fix-login``."""
+_MERGE_QUEUE_BRANCH_PATTERN = re.compile(r"/pr-([1-9][0-9]{0,15})-[0-9a-f]+$", re.ASCII)
 
 
-class Checked(Shape):
-    """A check run or a check suite. GitHub does not list pull requests from forks."""
+class CheckRunOrSuite(Shape):
+    """The fields that a check run and a check suite have in common. GitHub does not list pull requests from forks."""
 
     head_sha: Sha
-    pull_requests: tuple[ListedPull, ...] = ()
+    pull_requests: tuple[PullOfCommit, ...] = ()
 
 
-class Button(Shape):
+class CheckRunButton(Shape):
     identifier: str
 
 
-class Suite(Shape):
+class CheckSuiteBranch(Shape):
     head_branch: str | None = None
 
 
-class CheckRun(Checked):
+class CheckRun(CheckRunOrSuite):
     id: Id | None = None
     name: str = ""
     conclusion: str | None = None
     started_at: datetime | None = None
     completed_at: datetime | None = None
     app: CiApp | None = None
-    check_suite: Suite | None = None
+    check_suite: CheckSuiteBranch | None = None
 
 
-class CheckRunEvent(InRepository, kw_only=True):
-    repository: HomeRepository
+class CheckRunEvent(RepositoryEnvelope, kw_only=True):
+    repository: RepositoryWithDefaultBranch
     check_run: CheckRun
-    requested_action: Button | None = None
+    requested_action: CheckRunButton | None = None
 
 
-class CheckSuiteEvent(InRepository, kw_only=True):
-    check_suite: Checked
+class CheckSuiteEvent(RepositoryEnvelope, kw_only=True):
+    check_suite: CheckRunOrSuite
 
 
-class Tip(Shape):
+class BranchTip(Shape):
+    """A branch with its newest commit."""
+
     name: str
     commit: Commit
 
 
-class StatusEvent(InRepository, kw_only=True):
-    """``branches``: some of those that contain the commit, each with its newest one."""
+class StatusEvent(RepositoryEnvelope, kw_only=True):
+    """The payload of the webhook for a commit status."""
 
-    repository: HomeRepository
+    repository: RepositoryWithDefaultBranch
     id: Id
     sha: Sha
     context: str
     state: str
     updated_at: datetime
-    branches: tuple[Tip, ...] = ()
+    branches: tuple[BranchTip, ...] = ()
+    """Some of the branches that contain the commit, each with its newest commit."""
 
 
 class MergeGroup(Shape):
@@ -154,7 +163,7 @@ class MergeGroup(Shape):
     base_sha: Sha
 
 
-class MergeGroupEvent(InRepository, kw_only=True):
+class MergeGroupEvent(RepositoryEnvelope, kw_only=True):
     merge_group: MergeGroup
 
 
@@ -164,18 +173,24 @@ class PushedCommit(Shape):
     modified: tuple[str, ...] = ()
 
 
-class PushEvent(InRepository, kw_only=True):
-    repository: HomeRepository
+class PushEvent(RepositoryEnvelope, kw_only=True):
+    repository: RepositoryWithDefaultBranch
     ref: str
     forced: bool = False
     deleted: bool = False
     commits: tuple[PushedCommit, ...] = ()
 
 
-def _check_ended(collector: TextCollector, event: CheckRunEvent) -> Inbound | None:
-    """``None`` for a job of GitHub Actions: its workflow run is logged."""
+def _translate_completed_check_run(
+    collector: TextCollector, event: CheckRunEvent
+) -> Inbound | None:
+    """Translate the webhook of a completed check run.
+
+    Return ``None`` if it neither passed nor failed, and for a job of GitHub Actions, whose workflow run is
+    logged instead.
+    """
     check = event.check_run
-    home = event.repository
+    repository = event.repository
     failed = FAILED.get(check.conclusion or "")
     if (
         failed is None
@@ -184,9 +199,9 @@ def _check_ended(collector: TextCollector, event: CheckRunEvent) -> Inbound | No
     ):
         return None
     on_default = (
-        check.check_suite is not None and check.check_suite.head_branch == home.default_branch
+        check.check_suite is not None and check.check_suite.head_branch == repository.default_branch
     )
-    at = instant(check.completed_at)
+    completed_at = instant(check.completed_at)
     run = RunSnapshot(
         id=check.id,
         workflow=0,
@@ -196,17 +211,20 @@ def _check_ended(collector: TextCollector, event: CheckRunEvent) -> Inbound | No
         on_default=on_default,
         of_pull=False,
         failed=failed,
-        at=at,
+        at=completed_at,
     )
-    began = instant(check.started_at) if failed and check.started_at else Instant(0)
-    return _reported(collector, event, replace(run, kind=RunKind.CHECK, began=began), check.name)
+    started_at = instant(check.started_at) if failed and check.started_at else Instant(0)
+    return _build_ci_result(
+        collector, event, replace(run, kind=RunKind.CHECK, began=started_at), check.name
+    )
 
 
-def _status_set(collector: TextCollector, event: StatusEvent) -> Inbound | None:
+def _translate_commit_status(collector: TextCollector, event: StatusEvent) -> Inbound | None:
+    """Translate the webhook of a commit status. Return ``None`` if it neither passed nor failed."""
     if (failed := FAILED.get(event.state)) is None:
         return None
-    on_default = Tip(event.repository.default_branch, Commit(event.sha)) in event.branches
-    at = instant(event.updated_at)
+    on_default = BranchTip(event.repository.default_branch, Commit(event.sha)) in event.branches
+    updated_at = instant(event.updated_at)
     run = RunSnapshot(
         id=event.id,
         workflow=0,
@@ -216,69 +234,90 @@ def _status_set(collector: TextCollector, event: StatusEvent) -> Inbound | None:
         on_default=on_default,
         of_pull=False,
         failed=failed,
-        at=at,
+        at=updated_at,
     )
-    return _reported(collector, event, replace(run, kind=RunKind.STATUS), event.context)
+    return _build_ci_result(collector, event, replace(run, kind=RunKind.STATUS), event.context)
 
 
-def _reported(
-    collector: TextCollector, event: InRepository, run: RunSnapshot, name: str
+def _build_ci_result(
+    collector: TextCollector, event: RepositoryEnvelope, run: RunSnapshot, name: str
 ) -> Inbound | None:
-    """``None`` for what ecos writes itself."""
+    """Build the inbound for the check run or commit status called ``name``. Return ``None`` for those that
+    ecos writes.
+    """
     if is_gate(name):
         return None
-    text = collector.lay_aside(name, Place(event.repository.id)) if run.failed and name else None
-    run = replace(run, workflow=hash_name(run.kind, name), name=text)
-    return WorkflowRan(collector.source(event), run)
+    name_id = (
+        collector.store_text(name, Place(event.repository.id)) if run.failed and name else None
+    )
+    run = replace(run, workflow=hash_name(run.kind, name), name=name_id)
+    return WorkflowRan(collector.build_source(event), run)
 
 
-def _run_asked(collector: TextCollector, event: CheckRunEvent) -> Inbound:
+def _translate_check_run_request(collector: TextCollector, event: CheckRunEvent) -> Inbound:
     button = event.requested_action
-    return _asked(collector, event, event.check_run, button.identifier if button else None)
+    return _build_check_request(
+        collector, event, event.check_run, button.identifier if button else None
+    )
 
 
-def _suite_asked(collector: TextCollector, event: CheckSuiteEvent) -> Inbound:
-    return _asked(collector, event, event.check_suite, None)
+def _translate_check_suite_request(collector: TextCollector, event: CheckSuiteEvent) -> Inbound:
+    return _build_check_request(collector, event, event.check_suite, None)
 
 
-def _asked(
-    collector: TextCollector, event: InRepository, checked: Checked, button: str | None
+def _build_check_request(
+    collector: TextCollector, event: RepositoryEnvelope, check: CheckRunOrSuite, button: str | None
 ) -> Inbound:
-    pulls = tuple(one.number for one in checked.pull_requests if one.is_in(event.repository))
-    return CheckAsked(collector.source(event), checked.head_sha, pulls, button)
+    pulls = tuple(
+        pull.number for pull in check.pull_requests if pull.targets_repository(event.repository)
+    )
+    return CheckAsked(collector.build_source(event), check.head_sha, pulls, button)
 
 
-def _queued(collector: TextCollector, event: MergeGroupEvent, *, present: bool) -> Inbound | None:
-    """``None`` if the branch does not name its pull request as GitHub does today."""
+def _translate_merge_group(
+    collector: TextCollector, event: MergeGroupEvent, *, present: bool
+) -> Inbound | None:
+    """Translate the webhook of a merge queue. Return ``None`` if the branch's name lacks the pull request's number."""
     group = event.merge_group
-    named = _QUEUED.search(group.head_ref)
-    if named is None:
+    branch_match = _MERGE_QUEUE_BRANCH_PATTERN.search(group.head_ref)
+    if branch_match is None:
         return None
-    pull = IssueId(event.repository.id, int(named[1]))
-    return MergeGroupChanged(collector.source(event), pull, group.head_sha, group.base_sha, present)
+    pull = IssueId(event.repository.id, int(branch_match[1]))
+    return MergeGroupChanged(
+        collector.build_source(event), pull, group.head_sha, group.base_sha, present
+    )
 
 
-def _pushed(collector: TextCollector, event: PushEvent) -> Inbound | None:
-    """``None`` for a push that changes nothing that ecos reads, and is for no issue."""
+def _translate_push(collector: TextCollector, event: PushEvent) -> Inbound | None:
+    """Translate the webhook of a push.
+
+    Return ``None`` for a push that changes no file that ecos reads, and whose branch names no issue.
+    """
     if event.ref != f"refs/heads/{event.repository.default_branch}":
         branch = event.ref if event.ref.startswith("refs/heads/") and not event.deleted else ""
-        numbers = tuple(map(int, _ISSUE.findall(branch)[:3]))
-        return Pushed(collector.source(event), (), numbers) if numbers else None
-    changed = {file for one in event.commits for file in (*one.added, *one.removed, *one.modified)}
-    unclear = event.forced or len(event.commits) >= MOST_COMMITS
-    files = tuple(file for file in CONFIG_FILE_PATHS.values() if unclear or file in changed)
-    is_read = bool(files) or any(map(is_plan_path, changed))
-    return Pushed(collector.source(event), files) if is_read else None
+        numbers = tuple(map(int, _ISSUE_NUMBER_PATTERN.findall(branch)[:3]))
+        return Pushed(collector.build_source(event), (), numbers) if numbers else None
+    changed_files = {
+        file
+        for commit in event.commits
+        for file in (*commit.added, *commit.removed, *commit.modified)
+    }
+    may_be_incomplete = event.forced or len(event.commits) >= MAX_COMMITS_IN_PUSH
+    files = tuple(
+        file for file in CONFIG_FILE_PATHS.values() if may_be_incomplete or file in changed_files
+    )
+    is_relevant = bool(files) or any(map(is_plan_path, changed_files))
+    return Pushed(collector.build_source(event), files) if is_relevant else None
 
 
-ROWS: dict[tuple[str, str], Any] = {
-    ("check_run", "completed"): _check_ended,
-    ("check_run", "rerequested"): _run_asked,
-    ("check_run", "requested_action"): _run_asked,
-    ("check_suite", "rerequested"): _suite_asked,
-    ("merge_group", "checks_requested"): partial(_queued, present=True),
-    ("merge_group", "destroyed"): partial(_queued, present=False),
-    ("push", ""): _pushed,
-    ("status", ""): _status_set,
-    ("workflow_run", "completed"): workflow_ran,
+CODE_EVENT_TRANSLATORS: dict[tuple[str, str], Any] = {
+    ("check_run", "completed"): _translate_completed_check_run,
+    ("check_run", "rerequested"): _translate_check_run_request,
+    ("check_run", "requested_action"): _translate_check_run_request,
+    ("check_suite", "rerequested"): _translate_check_suite_request,
+    ("merge_group", "checks_requested"): partial(_translate_merge_group, present=True),
+    ("merge_group", "destroyed"): partial(_translate_merge_group, present=False),
+    ("push", ""): _translate_push,
+    ("status", ""): _translate_commit_status,
+    ("workflow_run", "completed"): translate_workflow_run,
 }

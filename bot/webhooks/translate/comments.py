@@ -20,59 +20,67 @@ from bot.webhooks.translate.shapes import CommentEvent, ReviewCommentEvent, Revi
 
 @dataclass(frozen=True, slots=True)
 class _CommentParts:
-    """A ``comment`` on ``item``; ``kind``: that of the item, where the payload does not contain it."""
+    """A ``comment`` of any kind, with the ``item`` that it is on and ecos's id for it."""
 
     item: Item
     comment: Comment
     id: CommentId
     kind: ItemKind | None = None
+    """The kind of the item, for payloads in which the item itself does not show it."""
 
 
-def comment_written(
+def translate_comment_written(
     collector: TextCollector, event: CommentEvent | ReviewCommentEvent, *, edited: bool
 ) -> Inbound:
-    return _written(collector, event, _comment_parts(event), edited=edited)
+    return _build_comment_written(collector, event, _extract_comment_parts(event), edited=edited)
 
 
-def comment_deleted(collector: TextCollector, event: CommentEvent | ReviewCommentEvent) -> Inbound:
-    parts = _comment_parts(event)
-    item = collector.item(parts.item, event.repository, parts.kind)
-    return CommentDeleted(collector.source(event), item, parts.id)
+def translate_comment_deleted(
+    collector: TextCollector, event: CommentEvent | ReviewCommentEvent
+) -> Inbound:
+    parts = _extract_comment_parts(event)
+    item = collector.build_item_snapshot(parts.item, event.repository, parts.kind)
+    return CommentDeleted(collector.build_source(event), item, parts.id)
 
 
-def review_written(collector: TextCollector, event: ReviewEvent, *, edited: bool) -> Inbound | None:
-    """``None`` for a review without a text or a verdict: GitHub sends one with each comment on a line.
+def translate_review_written(
+    collector: TextCollector, event: ReviewEvent, *, edited: bool
+) -> Inbound | None:
+    """Translate the webhook of a review that was submitted or edited.
 
-    Where GitHub does not say when a review was changed, the time of its pull request is used.
+    Return ``None`` for a new review without a text or a verdict: GitHub sends one with each comment on a
+    line. If GitHub does not say when a review was changed, the time of its pull request is used.
     """
     review = event.review
     pull = event.pull_request
     verdict = verdict_of(review.state)
     if not (review.body or verdict or edited):
         return None
-    changed = review.updated_at or pull.updated_at
-    comment = Comment(review.id, review.submitted_at or changed, changed, review.body, review.user)
-    id_ = make_comment_id(CommentKind.REVIEW, review.id)
-    parts = _CommentParts(pull, comment, id_, ItemKind.PULL_REQUEST)
-    written = _written(collector, event, parts, edited=edited)
+    changed_at = review.updated_at or pull.updated_at
+    comment = Comment(
+        review.id, review.submitted_at or changed_at, changed_at, review.body, review.user
+    )
+    review_id = make_comment_id(CommentKind.REVIEW, review.id)
+    parts = _CommentParts(pull, comment, review_id, ItemKind.PULL_REQUEST)
+    written = _build_comment_written(collector, event, parts, edited=edited)
     return replace(written, verdict=verdict, commit=review.commit_id) if verdict else written
 
 
-def review_dismissed(collector: TextCollector, event: ReviewEvent) -> Inbound:
+def translate_review_dismissed(collector: TextCollector, event: ReviewEvent) -> Inbound:
     pull = IssueId(event.repository.id, event.pull_request.number)
     review = make_comment_id(CommentKind.REVIEW, event.review.id)
-    return ReviewDismissed(collector.source(event), pull, review, actor(event.review.user))
+    return ReviewDismissed(collector.build_source(event), pull, review, actor(event.review.user))
 
 
-def _comment_parts(event: CommentEvent | ReviewCommentEvent) -> _CommentParts:
+def _extract_comment_parts(event: CommentEvent | ReviewCommentEvent) -> _CommentParts:
     comment = event.comment
     if isinstance(event, CommentEvent):
         return _CommentParts(event.issue, comment, make_comment_id(CommentKind.COMMENT, comment.id))
-    id_ = make_comment_id(CommentKind.REVIEW_COMMENT, comment.id)
-    return _CommentParts(event.pull_request, comment, id_, ItemKind.PULL_REQUEST)
+    review_comment_id = make_comment_id(CommentKind.REVIEW_COMMENT, comment.id)
+    return _CommentParts(event.pull_request, comment, review_comment_id, ItemKind.PULL_REQUEST)
 
 
-def _written(
+def _build_comment_written(
     collector: TextCollector,
     event: CommentEvent | ReviewCommentEvent | ReviewEvent,
     parts: _CommentParts,
@@ -81,23 +89,25 @@ def _written(
 ) -> CommentWritten:
     comment = parts.comment
     place = Place(event.repository.id, parts.item.number, parts.id)
-    before = event.changes.body.from_ if event.changes and event.changes.body else None
+    previous_body = event.changes.body.from_ if event.changes and event.changes.body else None
     author = actor(comment.user)
-    source = collector.source(event)
+    source = collector.build_source(event)
     # the text of an ignored bot's own comment, such as one by ecos, is kept only if a restored ledger may need it
-    ignored = collector.ignores(author, place.repo) and author.id == source.sender.id
-    kept = not ignored or is_question_or_answer(comment.body or "")
+    is_ignored = collector.is_ignored_bot(author, place.repo) and author.id == source.sender.id
+    keeps_text = not is_ignored or is_question_or_answer(comment.body or "")
     return CommentWritten(
         source,
-        collector.item(parts.item, event.repository, parts.kind),
+        collector.build_item_snapshot(parts.item, event.repository, parts.kind),
         CommentSnapshot(
             parts.id,
             author,
-            collector.lay_aside(comment.body, place) if comment.body and kept else None,
+            collector.store_text(comment.body, place) if comment.body and keeps_text else None,
             instant(comment.created_at),
             instant(comment.updated_at),
         ),
         edited,
-        replaced=collector.lay_aside(before, place) if before is not None and kept else None,
+        replaced=collector.store_text(previous_body, place)
+        if previous_body is not None and keeps_text
+        else None,
         not_planned=parts.item.state_reason in NOT_PLANNED,
     )

@@ -18,6 +18,7 @@ from bot.webhooks.translate.shapes import (
     CommentEvent,
     DependencyEvent,
     InstallationEvent,
+    InstallationTargetEvent,
     IssueEvent,
     Malformed,
     PullRequestEvent,
@@ -25,11 +26,12 @@ from bot.webhooks.translate.shapes import (
     ReviewCommentEvent,
     ReviewEvent,
     SubIssueEvent,
-    TargetEvent,
 )
 
 
-class Head(Shape):
+class ActionOnly(Shape):
+    """Any webhook payload, of which only the ``action`` is read."""
+
     action: str | None = None
 
 
@@ -52,24 +54,24 @@ _decoders: Mapping[str, Callable[[bytes], Any]] = {
         "repository": RepositoryEvent,
         "installation": InstallationEvent,
         "installation_repositories": InstallationEvent,
-        "installation_target": TargetEvent,
+        "installation_target": InstallationTargetEvent,
     }.items()
 }
-_decode_head = msgspec.json.Decoder(Head).decode
+_decode_action_only = msgspec.json.Decoder(ActionOnly).decode
 
 
-def read(event: str, body: bytes) -> Any:
-    """The payload of ``event``, which must be one of those that have a shape. Raises Malformed."""
-    return _read(_decoders[event], body)
+def decode_payload(event: str, body: bytes) -> Any:
+    """Decode ``body`` as the payload of ``event``, which must be an event that has a decoder. Raises Malformed."""
+    return _decode_or_raise_malformed(_decoders[event], body)
 
 
-def read_action(body: bytes) -> str | None:
-    """The action of any payload at all. Raises Malformed."""
-    action: str | None = _read(_decode_head, body).action
+def decode_action(body: bytes) -> str | None:
+    """Return the ``action`` field of a payload of any event. Raises Malformed."""
+    action: str | None = _decode_or_raise_malformed(_decode_action_only, body).action
     return action
 
 
-def _read(decode: Callable[[bytes], Any], body: bytes) -> Any:
+def _decode_or_raise_malformed(decode: Callable[[bytes], Any], body: bytes) -> Any:
     try:
         return decode(body)
     except RecursionError as error:

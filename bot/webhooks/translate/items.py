@@ -1,4 +1,4 @@
-"""What happens to issues and pull requests themselves."""
+"""Translates the webhooks about issues and pull requests themselves."""
 
 from bot.github.objects import Home, Item, MarkedIssue, Repository, actor
 from bot.record.inbound import (
@@ -19,93 +19,108 @@ from bot.vocabulary import (
     TextId,
 )
 from bot.webhooks.translate.nouns import TextCollector
-from bot.webhooks.translate.shapes import Changes, IssueEvent, PullRequestEvent
+from bot.webhooks.translate.shapes import IssueEvent, ItemChanges, PullRequestEvent
 
 
-def issue_written(collector: TextCollector, event: IssueEvent, *, change: ItemChange) -> Inbound:
-    item = collector.item(event.issue, event.repository)
+def translate_issue_written(
+    collector: TextCollector, event: IssueEvent, *, change: ItemChange
+) -> Inbound:
+    item = collector.build_item_snapshot(event.issue, event.repository)
     return ItemWritten(
-        collector.source(event),
+        collector.build_source(event),
         item,
         change,
-        _rewritten(event),
-        replaced=_replaced(collector, event, item.id),
-        moved_from=_moved_from(event),
-        marks=_marks(event.issue),
+        _is_body_changed(event),
+        replaced=_store_replaced_body(collector, event, item.id),
+        moved_from=_find_old_repository(event),
+        marks=_extract_marks(event.issue),
         assignee=event.assignee.login if event.assignee else None,
-        label=_added(event),
+        label=_hash_added_label(event),
     )
 
 
-def _marks(issue: MarkedIssue) -> Marks | None:
-    """Some recorded events have neither list."""
+def _extract_marks(issue: MarkedIssue) -> Marks | None:
+    """Return the assignees, labels and priority of ``issue``; ``None`` if a list is missing, as in some
+    recorded events.
+    """
     return None if issue.assignees is None or issue.labels is None else issue.marks()
 
 
-def _moved_from(event: IssueEvent) -> RepositorySnapshot | None:
-    """The old repository of a transferred issue.
+def _find_old_repository(event: IssueEvent) -> RepositorySnapshot | None:
+    """Return the repository that an issue was transferred from, or ``None`` if it was not transferred.
 
-    GitHub sends two events for a transfer: ``transferred`` where the issue was, and ``opened`` where it is now.
+    GitHub sends two events for a transfer: ``transferred`` where the issue was, and ``opened`` where it is
+    now.
     """
     if event.changes is None or event.changes.old_repository is None:
         return None
     return event.changes.old_repository.snapshot(event.enterprise)
 
 
-def issue_deleted(collector: TextCollector, event: IssueEvent) -> Inbound:
-    return ItemDeleted(collector.source(event), IssueId(event.repository.id, event.issue.number))
-
-
-def issue_transferred(collector: TextCollector, event: IssueEvent) -> Inbound:
-    old = IssueId(event.repository.id, event.issue.number)
-    match event.changes:
-        case Changes(new_issue=Item() as issue, new_repository=Repository() as home):
-            return ItemTransferred(
-                collector.source(event),
-                old,
-                collector.item(issue, home),
-                home.snapshot(event.enterprise),
-            )
-        case _:
-            return ItemTransferred(collector.source(event), old, None, None)
-
-
-def pull_request_written(
-    collector: TextCollector, event: PullRequestEvent, *, change: ItemChange
-) -> Inbound:
-    pull = event.pull_request
-    item = collector.item(pull, event.repository, ItemKind.PULL_REQUEST)
-    # Polling cannot tell what an edit replaced.
-    is_told = event.changes and event.changes.body and event.changes.body.from_ is not None
-    return ItemWritten(
-        collector.source(event),
-        item,
-        change,
-        _rewritten(event),
-        replaced=_replaced(collector, event, item.id) if is_told else None,
-        head=pull.head.sha if pull.head else None,
-        branches=pull.branches(Home(event.repository.id, event.repository.default_branch)),
-        merged_by=actor(pull.merged_by) if pull.merged_by else None,
-        label=_added(event),
+def translate_issue_deleted(collector: TextCollector, event: IssueEvent) -> Inbound:
+    return ItemDeleted(
+        collector.build_source(event), IssueId(event.repository.id, event.issue.number)
     )
 
 
-def _added(event: IssueEvent | PullRequestEvent) -> str | None:
+def translate_issue_transferred(collector: TextCollector, event: IssueEvent) -> Inbound:
+    old_item = IssueId(event.repository.id, event.issue.number)
+    match event.changes:
+        case ItemChanges(new_issue=Item() as issue, new_repository=Repository() as new_repository):
+            return ItemTransferred(
+                collector.build_source(event),
+                old_item,
+                collector.build_item_snapshot(issue, new_repository),
+                new_repository.snapshot(event.enterprise),
+            )
+        case _:
+            return ItemTransferred(collector.build_source(event), old_item, None, None)
+
+
+def translate_pull_request_written(
+    collector: TextCollector, event: PullRequestEvent, *, change: ItemChange
+) -> Inbound:
+    pull = event.pull_request
+    item = collector.build_item_snapshot(pull, event.repository, ItemKind.PULL_REQUEST)
+    # Polling cannot tell what an edit replaced.
+    has_previous_body = (
+        event.changes and event.changes.body and event.changes.body.from_ is not None
+    )
+    return ItemWritten(
+        collector.build_source(event),
+        item,
+        change,
+        _is_body_changed(event),
+        replaced=_store_replaced_body(collector, event, item.id) if has_previous_body else None,
+        head=pull.head.sha if pull.head else None,
+        branches=pull.branches(Home(event.repository.id, event.repository.default_branch)),
+        merged_by=actor(pull.merged_by) if pull.merged_by else None,
+        label=_hash_added_label(event),
+    )
+
+
+def _hash_added_label(event: IssueEvent | PullRequestEvent) -> str | None:
+    """Return the digest of the label that the event added, or ``None`` if it added none."""
     return name_digest(event.label.name) if event.label and event.action == "labeled" else None
 
 
-def _rewritten(event: IssueEvent | PullRequestEvent) -> bool:
-    """Whether the sender changed the body; https://docs.github.com/webhooks/webhook-events-and-payloads#issues."""
+def _is_body_changed(event: IssueEvent | PullRequestEvent) -> bool:
+    """Return whether the sender changed the body. See
+    https://docs.github.com/webhooks/webhook-events-and-payloads#issues.
+    """
     return event.changes is not None and event.changes.body is not None
 
 
-def _replaced(
+def _store_replaced_body(
     collector: TextCollector, event: IssueEvent | PullRequestEvent, item: IssueId
 ) -> TextId | None:
-    """What people wrote and a bot's edit replaced, since the bot may be ecos."""
-    if not _rewritten(event) or not actor(event.sender).bot:
+    """Store what people had written in a body that a bot has edited, and return its id; ``None`` for other events.
+
+    The text is needed because the bot may be ecos.
+    """
+    if not _is_body_changed(event) or not actor(event.sender).bot:
         return None
     assert event.changes is not None
     assert event.changes.body is not None
-    before = without_sections(event.changes.body.from_)
-    return collector.lay_aside(before, Place(item.repo, item.number))
+    previous_body = without_sections(event.changes.body.from_)
+    return collector.store_text(previous_body, Place(item.repo, item.number))

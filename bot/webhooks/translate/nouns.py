@@ -1,4 +1,7 @@
-"""Collects the texts of a delivery, so that the types of the log contain only their ids. Salts come from a callable."""
+"""Builds the snapshots of a delivery and collects its texts, so that the log's types contain only the texts' ids.
+
+The salts come from a callable.
+"""
 
 from collections.abc import Callable
 
@@ -16,27 +19,30 @@ from bot.vocabulary import (
     UserId,
 )
 from bot.webhooks.translate.shapes import (
-    Before,
-    Given,
-    InRepository,
     ListedRepository,
     Malformed,
-    Renamed,
+    NameChange,
+    OwnerChange,
+    PreviousValue,
     RepositoryChanges,
+    RepositoryEnvelope,
     RepositoryEvent,
 )
 
 
 @dataclass(frozen=True, slots=True)
 class Texts:
-    """Where the ids of texts come from. ``salt`` returns a fresh salt at each call. ``standing`` returns the known text
-    of an item with the same content, since each comment's webhook contains title and body of its issue again.
-    ``is_agent``: whether the comments of a bot count.
-    """
+    """The callbacks with which the translation of a webhook gives ids to texts, and decides which texts to keep."""
 
     salt: Callable[[], bytes]
+    """Returns a fresh salt at each call."""
     standing: Callable[[Place, str], TextId | None] = lambda place, content: None
+    """Returns the id of an item's known text with the same content, if there is one.
+
+    It avoids copies, since the webhook of each comment contains the title and the body of its issue again.
+    """
     is_agent: Callable[[Actor, RepoId], bool] = lambda bot, repo: False
+    """Returns whether a bot is an agent in a repository, so that its comments count."""
 
 
 class TextCollector:
@@ -44,20 +50,23 @@ class TextCollector:
 
     __slots__ = ("_callbacks", "delivery", "texts")
 
-    def __init__(self, delivery: DeliveryId, ids: Texts) -> None:
+    def __init__(self, delivery: DeliveryId, callbacks: Texts) -> None:
         self.delivery = delivery
         self.texts: list[Text] = []
-        self._ids = ids
+        self._callbacks = callbacks
 
-    def lay_aside(self, content: str, place: Place) -> TextId:
-        text = make_salted_text(content, self._ids.salt(), place)
+    def store_text(self, content: str, place: Place) -> TextId:
+        """Salt ``content``, add it to the collected texts, and return its id."""
+        text = make_salted_text(content, self._callbacks.salt(), place)
         self.texts.append(text)
         return text.id
 
-    def ignores(self, author: Actor, repo: RepoId) -> bool:
-        return author.bot and not self._ids.is_agent(author, repo)
+    def is_ignored_bot(self, author: Actor, repo: RepoId) -> bool:
+        """Return whether ``author`` is a bot that is not an agent in ``repo``."""
+        return author.bot and not self._callbacks.is_agent(author, repo)
 
-    def source(self, event: InRepository) -> Source:
+    def build_source(self, event: RepositoryEnvelope) -> Source:
+        """Return the envelope of the delivery: its installation, repository and sender."""
         return Source(
             self.delivery,
             InstallationId(event.installation.id) if event.installation else None,
@@ -65,19 +74,27 @@ class TextCollector:
             actor(event.sender),
         )
 
-    def item(self, item: Item, home: Repository, kind: ItemKind | None = None) -> ItemSnapshot:
-        """The item with what people wrote: sections by ecos are left out."""
-        read = item.read(RepoName(home.owner.login, home.name), NOBODY, kind)
-        place = Place(home.id, item.number)
-        standing = self._ids.standing
+    def build_item_snapshot(
+        self, item: Item, repository: Repository, kind: ItemKind | None = None
+    ) -> ItemSnapshot:
+        """Return the snapshot of ``item``, and collect its title and body if they are new.
+
+        The body has only what people wrote: sections by ecos are left out.
+        """
+        parsed = item.read(RepoName(repository.owner.login, repository.name), NOBODY, kind)
+        place = Place(repository.id, item.number)
+        find_known_text = self._callbacks.standing
         body = None
-        title = standing(place, read.title) or self.lay_aside(read.title, place)
-        if read.body:
-            body = standing(place, read.body) or self.lay_aside(read.body, place)
-        return read.snapshot(place.repo, title, body)
+        title = find_known_text(place, parsed.title) or self.store_text(parsed.title, place)
+        if parsed.body:
+            body = find_known_text(place, parsed.body) or self.store_text(parsed.body, place)
+        return parsed.snapshot(place.repo, title, body)
 
 
-def listed(repository: ListedRepository, owner: UserId) -> RepositorySnapshot:
+def build_listed_repository_snapshot(
+    repository: ListedRepository, owner: UserId
+) -> RepositorySnapshot:
+    """Return the snapshot of a repository that the webhook of an installation lists. Raises Malformed."""
     login, _, name = repository.full_name.partition("/")
     if not (login and name):
         raise Malformed("a repository's full name is not owner/name")
@@ -86,15 +103,15 @@ def listed(repository: ListedRepository, owner: UserId) -> RepositorySnapshot:
     )
 
 
-def former_name(event: RepositoryEvent) -> RepoName | None:
-    """The name that people knew: before the repository was renamed, or belonged to somebody else."""
+def find_former_name(event: RepositoryEvent) -> RepoName | None:
+    """Return the name that a repository had before it was renamed or transferred; ``None`` for other events."""
     repository = event.repository
     changes = event.changes
     match changes:
-        case RepositoryChanges(repository=Renamed(name=Before(from_=str(name)))):
+        case RepositoryChanges(repository=NameChange(name=PreviousValue(from_=str(name)))):
             return RepoName(repository.owner.login, name)
-        case RepositoryChanges(owner=Given(from_=giver)):
-            owner = giver.organization or giver.user
+        case RepositoryChanges(owner=OwnerChange(from_=previous_owner)):
+            owner = previous_owner.organization or previous_owner.user
             return RepoName(owner.login, repository.name) if owner is not None else None
         case _:
             return None

@@ -1,4 +1,4 @@
-"""The fields that are read of webhooks, around the objects of :mod:`bot.github.objects`.
+"""Defines the fields that ecos reads from webhook payloads, around the objects of :mod:`bot.github.objects`.
 
 https://docs.github.com/webhooks/webhook-events-and-payloads.
 """
@@ -28,40 +28,44 @@ from bot.github.objects import (
 
 
 class Malformed(UserMistake):
-    """The body is not JSON, or not in the format that GitHub documents. The message repeats nothing of it."""
+    """Raised if a body is not JSON, or not in the format that GitHub documents. The message quotes nothing from it."""
 
 
-class HomeRepository(Repository, kw_only=True):
-    """In events about code."""
+class RepositoryWithDefaultBranch(Repository, kw_only=True):
+    """A repository with the name of its default branch, as the events about code need it."""
 
     default_branch: str = ""
 
 
 class ListedRepository(Shape):
-    """How an installation lists its repositories."""
+    """A repository in the short form in which the webhook of an installation lists it."""
 
     id: Id
     full_name: str
     private: bool | None = None
 
 
-class Base(Shape):
+class PullBase(Shape):
     repo: Home
 
 
-class ListedPull(Shape):
-    """One of the pull requests with a commit. A fork also gets those to the original repository."""
+class PullOfCommit(Shape):
+    """One of the pull requests that a webhook lists for a commit.
+
+    The webhooks of a fork also list pull requests to the original repository.
+    """
 
     number: Id
     head: Commit | None = None
-    base: Base | None = None
+    base: PullBase | None = None
 
-    def is_in(self, repository: Repository) -> bool:
+    def targets_repository(self, repository: Repository) -> bool:
+        """Return whether the pull request's base is in ``repository``. An unknown base counts as being there."""
         return self.base is None or self.base.repo.id == repository.id
 
 
 class Review(Shape):
-    """Old recordings do not say when it was last changed."""
+    """A review of a pull request. Old recordings of webhooks do not say when it was last changed."""
 
     id: CommentNumber
     submitted_at: datetime | None = None
@@ -73,52 +77,58 @@ class Review(Shape):
 
 
 class Envelope(Shape):
+    """The top-level fields that most webhook payloads have."""
+
     sender: Account | None = None
     action: str | None = None
     enterprise: Named | None = None
     installation: Named | None = None
 
 
-class InRepository(Envelope, kw_only=True):
+class RepositoryEnvelope(Envelope, kw_only=True):
+    """The base class of the payloads of events that happen in a repository."""
+
     repository: Repository
 
 
-class Before(Shape):
-    """The value before a change; for an empty body an empty text, or nothing."""
+class PreviousValue(Shape):
+    """The value of a field before a change. For an empty body GitHub sends an empty text, or nothing."""
 
     from_: str | None = msgspec.field(name="from", default=None)
 
 
-class Renamed(Shape):
+class NameChange(Shape):
     """The change of a repository's name."""
 
-    name: Before
+    name: PreviousValue
 
 
-class Giver(Shape):
-    """Who owned a repository before it was transferred."""
+class PreviousOwner(Shape):
+    """The user or organization that owned a repository before it was transferred."""
 
     user: Owner | None = None
     organization: Owner | None = None
 
 
-class Given(Shape):
-    from_: Giver = msgspec.field(name="from")
+class OwnerChange(Shape):
+    from_: PreviousOwner = msgspec.field(name="from")
 
 
-class Changes(Shape):
-    body: Before | None = None
+class ItemChanges(Shape):
+    """What an edit or a transfer changed in an item or a comment."""
+
+    body: PreviousValue | None = None
     new_issue: Item | None = None
     new_repository: Repository | None = None
     old_repository: Repository | None = None
 
 
 class RepositoryChanges(Shape):
-    repository: Renamed | None = None
-    owner: Given | None = None
+    repository: NameChange | None = None
+    owner: OwnerChange | None = None
 
 
-class RepositoryEvent(InRepository, kw_only=True):
+class RepositoryEvent(RepositoryEnvelope, kw_only=True):
     changes: RepositoryChanges | None = None
 
 
@@ -126,40 +136,43 @@ class Label(Shape):
     name: str = ""
 
 
-class IssueEvent(InRepository, kw_only=True):
+class IssueEvent(RepositoryEnvelope, kw_only=True):
     issue: MarkedIssue
     assignee: Account | None = None
     label: Label | None = None
-    changes: Changes | None = None
+    changes: ItemChanges | None = None
 
 
-class PullRequestEvent(InRepository, kw_only=True):
-    repository: HomeRepository
+class PullRequestEvent(RepositoryEnvelope, kw_only=True):
+    repository: RepositoryWithDefaultBranch
     pull_request: Pull
     label: Label | None = None
-    changes: Changes | None = None
+    changes: ItemChanges | None = None
 
 
-class CommentEvent(InRepository, kw_only=True):
+class CommentEvent(RepositoryEnvelope, kw_only=True):
     issue: Item
     comment: Comment
-    changes: Changes | None = None
+    changes: ItemChanges | None = None
 
 
-class ReviewCommentEvent(InRepository, kw_only=True):
+class ReviewCommentEvent(RepositoryEnvelope, kw_only=True):
     pull_request: Item
     comment: Comment
-    changes: Changes | None = None
+    changes: ItemChanges | None = None
 
 
-class ReviewEvent(InRepository, kw_only=True):
+class ReviewEvent(RepositoryEnvelope, kw_only=True):
     pull_request: Item
     review: Review
-    changes: Changes | None = None
+    changes: ItemChanges | None = None
 
 
-class SubIssueEvent(InRepository, kw_only=True):
-    """An end in another repository comes with that repository, or is missing if it must not be seen."""
+class SubIssueEvent(RepositoryEnvelope, kw_only=True):
+    """The payload of the webhook for a sub-issue that was added or removed.
+
+    An issue in another repository comes with that repository, or is missing if it must not be seen.
+    """
 
     sub_issue: Item | None = None
     sub_issue_repo: Repository | None = None
@@ -167,7 +180,7 @@ class SubIssueEvent(InRepository, kw_only=True):
     parent_issue_repo: Repository | None = None
 
 
-class DependencyEvent(InRepository, kw_only=True):
+class DependencyEvent(RepositoryEnvelope, kw_only=True):
     blocked_issue: Item | None = None
     blocked_issue_repo: Repository | None = None
     blocking_issue: Item | None = None
@@ -183,8 +196,8 @@ class InstallationEvent(Shape, kw_only=True):
     repositories_removed: tuple[ListedRepository, ...] | None = None
 
 
-class TargetEvent(Shape, kw_only=True):
-    """The account of an installation was renamed."""
+class InstallationTargetEvent(Shape, kw_only=True):
+    """The payload of the webhook that GitHub sends when the account of an installation is renamed."""
 
     installation: Named
     account: Account

@@ -1,4 +1,6 @@
-"""Which event and action becomes which ``Inbound``. Those without a row are ignored."""
+"""Maps each event and action of GitHub to the function that translates it into an ``Inbound``. All others are
+ignored.
+"""
 
 from collections.abc import Callable, Mapping
 from functools import partial
@@ -23,77 +25,91 @@ from bot.vocabulary import (
     Relation,
     RepoId,
 )
-from bot.webhooks.translate.code_events import ROWS
+from bot.webhooks.translate.code_events import CODE_EVENT_TRANSLATORS
 from bot.webhooks.translate.comments import (
-    comment_deleted,
-    comment_written,
-    review_dismissed,
-    review_written,
+    translate_comment_deleted,
+    translate_comment_written,
+    translate_review_dismissed,
+    translate_review_written,
 )
 from bot.webhooks.translate.items import (
-    issue_deleted,
-    issue_transferred,
-    issue_written,
-    pull_request_written,
+    translate_issue_deleted,
+    translate_issue_transferred,
+    translate_issue_written,
+    translate_pull_request_written,
 )
-from bot.webhooks.translate.nouns import TextCollector, former_name, listed
+from bot.webhooks.translate.nouns import (
+    TextCollector,
+    build_listed_repository_snapshot,
+    find_former_name,
+)
 from bot.webhooks.translate.shapes import (
     DependencyEvent,
-    InRepository,
     InstallationEvent,
+    InstallationTargetEvent,
+    RepositoryEnvelope,
     RepositoryEvent,
     SubIssueEvent,
-    TargetEvent,
 )
 
-End = tuple[Item | None, Repository | None]
-"""One issue of a relation; without a repository, it is in that of the event."""
+RelationEnd = tuple[Item | None, Repository | None]
+"""One issue of a relation, with its repository. If that is ``None``, the issue is in the event's repository."""
 
 
-def _sub_issue(collector: TextCollector, event: SubIssueEvent, *, present: bool) -> Inbound | None:
+def _translate_sub_issue(
+    collector: TextCollector, event: SubIssueEvent, *, present: bool
+) -> Inbound | None:
     child = event.sub_issue, event.sub_issue_repo
     parent = event.parent_issue, event.parent_issue_repo
-    return _relation(collector, event, (child, Relation.PART_OF, parent), present)
+    return _build_relation_changed(collector, event, (child, Relation.PART_OF, parent), present)
 
 
-def _dependency(
+def _translate_dependency(
     collector: TextCollector, event: DependencyEvent, *, present: bool
 ) -> Inbound | None:
     blocked = event.blocked_issue, event.blocked_issue_repo
     blocking = event.blocking_issue, event.blocking_issue_repo
-    return _relation(collector, event, (blocked, Relation.DEPENDS_ON, blocking), present)
+    return _build_relation_changed(
+        collector, event, (blocked, Relation.DEPENDS_ON, blocking), present
+    )
 
 
-def _relation(
+def _build_relation_changed(
     collector: TextCollector,
-    event: InRepository,
-    relation_ends: tuple[End, Relation, End],
+    event: RepositoryEnvelope,
+    relation_ends: tuple[RelationEnd, Relation, RelationEnd],
     present: bool,
 ) -> Inbound | None:
-    """``None`` where GitHub left out the other end: the repository that may see both gets an event of its own."""
-    (first, here), relation, (second, there) = relation_ends
-    if first is None or second is None:
+    """Build the inbound for a relation that was added or removed.
+
+    Return ``None`` if GitHub left out the other end. The repository that may see both ends gets an event of
+    its own.
+    """
+    (source_item, source_repository), relation, (target_item, target_repository) = relation_ends
+    if source_item is None or target_item is None:
         return None
     ends = tuple(
-        collector.item(msgspec.structs.replace(item, body=None), home or event.repository)
-        for item, home in ((first, here), (second, there))
+        collector.build_item_snapshot(
+            msgspec.structs.replace(item, body=None), repository or event.repository
+        )
+        for item, repository in ((source_item, source_repository), (target_item, target_repository))
     )
     return RelationChanged(
-        collector.source(event),
+        collector.build_source(event),
         Link(ends[0].id, relation, ends[1].id),
         present,
         (ends[0], ends[1]),
-        (here or there or event.repository).snapshot(event.enterprise),
+        (source_repository or target_repository or event.repository).snapshot(event.enterprise),
     )
 
 
-def _repository_changed(
+def _translate_repository_changed(
     collector: TextCollector, event: RepositoryEvent, *, change: RepositoryChange
 ) -> Inbound:
-    return RepositoryChanged(collector.source(event), change, former_name(event))
+    return RepositoryChanged(collector.build_source(event), change, find_former_name(event))
 
 
-def _installation_changed(
+def _translate_installation_changed(
     collector: TextCollector, event: InstallationEvent, *, change: InstallationChange
 ) -> Inbound:
     installation = InstallationId(event.installation.id)
@@ -109,14 +125,16 @@ def _installation_changed(
         installation=installation,
         account=account,
         change=change,
-        added=tuple(listed(one, account.id) for one in added),
-        removed=tuple(RepoId(one.id) for one in removed),
+        added=tuple(
+            build_listed_repository_snapshot(repository, account.id) for repository in added
+        ),
+        removed=tuple(RepoId(repository.id) for repository in removed),
         suspended=event.installation.suspended_at is not None,
         at=event.installation.changed_at,
     )
 
 
-def _account_renamed(collector: TextCollector, event: TargetEvent) -> Inbound:
+def _translate_account_renamed(collector: TextCollector, event: InstallationTargetEvent) -> Inbound:
     installation = InstallationId(event.installation.id)
     source = Source(collector.delivery, installation, None, actor(event.sender))
     return InstallationChanged(
@@ -124,80 +142,98 @@ def _account_renamed(collector: TextCollector, event: TargetEvent) -> Inbound:
     )
 
 
-_ANY = ""
-"""In the table, the row for every action without a row of its own."""
+_ANY_ACTION = ""
+"""The key in ``_TRANSLATORS`` for every action of an event that has no translator of its own."""
 
-Row = Callable[[TextCollector, Any], Inbound | None]
+Translator = Callable[[TextCollector, Any], Inbound | None]
 
-_TABLE: Mapping[tuple[str, str], Row] = {
+_TRANSLATORS: Mapping[tuple[str, str], Translator] = {
     **{
-        row: translator
+        key: translator
         for event in ("issue_comment", "pull_request_review_comment")
-        for row, translator in (
-            ((event, "created"), partial(comment_written, edited=False)),
-            ((event, "edited"), partial(comment_written, edited=True)),
-            ((event, "deleted"), comment_deleted),
+        for key, translator in (
+            ((event, "created"), partial(translate_comment_written, edited=False)),
+            ((event, "edited"), partial(translate_comment_written, edited=True)),
+            ((event, "deleted"), translate_comment_deleted),
         )
     },
     # a review cannot be deleted, and one that is dismissed still says what it said
-    ("pull_request_review", "submitted"): partial(review_written, edited=False),
-    ("pull_request_review", "edited"): partial(review_written, edited=True),
-    ("pull_request_review", "dismissed"): review_dismissed,
-    ("issues", "opened"): partial(issue_written, change=ItemChange.OPENED),
-    ("issues", "edited"): partial(issue_written, change=ItemChange.EDITED),
-    ("issues", "closed"): partial(issue_written, change=ItemChange.CLOSED),
-    ("issues", "reopened"): partial(issue_written, change=ItemChange.REOPENED),
-    ("issues", "deleted"): issue_deleted,
-    ("issues", "transferred"): issue_transferred,
-    ("issues", _ANY): partial(issue_written, change=ItemChange.OTHER),
-    ("pull_request", "opened"): partial(pull_request_written, change=ItemChange.OPENED),
-    ("pull_request", "edited"): partial(pull_request_written, change=ItemChange.EDITED),
-    ("pull_request", "closed"): partial(pull_request_written, change=ItemChange.CLOSED),
-    ("pull_request", "reopened"): partial(pull_request_written, change=ItemChange.REOPENED),
-    ("pull_request", _ANY): partial(pull_request_written, change=ItemChange.OTHER),
+    ("pull_request_review", "submitted"): partial(translate_review_written, edited=False),
+    ("pull_request_review", "edited"): partial(translate_review_written, edited=True),
+    ("pull_request_review", "dismissed"): translate_review_dismissed,
+    ("issues", "opened"): partial(translate_issue_written, change=ItemChange.OPENED),
+    ("issues", "edited"): partial(translate_issue_written, change=ItemChange.EDITED),
+    ("issues", "closed"): partial(translate_issue_written, change=ItemChange.CLOSED),
+    ("issues", "reopened"): partial(translate_issue_written, change=ItemChange.REOPENED),
+    ("issues", "deleted"): translate_issue_deleted,
+    ("issues", "transferred"): translate_issue_transferred,
+    ("issues", _ANY_ACTION): partial(translate_issue_written, change=ItemChange.OTHER),
+    ("pull_request", "opened"): partial(translate_pull_request_written, change=ItemChange.OPENED),
+    ("pull_request", "edited"): partial(translate_pull_request_written, change=ItemChange.EDITED),
+    ("pull_request", "closed"): partial(translate_pull_request_written, change=ItemChange.CLOSED),
+    ("pull_request", "reopened"): partial(
+        translate_pull_request_written, change=ItemChange.REOPENED
+    ),
+    ("pull_request", _ANY_ACTION): partial(translate_pull_request_written, change=ItemChange.OTHER),
     **{
-        ("sub_issues", f"{end}_{verb}"): partial(_sub_issue, present=verb == "added")
+        ("sub_issues", f"{end}_{verb}"): partial(_translate_sub_issue, present=verb == "added")
         for end in ("sub_issue", "parent_issue")
         for verb in ("added", "removed")
     },
     **{
-        ("issue_dependencies", f"{end}_{verb}"): partial(_dependency, present=verb == "added")
+        ("issue_dependencies", f"{end}_{verb}"): partial(
+            _translate_dependency, present=verb == "added"
+        )
         for end in ("blocked_by", "blocking")
         for verb in ("added", "removed")
     },
-    ("repository", "created"): partial(_repository_changed, change=RepositoryChange.CREATED),
-    ("repository", "deleted"): partial(_repository_changed, change=RepositoryChange.DELETED),
+    ("repository", "created"): partial(
+        _translate_repository_changed, change=RepositoryChange.CREATED
+    ),
+    ("repository", "deleted"): partial(
+        _translate_repository_changed, change=RepositoryChange.DELETED
+    ),
     **{
-        ("repository", action): partial(_repository_changed, change=RepositoryChange.CHANGED)
+        ("repository", action): partial(
+            _translate_repository_changed, change=RepositoryChange.CHANGED
+        )
         for action in (
             *("renamed", "transferred", "edited"),
             *("privatized", "publicized", "archived", "unarchived"),
         )
     },
-    ("installation", "created"): partial(_installation_changed, change=InstallationChange.CREATED),
-    ("installation", "deleted"): partial(_installation_changed, change=InstallationChange.DELETED),
+    ("installation", "created"): partial(
+        _translate_installation_changed, change=InstallationChange.CREATED
+    ),
+    ("installation", "deleted"): partial(
+        _translate_installation_changed, change=InstallationChange.DELETED
+    ),
     **{
-        ("installation", action): partial(_installation_changed, change=InstallationChange.CHANGED)
+        ("installation", action): partial(
+            _translate_installation_changed, change=InstallationChange.CHANGED
+        )
         for action in ("suspend", "unsuspend", "new_permissions_accepted")
     },
-    ("installation_target", "renamed"): _account_renamed,
+    ("installation_target", "renamed"): _translate_account_renamed,
     **{
         ("installation_repositories", action): partial(
-            _installation_changed, change=InstallationChange.REPOSITORIES
+            _translate_installation_changed, change=InstallationChange.REPOSITORIES
         )
         for action in ("added", "removed")
     },
-    **ROWS,
+    **CODE_EVENT_TRANSLATORS,
 }
 
-EVENTS: frozenset[str] = frozenset(event for event, _ in _TABLE)
-"""The events that have a row; all others are ignored."""
+EVENTS: frozenset[str] = frozenset(event for event, _ in _TRANSLATORS)
+"""The names of the events that have a translator. All others are ignored."""
 
 
-def handles(event: str, action: str | None) -> bool:
-    return row(event, action) is not None
+def has_translator(event: str, action: str | None) -> bool:
+    return find_translator(event, action) is not None
 
 
-def row(event: str, action: str | None) -> Row | None:
-    """The translator of ``action``, or that of any other action of ``event``, if there is one."""
-    return _TABLE.get((event, action or _ANY)) or _TABLE.get((event, _ANY))
+def find_translator(event: str, action: str | None) -> Translator | None:
+    """Return the translator for ``action``, or else the default translator of ``event``, or ``None``."""
+    return _TRANSLATORS.get((event, action or _ANY_ACTION)) or _TRANSLATORS.get(
+        (event, _ANY_ACTION)
+    )

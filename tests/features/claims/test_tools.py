@@ -87,7 +87,7 @@ def test_assignments_from_before_ecos_count() -> None:
 
 def test_an_upgrade_reads_the_assignments(monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as older:
-        older.setattr("bot.webhooks.translate.items._marks", lambda issue: None)
+        older.setattr("bot.webhooks.translate.items._extract_marks", lambda issue: None)
         older.setattr("bot.orchestrator.decide.decision_worker.RULES_VERSION", 3)
         harness = AgentHarness()
         harness.does(acts.Assign, "tom", CHORE, "tom")

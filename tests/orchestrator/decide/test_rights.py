@@ -4,7 +4,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.vocabulary import Permission
-from bot.webhooks.translate.table import handles
+from bot.webhooks.translate.table import has_translator
 from tests.replica.harness import ReplicaHarness, place
 
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
@@ -61,4 +61,4 @@ def test_who_loses_the_right_is_refused_at_once_and_what_was_said_stays(role: Pe
 
 def test_news_of_members_are_nothing_to_us() -> None:
     """Rights are asked for when they count; following changes would cost the App a permission of organisations."""
-    assert not any(handles("member", action) for action in ("added", "edited", "removed"))
+    assert not any(has_translator("member", action) for action in ("added", "edited", "removed"))

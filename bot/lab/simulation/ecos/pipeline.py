@@ -53,7 +53,7 @@ from bot.record.text import SALT_BYTES
 from bot.replica import App, Replica
 from bot.state.model import State
 from bot.vocabulary import Index, Term
-from bot.webhooks.endpoint import COMMITTED, NOT_LISTED, WebhookEndpoint, WebhookSettings
+from bot.webhooks.endpoint import COMMITTED, NOT_ADMITTED, WebhookEndpoint, WebhookSettings
 
 _LOST = 0.05
 """The share of runs that never return."""
@@ -286,7 +286,7 @@ class Pipeline(EngineProcess):
 
     def _answered(self, event: str, outcome: str) -> None:
         """People begin only when their owner is listed."""
-        if outcome == NOT_LISTED.outcome:
+        if outcome == NOT_ADMITTED.outcome:
             raise Violated("P1", f"{self.name} answers 204 to {event} of a listed owner")
 
     def _started(self, job: Job) -> None:

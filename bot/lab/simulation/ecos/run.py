@@ -36,7 +36,7 @@ from bot.record.policy import Policy
 from bot.text.section import section_in
 from bot.vocabulary import DeliveryId, Duration, Index, Instant, TextId
 from bot.webhooks.endpoint import COMMITTED
-from bot.webhooks.translate.table import handles
+from bot.webhooks.translate.table import has_translator
 
 _DONE = (202, 204)
 _ACTS = 14
@@ -203,7 +203,7 @@ class EcosSimulation(Simulation):
         events = [one for one in journal if isinstance(one, Happened)]
         copies = (entry for entry in journal if isinstance(entry, Delivered))
         accepted = {copy.guid for copy in copies if copy.status in _DONE}  # by any one copy
-        meant = [one.guid for one in events if handles(one.event, one.action)]
+        meant = [one.guid for one in events if has_translator(one.event, one.action)]
         return [guid for guid in meant if guid not in accepted]
 
     def _counts(self) -> dict[str, int]:
