@@ -22,7 +22,7 @@ from benchmarks.servers.backlog import REPOSITORIES, ready
 from bot.app import open_ledger
 from bot.config.folder import token_in
 from bot.config.settings import read_settings
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.runtime.recovery import recover_state
 from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import RepoName
 from bot.work.order import find_open_items, group_by_status
@@ -149,7 +149,7 @@ def _disconnect(agents: Sequence[Caller]) -> int:
 
 def _ranking(path: Path) -> dict[str, float]:
     with closing(open_ledger(path)) as ledger, resting_collector():
-        state, spent = recover(ledger), []
+        state, spent = recover_state(ledger), []
         for _ in range(5):
             start = process_time()
             work = build_work_for_readers(state, None)

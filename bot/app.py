@@ -72,12 +72,12 @@ from bot.messaging.jobs.worker import Perform
 from bot.messaging.service import Basis, Messaging
 from bot.messaging.tokens import tokens_to_import
 from bot.operations import ACTS, MESSAGING, OPERATIONS, TOOLS
-from bot.orchestrator.inputs.name_lookup import owners
-from bot.orchestrator.runtime.library import Library
-from bot.orchestrator.runtime.limits import SLOW_POLLING, Polling
+from bot.orchestrator.inputs.name_lookup import list_ecosystem_owners
+from bot.orchestrator.runtime.library import PaperLibrary
+from bot.orchestrator.runtime.limits import SLOW_POLLING, PollingSettings
 from bot.orchestrator.runtime.limits import Limits as LoopLimits
 from bot.orchestrator.runtime.ports import Ports
-from bot.orchestrator.runtime.recovery import refuse_newer, snapshot_of
+from bot.orchestrator.runtime.recovery import build_snapshot, refuse_newer_ledger
 from bot.record import codec
 from bot.record.payload import Payload
 from bot.replica import ONCE_KINDS, App, Duty, Replica
@@ -107,8 +107,8 @@ class Timeouts:
     hook: Callable[[int, tuple[bytes, ...]], WebhookSettings] = WebhookSettings
     github: GitHubLimits = field(default_factory=GitHubLimits)
     loop: LoopLimits = field(default_factory=LoopLimits)
-    polling: Polling = Polling()
-    slow_polling: Polling | None = SLOW_POLLING
+    polling: PollingSettings = PollingSettings()
+    slow_polling: PollingSettings | None = SLOW_POLLING
     jobs: QueueLimits = QueueLimits()
     pbft: "Times | None" = None
     """None stands for the defaults."""
@@ -252,7 +252,9 @@ class Bot:
         if pbft is None:
             self._ports = replace(self._ports, attributed=self._attribution.webhook)
         if (research := settings.research) is not None:
-            self._ports = replace(self._ports, library=Library(Services(research).ask, research))
+            self._ports = replace(
+                self._ports, library=PaperLibrary(Services(research).ask, research)
+            )
         self.planner = Planner(SolverProcess(settings.crews) if settings.crews else None)
         self.replica = Replica(
             App(settings.app_id, settings.pages, settings.github_host, self.duty),
@@ -278,7 +280,7 @@ class Bot:
         if journal is None or not as_user:
             return self.github
         sealing = Sealing(self.github, self._attribution, journal, now)
-        return AsUser(sealing, owners, lambda: self.state)
+        return AsUser(sealing, list_ecosystem_owners, lambda: self.state)
 
     def _attributed(self, github: GitHub) -> GitHub:
         """The replicas of a PBFT group accept only what GitHub sent."""
@@ -311,8 +313,8 @@ class Bot:
         if (clock := self.clock) is not None:
             self.github.dated = clock.hear
             clock.ask = self.github.ask_date
-            clock.corrected = self.shell.clock_corrected
-            clock.ticked = self.shell.roused
+            clock.corrected = self.shell.handle_clock_correction
+            clock.ticked = self.shell.run_due_timers
 
     def _measure(self) -> None:
         self.registry = CollectorRegistry()
@@ -359,7 +361,7 @@ class Bot:
     def recover(self) -> None:
         """Restore the state and the waiting causes from the ledger."""
         try:
-            refuse_newer(self.ledger.newest_fold(), self.ledger.newest("decided"))
+            refuse_newer_ledger(self.ledger.newest_fold(), self.ledger.newest("decided"))
             with resting_collector():
                 self.replica.recover()
             self.messaging.tokens.read()
@@ -389,7 +391,7 @@ class Bot:
     def snapshot(self, state: State) -> Snapshot | None:
         """None until the group has agreed on this version, so that the older ecos can still open the ledger."""
         ahead = self.member is not None and self.member.roster.version != self.member.version
-        return None if ahead else snapshot_of(state)
+        return None if ahead else build_snapshot(state)
 
     def web(self, token: str) -> tuple[Router, Callable[[], None]]:
         """All routes, and a function that ends the requests that wait for news."""
@@ -450,4 +452,4 @@ class Bot:
         return Check(ok=True, detail=detail)
 
     def _leader_check(self) -> Check:
-        return Check(self.shell.leading, f"term {self.agreement.status().term}")
+        return Check(self.shell.is_leading, f"term {self.agreement.status().term}")

@@ -33,7 +33,7 @@ from bot.features.sessions.feature import SHARING
 from bot.features.standing_back.feature import STANDING_BACK
 from bot.features.suggestions.feature import SUGGESTIONS
 from bot.features.undo.feature import UNDO
-from bot.orchestrator.feature import Feature, register
+from bot.orchestrator.feature import Feature, register_feature_rows
 
 FEATURES: tuple[Feature, ...] = (
     LINKS,
@@ -73,4 +73,4 @@ FEATURES: tuple[Feature, ...] = (
 @cache
 def register_features() -> None:
     """A program calls this before it reads a log, a state or a command. Further calls do nothing."""
-    register(FEATURES)
+    register_feature_rows(FEATURES)

@@ -14,17 +14,17 @@ from bot.errors import Misconfigured
 from bot.github.pacer import Pacer
 from bot.github.reconcile import Attempt
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.admission import admitted
+from bot.orchestrator.inputs.admission import is_admitted
 from bot.orchestrator.leader import Leader
 from bot.orchestrator.primary import Primary
-from bot.orchestrator.runtime.context import GOING, Context
+from bot.orchestrator.runtime.context import ERASING_INBOUNDS, Context
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports
-from bot.orchestrator.runtime.recovery import recorded_at, recover, waiting_inbounds
+from bot.orchestrator.runtime.recovery import get_entry_time, load_waiting_inbounds, recover_state
 from bot.orchestrator.shell import Shell
-from bot.orchestrator.sync.earlier_entries import began_before
-from bot.orchestrator.sync.reconcile_worker import Inbox
-from bot.orchestrator.verify_decision import Recheck, Send
+from bot.orchestrator.sync.earlier_entries import is_log_older_than_rules
+from bot.orchestrator.sync.reconcile_worker import WebhookInbox
+from bot.orchestrator.verify_decision import DecisionVerifier, SendCalls
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.inbound import Inbound
@@ -89,7 +89,7 @@ class Replica:
             salt,
             app.host,
             webhooks=limits.has_webhooks,
-            began=lambda: context.since,
+            began=lambda: context.active_since,
             now=lambda: context.now,
         )
         self.contact = context.contact
@@ -97,7 +97,7 @@ class Replica:
         self.freshness.is_exempt = app.duty is Duty.DECIDE
         self.fetched: Callable[[Attempt, bytes], None] = lambda *_: None
         self._own_endpoint = self._endpoint(WebhookSettings(app.id, ()), lambda *_: None)
-        inbox = Inbox(app.id, has_translator, self.accounted_for, self._take)
+        inbox = WebhookInbox(app.id, has_translator, self.accounted_for, self._take)
         self.leader = (
             Primary(context, around)
             if app.duty is Duty.DECIDE
@@ -122,10 +122,10 @@ class Replica:
 
     def shut_out(self, installation: InstallationId) -> None:
         """GitHub gives no token for it, so it may be suspended or gone."""
-        self._context.shut_out(installation)
+        self._context.on_token_refused(installation)
 
-    def recheck(self, send: Send) -> Recheck:
-        return Recheck(self._context, self._around, send)
+    def recheck(self, send: SendCalls) -> DecisionVerifier:
+        return DecisionVerifier(self._context, self._around, send)
 
     def received(self, cause: str) -> bool:
         """Whether the log contains the webhook or command of this ``cause``."""
@@ -143,10 +143,12 @@ class Replica:
         """Without what waits by intention: for a suspended installation, or for a list that GitHub does not show."""
         state = self.state
         now = self._context.now
-        planned = [work for work, one in self._context.delays.at(now).items() if one.planned]
+        planned = [
+            work for work, one in self._context.delays.list_active(now).items() if one.planned
+        ]
         groups = [
             one
-            for one in list_backlogs(state, partial(recorded_at, self._ports.history), planned)
+            for one in list_backlogs(state, partial(get_entry_time, self._ports.history), planned)
             if one.what is BacklogKind.PARKED or not state.is_suspended(one.home)
         ]
         for what in BacklogKind:
@@ -161,13 +163,13 @@ class Replica:
         staleness = self.freshness.find_staleness(self.state.repositories)
         held = {
             f"{'write' if writes else 'read'} {home}": until
-            for (home, writes), until in context.outgoing.held.items()
+            for (home, writes), until in context.call_queue.held_until.items()
             if until > now + NOTICEABLE
         }
         return {
-            "surveyed": context.surveyed,
+            "surveyed": context.has_surveyed,
             "stale": staleness.message if staleness else None,
-            "delays": {work: asdict(one) for work, one in context.delays.at(now).items()},
+            "delays": {work: asdict(one) for work, one in context.delays.list_active(now).items()},
             "held": held,
             "missing": context.notices.missing,
             "ending": context.notices.ending,
@@ -179,31 +181,33 @@ class Replica:
         """How far polling is, as JSON. ``app``: the App's name, once GitHub has said it."""
         contact = self.contact
         known = self.state.repositories
-        polled = contact.polled()
+        polled = contact.get_poll_times()
         app = self._around.app or self.state.app
         served = {repo for repo, home in known.items() if home.installation}
-        failing = () if contact.offline else sorted(served & contact.failing.keys())
+        failing = () if contact.is_offline else sorted(served & contact.poll_failures.keys())
         return {
             "app": app.slug
             if app and app.user not in (SCANNER_USER_ID, STAND_IN_USER_ID)
             else None,
             "repositories": len(polled),
-            "read_until": (contact.read_until or None) if self._context.surveyed else None,
-            "unreachable": contact.unreachable,
-            "unreachable_since": contact.lost_at if contact.offline else None,
-            "failing": {str(known[repo].snapshot.name): contact.failing[repo] for repo in failing},
+            "read_until": (contact.read_until or None) if self._context.has_surveyed else None,
+            "unreachable": contact.outage_reason,
+            "unreachable_since": contact.lost_at if contact.is_offline else None,
+            "failing": {
+                str(known[repo].snapshot.name): contact.poll_failures[repo] for repo in failing
+            },
         }
 
     def recover(self) -> None:
         """Restore the state and the waiting causes from the log. Raises Misconfigured."""
         history = self._ports.history
-        state = recover(history)
+        state = recover_state(history)
         if self._ports.as_user and not all(map(is_synthetic_installation, state.installations)):
             raise Misconfigured(
                 "This is the data folder of an App, and a token cannot take it over: "
                 "set ECOS_APP_ID and the App's key, or name another folder in ECOS_DATA_DIR"
             )
-        self._context.resume(state, waiting_inbounds(history, state))
+        self._context.resume(state, load_waiting_inbounds(history, state))
 
     async def adopt(self, policy: Policy | None) -> None:
         """Append ``policy`` to the log if it differs from the current one. Raises Misconfigured if it was emptied."""
@@ -219,7 +223,7 @@ class Replica:
         """List all issues again, once, if the log began before an import read all about them."""
         history = self._ports.history
         key = f"upgrade:{COMPLETE_SINCE}"
-        if began_before(COMPLETE_SINCE, history) and not history.by_key(key):
+        if is_log_older_than_rules(COMPLETE_SINCE, history) and not history.by_key(key):
             again = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
             await self._ports.log.append([codec.encode(again, key)])
 
@@ -233,7 +237,9 @@ class Replica:
 
         A member of a group stores each text anew: it cannot tell which are about to be erased.
         """
-        endpoint = self._endpoint(hook, self._context.standing if lag is None else lambda *_: None)
+        endpoint = self._endpoint(
+            hook, self._context.find_existing_text if lag is None else lambda *_: None
+        )
         return replace(endpoint, count=count, lag=lag)
 
     async def _take(self, attempt: Attempt, payload: bytes) -> int:
@@ -251,9 +257,11 @@ class Replica:
     ) -> WebhookEndpoint:
         def admits(webhook: Translated) -> bool:
             inbound = webhook.inbound
-            if isinstance(inbound, GOING):
-                self._context.leaving.add(make_webhook_cause(hook.app_id, inbound.source.delivery))
-            return admitted(inbound, self.state, webhook.repository)
+            if isinstance(inbound, ERASING_INBOUNDS):
+                self._context.erasing_causes.add(
+                    make_webhook_cause(hook.app_id, inbound.source.delivery)
+                )
+            return is_admitted(inbound, self.state, webhook.repository)
 
         return WebhookEndpoint(
             hook,
@@ -261,10 +269,10 @@ class Replica:
             admits,
             Texts(self._salt, standing, lambda bot, repo: is_registered_bot(bot, repo, self.state)),
             lambda *_: None,
-            encode=self._context.own.encode,
+            encode=self._context.payload_cache.encode,
             attributed=self._ports.attributed,
         )
 
     async def _propose(self, proposal: Proposal) -> None:
-        self._context.words.keep(proposal.texts)
+        self._context.words.add_texts(proposal.texts)
         await self._ports.log.append([proposal])

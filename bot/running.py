@@ -192,7 +192,7 @@ def _essential(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None, None]]]:
     if bot.sessions.gossip is not None:
         yield "gossip", bot.sessions.gossip.run()
     acts = bot.duty is not Duty.DECIDE
-    yield "offers", bot.staffing.run(lambda: acts and bot.shell.leading)
+    yield "offers", bot.staffing.run(lambda: acts and bot.shell.is_leading)
 
 
 async def _watch_ledger(bot: Bot) -> None:

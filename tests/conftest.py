@@ -23,7 +23,7 @@ from httpx._transports import default as transports
 from hypothesis import HealthCheck, settings
 
 from bot.feature_list import register_features
-from bot.orchestrator.runtime.own_entries import OwnEntries
+from bot.orchestrator.runtime.own_entries import PayloadCache
 from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Payload
@@ -206,16 +206,16 @@ def _logs_as_nobody_set_them_up() -> Iterator[None]:
 @pytest.fixture(scope="session", autouse=True)
 def _own_entries_equal_their_bytes() -> Iterator[None]:
     """A replica folds its own entries without decoding them. After a restart, or elsewhere, they must be the same."""
-    remembered = OwnEntries.decode
+    remembered = PayloadCache.decode
 
-    def compared(self: OwnEntries, entry: Entry) -> Payload:
+    def compared(self: PayloadCache, entry: Entry) -> Payload:
         own = (entry.kind, entry.payload) in self._proposed
         payload = remembered(self, entry)
         assert not own or payload == codec.decode(entry)
         return payload
 
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(OwnEntries, "decode", compared)
+        patch.setattr(PayloadCache, "decode", compared)
         yield
 
 

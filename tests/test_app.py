@@ -15,7 +15,7 @@ from bot.lab.sandbox import acts
 from bot.log import snapshots
 from bot.log.history import Snapshot
 from bot.log.reader import LedgerReader
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.runtime.recovery import recover_state
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
@@ -37,7 +37,7 @@ async def test_a_log_that_grew_is_saved_while_the_bot_runs(
                 assert not replica.ended
                 await asyncio.sleep(0.01)
             await settled(life, replica)
-            folded = recover(history, history.head().index)
+            folded = recover_state(history, history.head().index)
 
     assert kept.index >= 3
     assert compute_state_hash(folded) == compute_state_hash(replica.bot.state)

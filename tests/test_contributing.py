@@ -110,12 +110,12 @@ links
 REPLAY = """
 import pickle, sys
 from pathlib import Path
-from bot.orchestrator.decide.replay import replay
+from bot.orchestrator.decide.replay import replay_decisions
 from bot.feature_list import register_features
 
 register_features()
 entries = pickle.loads(Path(sys.argv[1]).read_bytes())
-print(*(one.outcome.name for one in replay(entries, {}.get)))
+print(*(one.outcome.name for one in replay_decisions(entries, {}.get)))
 """
 
 

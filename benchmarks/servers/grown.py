@@ -26,7 +26,7 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.shell import Shell
-from bot.orchestrator.sync.reconcile_worker import Inbox
+from bot.orchestrator.sync.reconcile_worker import WebhookInbox
 from bot.record.entry import CommittedEntry, Entry, Proposal
 from bot.record.fact import (
     EvidenceStated,
@@ -150,7 +150,7 @@ class Replica:
         around = GatherDependencies(
             lambda: self.context.state, lambda: os.urandom(16), "github.com", APP
         )
-        inbox = Inbox(1, lambda *_: False, lambda _: True, lambda *_: asyncio.sleep(0, 204))
+        inbox = WebhookInbox(1, lambda *_: False, lambda _: True, lambda *_: asyncio.sleep(0, 204))
         leader = Leader(self.context, around, inbox)
         self.shell = Shell(self.context, leader)
 
@@ -181,7 +181,7 @@ class Replica:
         comment = CommentSnapshot(CommentId(10**6 + nth), ANNA, TextId("body"), at, at)
         heard = CommentWritten(source, item(10**9 + nth, spot), comment)
         await self.context.propose(Received(heard), cause)
-        await self.context.decided(cause)
+        await self.context.wait_for_decision(cause)
 
 
 async def webhooks(events: int) -> Measures:
@@ -192,7 +192,9 @@ async def webhooks(events: int) -> Measures:
     gc.collect()
     gc.freeze()
     memory = machine.resident_mb(os.getpid())
-    await replica.context.scheduler.idled()  # a new leader first checks all that it keeps on GitHub
+    await (
+        replica.context.scheduler.wait_until_idle()
+    )  # a new leader first checks all that it keeps on GitHub
     for nth in range(WEBHOOKS // 10):
         await replica.webhook(nth)
     spent = []

@@ -32,7 +32,7 @@ async def river() -> None:
     """An argument is the file of a member, as for ``ecos serve --group``."""
     group = read_group_file(Path(sys.argv[1])) if sys.argv[1:] else None
     async with running(replace(read_settings(os.environ), group=group), UNPACED) as replica:
-        while not (group or replica.bot.shell.leading):  # noqa: ASYNC110 what is waited for has no event
+        while not (group or replica.bot.shell.is_leading):  # noqa: ASYNC110 what is waited for has no event
             await asyncio.sleep(0.01)
         await until_told()
 

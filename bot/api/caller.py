@@ -68,9 +68,11 @@ class Caller(Passages):
             else table
             for table in (state.names, state.former)
         )
-        grammar = name_lookup.grammar_of(state, state.app, None) if state.app else None
+        grammar = name_lookup.get_thread_grammar(state, state.app, None) if state.app else None
         mention = read_reference(words.strip(), 0, grammar) if grammar else None
-        found = name_lookup.look_up(mention, None, state) if mention and mention.repo else None
+        found = (
+            name_lookup.look_up_mention(mention, None, state) if mention and mention.repo else None
+        )
         if found is None or found[1].repo not in self.sees or found[1] not in state.items:
             advice = (
                 "check the repository and the number" if mention and mention.repo else ITEM_FORMS

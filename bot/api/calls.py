@@ -89,7 +89,7 @@ class Calls:
     async def decide(self, inbound: FeatureInbound, *texts: Text) -> tuple[str, Sequence[Message]]:
         """Returns its cause, and the messages of the ``OperatorAnswered`` that a rule must give it."""
         cause = f"call:{self.salt().hex()}"
-        answer = asyncio.create_task(self.replica.shell.answer(cause))
+        answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))
         try:
             await self.send(cause, inbound, texts)
             return cause, await answer

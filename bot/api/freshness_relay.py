@@ -30,7 +30,7 @@ class FreshnessRelay:
             if self._group.follows and not (is_settled and clock() < asked_at + PAUSE):
                 report = await self._fetch_report()
                 asked_at = clock()
-                self._replica().freshness.hear_leader(report)
+                self._replica().freshness.receive_leader_report(report)
             await asyncio.sleep(LOOK)
 
     async def _fetch_report(self) -> LeaderReport:
@@ -45,4 +45,4 @@ class FreshnessRelay:
             return LeaderReport(term)
 
     async def _report(self, _: Nothing) -> LeaderReport:
-        return self._replica().freshness.report_to_members()
+        return self._replica().freshness.build_leader_report()

@@ -21,10 +21,10 @@ from bot.messaging.jobs.worker import WAIT, Claimed, GoOn, Reported
 from bot.messaging.jsonrpc import Nothing
 from bot.messaging.service import Messaging
 from bot.messaging.tokens import OPERATOR, check_name
-from bot.orchestrator.inputs.quoted_input import with_typed
+from bot.orchestrator.inputs.quoted_input import add_terminal_line
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.say import replies
-from bot.orchestrator.say.audience import Audience, other_end
+from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.record import codec
 from bot.record.clients import Grant
 from bot.record.inbound import OperatorSpoke
@@ -50,7 +50,7 @@ async def status(caller: Caller, asked: types.Status) -> types.StatusReport:
     links = sorted(
         link
         for link in state.list_links_in_effect(item)
-        if state.links[link].is_confirmed and other_end(link, item).repo in caller.sees
+        if state.links[link].is_confirmed and get_other_end(link, item).repo in caller.sees
     )
     return {
         "ok": True,
@@ -162,7 +162,7 @@ class OperatorActs:
 
     async def run(self, _: Caller, line: types.CommandLine) -> ActResult:
         cause = f"terminal:{uuid.uuid4()}"
-        answer = asyncio.create_task(self.replica.shell.answer(cause))
+        answer = asyncio.create_task(self.replica.shell.wait_for_answer(cause))
         proposal = codec.encode(Received(OperatorSpoke(line.operator, line.words)), cause)
         try:
             await self.ports.log.append([proposal])
@@ -171,8 +171,8 @@ class OperatorActs:
             raise Outage(f"not decided yet; later, `ecos why {cause}` tells more") from None
         finally:
             answer.cancel()
-        words = with_typed(line.words, self.ports.history.text)
-        text = replies.reply(messages, Audience(self.replica.state, words, self.pages))
+        words = add_terminal_line(line.words, self.ports.history.text)
+        text = replies.render_reply(messages, Audience(self.replica.state, words, self.pages))
         done = not any(message.failed for message in messages)
         result: ActResult = {"text": text, "done": done, "cause": cause}
         for message in messages:

@@ -34,7 +34,7 @@ class StaleWork:
         """As :meth:`check_item`, but quick enough for each ready issue."""
         if self._freshness is None:
             return False
-        why_stale = self._freshness.why_stale
+        why_stale = self._freshness.explain_staleness
         return bool(why_stale(item.repo)) or any(
             map(why_stale, list_source_repositories(item, work))
         )

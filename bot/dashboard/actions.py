@@ -26,7 +26,7 @@ from bot.features.drafts.plan_files.refusal import FileRefused, Reason
 from bot.features.drafts.plan_files.service.writing import RIGHT, split_file
 from bot.features.drafts.split.lookups import open_lines
 from bot.features.drafts.table import OPEN
-from bot.orchestrator.say.replies import reply
+from bot.orchestrator.say.replies import render_reply
 from bot.record.inbound import CommandSubmitted, FeatureInbound
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.policy import Agent
@@ -130,7 +130,7 @@ async def _submit(viewer: Viewer, request: Request, inbound: FeatureInbound, *te
         raise UserMistake(_CHANGED)
     if refusals:
         where = viewer.audience.state.repositories[inbound.item.repo].snapshot
-        text = reply(refusals, replace(viewer.audience, where=where))
+        text = render_reply(refusals, replace(viewer.audience, where=where))
         raise UserMistake(without_markup(text))
 
 

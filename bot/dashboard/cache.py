@@ -17,7 +17,7 @@ from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.threads import Jobs, in_thread
 from bot.dashboard.titles import Titles
 from bot.features.awareness.open_work import Habits, habits
-from bot.orchestrator.runtime.recovery import recorded_at
+from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 log = structlog.get_logger()
@@ -112,7 +112,7 @@ class Cache:
     def _may_lag(self, result: _Result) -> bool:
         if len(self._parts.state.items) < LARGE or result.applied < self._oldest:
             return False
-        lacks_since = recorded_at(self._parts.ledger, Index(result.applied + 1))
+        lacks_since = get_entry_time(self._parts.ledger, Index(result.applied + 1))
         return abs(self._parts.now() - lacks_since) < result.rest + RENEWAL
 
     def _erased(self, result: _Result) -> bool:

@@ -134,7 +134,7 @@ class Filters:
         worker = _login(self.worker)
 
         def has_terms(item: IssueId) -> bool:
-            title = searchable(audience.title_words(item) or "")
+            title = searchable(audience.get_title_text(item) or "")
             return all(
                 one.word in title or item in one.names or item.repo in one.repos for one in terms
             )

@@ -25,7 +25,7 @@ from bot.dashboard.bootstrap import (
 )
 from bot.dashboard.translation import Translations, message
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import day
+from bot.orchestrator.say.wording import format_day
 from bot.vocabulary import DAY, FOREVER, Instant, IssueId, ItemState, Language
 from bot.work.activity import (
     DORMANT_AFTER_WEEKS,
@@ -122,7 +122,7 @@ def forecast(
     ``with_record`` also tests the method on the past weeks of the plan, which takes most of the time.
     """
     say = Translations(language).gettext
-    if not audience.open(master):
+    if not audience.is_open(master):
         return Forecast(say(message("This plan is closed.")))
     work = audience.work
     inside = find_contained_work(master, work)
@@ -136,10 +136,10 @@ def forecast(
     waits = _waits({*left, *filter(work.is_open, required)}, audience)
     required.update(blocker.item for item in waits for blocker in work.find_blockers(item))
     if dropped := [item for item in required if work.get_final_status(item) is Status.DROPPED]:
-        name = {"item": audience.short(min(dropped))}
+        name = {"item": audience.render_short_name(min(dropped))}
         return Forecast(say(_DROPPED) % name, obstacle=say(message("waits for dropped work")))
     if stuck := [item for item in (master, *waits) if work.list_unresolved_references(item)]:
-        name = {"item": audience.short(min(stuck))}
+        name = {"item": audience.render_short_name(min(stuck))}
         return Forecast(say(_UNRESOLVED) % name, obstacle=say(message("waits for an unknown item")))
     if not left and not unticked:
         return Forecast(say(message("No work is open.")))
@@ -276,7 +276,7 @@ def _forecast(
             return Forecast(summary, details=(*details, reason), so_far=so_far)
         return Forecast(reason, details=details)
     p50, p85 = (Instant((today + days) * DAY) for days in estimate)
-    dates = {"early": day(p50), "late": day(p85)}
+    dates = {"early": format_day(p50), "late": format_day(p85)}
     return Forecast(say(_LIKELY) % dates, p50, p85, details=(say(_CHANCES) % dates, *details))
 
 

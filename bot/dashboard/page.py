@@ -113,7 +113,7 @@ class Viewer:
 
     def item(self, item: IssueId) -> Data:
         """A readable item, for the macro ``item``."""
-        return self.audience.describe(item)
+        return self.audience.describe_as_json(item)
 
 
 @dataclass(frozen=True, slots=True)

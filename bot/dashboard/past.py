@@ -15,7 +15,7 @@ from bot.dashboard.threads import Jobs, in_thread
 from bot.dashboard.view import seen_by
 from bot.errors import Outage, UserMistake
 from bot.log.reader import LedgerReader
-from bot.orchestrator.scan_view import counting_unknown
+from bot.orchestrator.scan_view import trust_unknown_writers
 from bot.state import snapshot
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
@@ -64,7 +64,7 @@ class Past:
 
     async def _keep(self, master: IssueId, upto: Index) -> State:
         state = await self._replay(master, upto)
-        state = counting_unknown(state) if is_filled_by_scan(self._parts.state) else state
+        state = trust_unknown_writers(state) if is_filled_by_scan(self._parts.state) else state
         self._kept[master, upto] = state
         if len(self._kept) > KEPT:
             del self._kept[next(iter(self._kept))]

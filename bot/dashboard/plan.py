@@ -10,7 +10,7 @@ from bot.dashboard.page import Data, Viewer, iso
 from bot.features.awareness.ranking import silenced_in
 from bot.features.checks.verdict import report
 from bot.features.rollup.data import PlanSummary
-from bot.orchestrator.say.findings import findings
+from bot.orchestrator.say.findings import collect_dependency_findings
 from bot.state.feature_tables.claims import find_taken_reason
 from bot.state.feature_tables.runs import CI_RUNS, list_latest_failed_runs
 from bot.state.repo_settings import get_check_level
@@ -82,7 +82,7 @@ class Plan:
         """It names the first blockers, and all that are ``drawn``."""
         state = self.audience.state
         blockers = self.blockers.get(item, ())
-        held = find_taken_reason(item, state) if self.audience.open(item) else None
+        held = find_taken_reason(item, state) if self.audience.is_open(item) else None
         end = self.audience.work.get_final_status(item) if item in self.contained else None
         status = self._open.get(item) or (end.value if end else INDIRECT)
         return {
@@ -92,11 +92,11 @@ class Plan:
             else status,
             **serialize_status(
                 self.audience.work.explain_status(item),
-                self.audience.short,
+                self.audience.render_short_name,
                 "work_status",
                 self.audience.words,
             ),
-            "indirect": self.audience.open(item) and item not in self.contained,
+            "indirect": self.audience.is_open(item) and item not in self.contained,
             "stage": held.stage.value.replace("-", " ") if held else None,
             "by": held.by if held else None,
             "pull": self.viewer.item(held.pull) if held and held.pull else None,
@@ -151,11 +151,11 @@ class Plan:
         state = self.audience.state
         home = state.repositories[pull.repo].snapshot
         level = get_check_level(state, pull.repo)
-        found = findings(pull, replace(self.audience, where=home))
+        found = collect_dependency_findings(pull, replace(self.audience, where=home))
         return {
             "item": self.viewer.item(pull),
-            "free": found.free,
-            "fine": found.free and not list_latest_failed_runs(state, pull),
+            "free": found.can_merge,
+            "fine": found.can_merge and not list_latest_failed_runs(state, pull),
             "waits_for": some([one.item for one in found.open], self.viewer, most=2),
             "dependencies": report([found], "", level, self.audience).title,
             "level": level.value,

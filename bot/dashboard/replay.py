@@ -15,10 +15,10 @@ from bot.feature_list import register_features
 from bot.features.rollup.data import PlanSummary
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
-from bot.orchestrator.runtime.recovery import from_snapshot
-from bot.orchestrator.say.audience import Audience, other_end
-from bot.orchestrator.scan_view import counting_unknown
-from bot.orchestrator.sync.earlier_entries import with_entries
+from bot.orchestrator.runtime.recovery import load_latest_snapshot
+from bot.orchestrator.say.audience import Audience, get_other_end
+from bot.orchestrator.scan_view import trust_unknown_writers
+from bot.orchestrator.sync.earlier_entries import add_missing_plan_entries
 from bot.state import snapshot
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.feature_tables.runs import CI_RUNS
@@ -37,14 +37,14 @@ def replayed(ledger: Reading, upto: Index, master: IssueId) -> State:
 
 
 def _folded(ledger: Reading, upto: Index) -> State:
-    start = from_snapshot(ledger, upto) or State()
-    return with_entries(
+    start = load_latest_snapshot(ledger, upto) or State()
+    return add_missing_plan_entries(
         fold_entries_up_to(ledger.rows(start.applied), upto, start, _LARGEST), ledger
     )
 
 
 def _around(master: IssueId, state: State) -> State:
-    view = counting_unknown(state) if is_filled_by_scan(state) else state.create_branch()
+    view = trust_unknown_writers(state) if is_filled_by_scan(state) else state.create_branch()
     TRACKED_MASTERS.put(view, master, True, None)
     audience = Audience(view, lambda _: None, "")
     PlanSummary(master, audience)
@@ -52,7 +52,7 @@ def _around(master: IssueId, state: State) -> State:
     return only(
         state,
         read.union(
-            other_end(link, one) for one in read for link in state.list_links_in_effect(one)
+            get_other_end(link, one) for one in read for link in state.list_links_in_effect(one)
         ),
     )
 
@@ -70,7 +70,9 @@ def only(state: State, items: Collection[IssueId]) -> State:
         (
             one,
             tuple(
-                link for link in state.list_links_in_effect(one) if other_end(link, one) in items
+                link
+                for link in state.list_links_in_effect(one)
+                if get_other_end(link, one) in items
             ),
         )
         for one in items

@@ -10,7 +10,7 @@ from bot.dashboard.view import seen_by
 from bot.errors import Outage
 from bot.github.port import Call, Outcome
 from bot.messaging.access import PAUSE, Access
-from bot.orchestrator.inputs.command_answer import KEY_HOLDER
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import Actor
 from bot.state.model import State
@@ -68,7 +68,7 @@ class Viewers:
     async def of(self, user: Actor | None) -> tuple[Viewer, bool]:
         """The viewer, and whether their calls are spent or an outage hides a repository that they saw before."""
         parts = self._parts
-        everything = self._settings.open is Open.EVERYTHING or user == KEY_HOLDER
+        everything = self._settings.open is Open.EVERYTHING or user == DASHBOARD_OPERATOR
         answers: dict[RepoId, bool | None] = {}
         if user and not everything:
             private = set(parts.state.repositories) - self._public()
@@ -107,7 +107,7 @@ class Viewers:
 
     def _operates(self, user: Actor | None) -> bool:
         named = user is not None and user.login.casefold() in self._settings.operators
-        return named or user == KEY_HOLDER
+        return named or user == DASHBOARD_OPERATOR
 
     def _upstream(self, state: State, sees: frozenset[RepoId]) -> set[IssueId]:
         """Those with a link that the viewer sees. The others are public too, but tell what hidden work waits for."""
@@ -127,7 +127,7 @@ class Viewers:
         return {repo for repo, one in known if one.snapshot.visibility is Visibility.PUBLIC}
 
     async def _role(self, user: Actor | None, repo: RepoId) -> Permission:
-        if user == KEY_HOLDER:
+        if user == DASHBOARD_OPERATOR:
             return Permission.ADMIN
         return await self._access.role(user, repo) if user else Permission.NONE
 

@@ -43,7 +43,7 @@ from bot.dashboard.sign_in import Provider, SignIn, own_path
 from bot.dashboard.translation import message
 from bot.dashboard.viewers import Viewers
 from bot.errors import Outage, UserMistake
-from bot.orchestrator.inputs.command_answer import KEY_HOLDER
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 
 HEADERS = {
     "content-security-policy": "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
@@ -176,7 +176,7 @@ class Dashboard:
             raise _SignedOut(_NEEDS_KEY)
         rest = urlencode([pair for pair in http.query_params.multi_items() if pair[0] != "key"])
         back = own_path(f"{quote(http.scope['path'])}?{rest}".removesuffix("?"))
-        response = begin_visit(http, self.cookies, KEY_HOLDER, back, host=http.url.hostname)
+        response = begin_visit(http, self.cookies, DASHBOARD_OPERATOR, back, host=http.url.hostname)
         if http.url.port and not self.settings.url:  # A proxy may have rewritten the port.
             # Python's cookie jars then send it to no other port (RFC 2965). Browsers and curl ignore this.
             response.headers["set-cookie"] += f"; Port={http.url.port}"

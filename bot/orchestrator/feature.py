@@ -1,6 +1,7 @@
-"""The definition of a feature: tables that the core reads like its own.
+"""Defines ``Feature``, through which a feature plugs its commands, rules, state and workers into the core.
 
-Each table has one row for each class that it is about. ``bot/feature_list.py`` lists the features.
+The core treats what a feature registers like its own definitions. Each field has one element for each class
+that it is about. ``bot/feature_list.py`` lists the features.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -10,21 +11,21 @@ from bot.commands.catalogue import ROWS
 from bot.commands.row import CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.act.write_kind import WriteKind
-from bot.orchestrator.act.write_table import WRITES
-from bot.orchestrator.inputs.adoption import ALLOWED
+from bot.orchestrator.act.write_table import WRITE_KINDS
+from bot.orchestrator.inputs.adoption import ADOPTION_TABLES
 from bot.orchestrator.inputs.changes import LastRule
 from bot.orchestrator.inputs.command_answer import CommandHandler
-from bot.orchestrator.inputs.needs import NEEDS, Needs
-from bot.orchestrator.rules.command_table import LINK_GUARDS, MEANINGS, LinkGuard
+from bot.orchestrator.inputs.needs import DECISION_NEEDS, DecisionNeeds
+from bot.orchestrator.rules.command_table import COMMAND_HANDLERS, LINK_GUARDS, LinkGuard
 from bot.orchestrator.rules.ruleset import LAST_RULES, RULES, Rule
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import TRACES, LogDescription, Trace
-from bot.orchestrator.say.proposal import PREVIEWS, Preview
-from bot.orchestrator.say.replies import REASONS, WORDINGS
-from bot.orchestrator.say.reversal import REVERSALS, Reversal
+from bot.orchestrator.say.log_text import HISTORY_TRACERS, HistoryTracer, LogDescription
+from bot.orchestrator.say.proposal import ADOPTION_PREVIEWS, AdoptionPreview
+from bot.orchestrator.say.replies import MESSAGE_RENDERERS, WHY_EXPLAINERS
+from bot.orchestrator.say.reversal import UNDO_HANDLERS, UndoHandler
 from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
 from bot.orchestrator.sync.follow_up import FOLLOW_UPS, FollowUp
-from bot.orchestrator.why.descriptions import SENTENCES
+from bot.orchestrator.why.descriptions import LOG_DESCRIPTIONS
 from bot.record.kind import ALL_KINDS, CLASS_BY_KIND
 from bot.state.events import EVENT_SOURCES, EventSource
 from bot.state.feature_tables.silence import SILENCE_TABLES
@@ -38,78 +39,89 @@ from bot.vocabulary import Index, InstallationId, Instant, IssueId
 
 @dataclass(frozen=True, slots=True)
 class Feature:
-    """Each command needs a spec and a handler, each fact a fold and a description, each message a renderer."""
+    """Everything that one feature adds to ecos.
 
-    rows: tuple[CommandSpec[Any], ...] = ()
-    """How its commands are written, who may use them, and their help."""
-    meanings: tuple[CommandHandler[Any], ...] = ()
-    """What its commands do."""
+    Each command needs a spec and a handler, each fact a fold and a log description, and each message a
+    renderer.
+    """
+
+    commands: tuple[CommandSpec[Any], ...] = ()
+    """The specs of the feature's commands: how they are written, who may use them, and their help."""
+    command_handlers: tuple[CommandHandler[Any], ...] = ()
+    """The handlers that carry out the feature's commands."""
     link_guards: tuple[LinkGuard, ...] = ()
-    """Which links the commands of all features may not remove."""
+    """The guards that say which links the commands of all features may not remove."""
     folds: tuple[Fold[Any], ...] = ()
-    """How its facts change the state."""
+    """The functions that apply the feature's facts to the state."""
     tables: tuple[FeatureTable[Any, Any], ...] = ()
-    """The tables that it adds to the state."""
-    silences: tuple[FeatureTable[IssueId, Instant], ...] = ()
-    """Its tables that say until when a thread is muted."""
-    allowed: tuple[FeatureTable[InstallationId, Index], ...] = ()
-    """Its tables that say in which installations ecos is adopted, and since which entry."""
-    wordings: tuple[MessageRenderer[Any], ...] = ()
-    """The text of its messages in threads."""
-    sentences: tuple[LogDescription[Any], ...] = ()
-    """How `ecos why` describes its facts, its inbounds and the ends of its writes."""
-    reasons: tuple[Callable[[IssueId, Audience], Iterable[str]], ...] = ()
-    """What `/ecos why` says about an item besides its links."""
-    traces: tuple[Trace, ...] = ()
-    """How `ecos why` finds things that have a name of their own."""
-    previews: tuple[Preview, ...] = ()
-    """What it would keep on GitHub if ecos were adopted, a line each."""
-    reversals: tuple[Reversal, ...] = ()
-    """Its acts at an item that `/ecos undo` can revert."""
-    writes: tuple[WriteKind[Any], ...] = ()
-    """Its writes on GitHub: a row for each of its actions, and for each aspect of items that it keeps up to date."""
-    kept: tuple[MaintainedAspect, ...] = ()
-    """The aspects of items that it keeps up to date."""
-    receipts: tuple[ReceiptHandler[Any], ...] = ()
-    """Further effects of finished actions on the state."""
+    """The tables that the feature adds to the state."""
+    mute_tables: tuple[FeatureTable[IssueId, Instant], ...] = ()
+    """The feature's tables that say until when a thread is muted."""
+    adoption_tables: tuple[FeatureTable[InstallationId, Index], ...] = ()
+    """The feature's tables that say in which installations ecos is adopted, and since which log entry."""
+    message_renderers: tuple[MessageRenderer[Any], ...] = ()
+    """The renderers that turn the feature's messages into the text of replies."""
+    log_descriptions: tuple[LogDescription[Any], ...] = ()
+    """How `ecos why` describes the feature's facts, its inbounds and the outcomes of its writes."""
+    item_explainers: tuple[Callable[[IssueId, Audience], Iterable[str]], ...] = ()
+    """The functions that return what `/ecos why` says about an item besides its links."""
+    history_tracers: tuple[HistoryTracer, ...] = ()
+    """How `ecos why` finds the history of the feature's things that have a name of their own."""
+    adoption_previews: tuple[AdoptionPreview, ...] = ()
+    """The functions that each say in one line what the feature would maintain on GitHub if ecos were adopted."""
+    undo_handlers: tuple[UndoHandler, ...] = ()
+    """How `/ecos undo` finds and reverts what the feature did at an item."""
+    write_kinds: tuple[WriteKind[Any], ...] = ()
+    """How the feature writes on GitHub: a ``WriteKind`` for each of its actions, and for each aspect that it
+    maintains.
+    """
+    maintained_aspects: tuple[MaintainedAspect, ...] = ()
+    """The aspects of items, such as a label or a comment, that the feature keeps up to date."""
+    receipt_handlers: tuple[ReceiptHandler[Any], ...] = ()
+    """The handlers that apply further effects of finished actions to the state."""
     rules: tuple[Rule, ...] = ()
-    """Its rules for inbounds other than commands."""
-    needs: tuple[Needs, ...] = ()
-    """What these decisions read besides what is gathered for every inbound."""
-    works: tuple[type[FeatureWorker], ...] = ()
-    """Its coroutines, which run while a replica leads."""
-    last_rules: tuple[LastRule, ...] = ()
-    """Its rules that return actions after a decision. They run last, with the state before and after. They are skipped
-    for a new comment that changes at most the ``updated_at`` of its item."""
+    """The feature's rules for inbounds other than commands."""
+    decision_inputs: tuple[DecisionNeeds, ...] = ()
+    """What the feature's rules read, besides what is gathered for every inbound."""
+    workers: tuple[type[FeatureWorker], ...] = ()
+    """The classes of the feature's background workers, which run while a replica leads."""
+    final_rules: tuple[LastRule, ...] = ()
+    """The feature's rules that return further actions after a decision.
+
+    They run last, and get the state before and after the decision. They are skipped for a new comment that
+    changes at most the ``updated_at`` of its item.
+    """
     follow_ups: tuple[FollowUp, ...] = ()
     """What to do when the status of an item changes indirectly, through items that no single decision reads."""
-    events: tuple[EventSource, ...] = ()
-    """The events that it publishes to other programs."""
+    event_sources: tuple[EventSource, ...] = ()
+    """The sources of the events that the feature publishes to other programs."""
 
 
-def register(features: Sequence[Feature]) -> None:
-    """Give the core the rows of ``features``, in place of those that it has."""
+def register_feature_rows(features: Sequence[Feature]) -> None:
+    """Fill the core's registries with the definitions of ``features``, in place of those that were registered
+    before.
+    """
     ALL_KINDS.fill(CLASS_BY_KIND)
     FEATURE_TABLE_NAMES.fill(table.name for feature in features for table in feature.tables)
-    ROWS.fill(row for feature in features for row in feature.rows)
-    MEANINGS.fill(row for feature in features for row in feature.meanings)
+    ROWS.fill(row for feature in features for row in feature.commands)
+    COMMAND_HANDLERS.fill(row for feature in features for row in feature.command_handlers)
     LINK_GUARDS.fill(row for feature in features for row in feature.link_guards)
     FOLDS.fill(row for feature in features for row in feature.folds)
     FEATURE_TABLES.fill(row for feature in features for row in feature.tables)
-    SILENCE_TABLES.fill(row for feature in features for row in feature.silences)
-    ALLOWED.fill(row for feature in features for row in feature.allowed)
-    WORDINGS.fill(row for feature in features for row in feature.wordings)
-    SENTENCES.fill(row for feature in features for row in feature.sentences)
-    REASONS.fill(row for feature in features for row in feature.reasons)
-    TRACES.fill(row for feature in features for row in feature.traces)
-    PREVIEWS.fill(row for feature in features for row in feature.previews)
-    REVERSALS.fill(row for feature in features for row in feature.reversals)
-    WRITES.fill(row for feature in features for row in feature.writes)
-    MAINTAINED_ASPECTS.fill(row for feature in features for row in feature.kept)
-    RECEIPT_HANDLERS.fill(row for feature in features for row in feature.receipts)
+    SILENCE_TABLES.fill(row for feature in features for row in feature.mute_tables)
+    ADOPTION_TABLES.fill(row for feature in features for row in feature.adoption_tables)
+    MESSAGE_RENDERERS.fill(row for feature in features for row in feature.message_renderers)
+    LOG_DESCRIPTIONS.fill(row for feature in features for row in feature.log_descriptions)
+    WHY_EXPLAINERS.fill(row for feature in features for row in feature.item_explainers)
+    HISTORY_TRACERS.fill(row for feature in features for row in feature.history_tracers)
+    ADOPTION_PREVIEWS.fill(row for feature in features for row in feature.adoption_previews)
+    UNDO_HANDLERS.fill(row for feature in features for row in feature.undo_handlers)
+    WRITE_KINDS.fill(row for feature in features for row in feature.write_kinds)
+    MAINTAINED_ASPECTS.fill(row for feature in features for row in feature.maintained_aspects)
+    RECEIPT_HANDLERS.fill(row for feature in features for row in feature.receipt_handlers)
     RULES.fill(row for feature in features for row in feature.rules)
-    NEEDS.fill(row for feature in features for row in feature.needs)
-    WORKERS.fill(row for feature in features for row in feature.works)
-    LAST_RULES.fill(row for feature in features for row in feature.last_rules)
+    DECISION_NEEDS.fill(row for feature in features for row in feature.decision_inputs)
+    WORKERS.fill(row for feature in features for row in feature.workers)
+    LAST_RULES.fill(row for feature in features for row in feature.final_rules)
     FOLLOW_UPS.fill(row for feature in features for row in feature.follow_ups)
-    EVENT_SOURCES.fill(row for feature in features for row in feature.events)
+    EVENT_SOURCES.fill(row for feature in features for row in feature.event_sources)

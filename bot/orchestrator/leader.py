@@ -1,6 +1,6 @@
-"""The workers that a replica runs while it leads. They are restarted with each term.
+"""Runs the workers of a replica while it leads. They are restarted with each term.
 
-They keep no state that must outlive them: pending work is in the log.
+The workers keep no state that must outlive them, since pending work is in the log.
 """
 
 from collections.abc import Callable
@@ -9,16 +9,16 @@ from typing import Any, TypeVar, assert_never
 from bot.orchestrator.act.action_worker import ActionWorker
 from bot.orchestrator.decide.decision_worker import DecisionWorker
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.incoming_text import source_of
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.failures import park, restarted
-from bot.orchestrator.sync.earlier_entries import lacks_entries
+from bot.orchestrator.runtime.failures import park_failed_work, run_with_restarts
+from bot.orchestrator.sync.earlier_entries import lacks_plan_entries
 from bot.orchestrator.sync.erase_worker import EraseWorker
 from bot.orchestrator.sync.feature_worker import WORKERS, FeatureWorker
 from bot.orchestrator.sync.import_worker import ImportWorker
-from bot.orchestrator.sync.reconcile_worker import Inbox, ReconcileWorker
+from bot.orchestrator.sync.reconcile_worker import ReconcileWorker, WebhookInbox
 from bot.orchestrator.sync.survey_worker import SurveyWorker
-from bot.orchestrator.sync.sweeping import sweeps
+from bot.orchestrator.sync.sweeping import list_sweeps
 from bot.record.clients import InboxRead, TokenChanged
 from bot.record.fact import WritingAllowed
 from bot.record.group import GroupChanged
@@ -43,119 +43,153 @@ from bot.record.payload import (
 )
 from bot.state.imports import find_repos_with_unknown_rights, list_obsolete_installations
 
-Worker = TypeVar("Worker", bound=FeatureWorker)
+WorkerT = TypeVar("WorkerT", bound=FeatureWorker)
 
 
-class _Onlooker:
-    """Replaces the ``DecisionWorker`` if others decide. It only starts the surveys that decisions wait for."""
+class _SurveyRequester:
+    """Replaces the ``DecisionWorker`` when other replicas decide. It only requests the surveys that decisions
+    wait for.
+    """
 
-    def __init__(self, context: Context, _: GatherDependencies, surveying: SurveyWorker) -> None:
+    def __init__(
+        self, context: Context, _: GatherDependencies, survey_worker: SurveyWorker
+    ) -> None:
         self._context = context
-        self._surveying = surveying
+        self._survey_worker = survey_worker
 
     async def run(self) -> None:
-        """A survey is made at the start anyway."""
+        """Do nothing, since a survey is made at the start anyway."""
 
-    def join(self, cause: str) -> None:
+    def enqueue_cause(self, cause: str) -> None:
+        """Request a survey if ``cause`` comes from an installation that is not known yet."""
         inbound = self._context.inbounds.get(cause)
         if (
             inbound
             and not isinstance(inbound, InstallationChanged)
-            and (source := source_of(inbound))
+            and (source := get_inbound_source(inbound))
         ):
-            self._surveying.expect(source.installation)
+            self._survey_worker.request_survey_if_unknown(source.installation)
 
 
 class Leader:
-    """Without ``decides``, it leaves the decisions to others: see ``primary.py``."""
+    """Starts the workers of the leading replica, and tells them about each new log entry.
+
+    If ``decides`` is false, it leaves the decisions to other replicas: see ``primary.py``.
+    """
 
     def __init__(
-        self, context: Context, around: GatherDependencies, inbox: Inbox, *, decides: bool = True
+        self,
+        context: Context,
+        dependencies: GatherDependencies,
+        inbox: WebhookInbox,
+        *,
+        decides: bool = True,
     ) -> None:
         self._decides = decides
         self._context = context
-        self._around = around
+        self._dependencies = dependencies
         self._inbox = inbox
-        self._features = self._works()
+        self._feature_workers = self._create_feature_workers()
 
     @property
     def busy(self) -> bool:
-        """Whether a feature will have a result soon, although the log shows no pending work."""
-        return any(work.busy for work in self._features)
+        """Whether a feature's worker will have a result soon, although the log shows no pending work."""
+        return any(worker.busy for worker in self._feature_workers)
 
-    def worker(self, kind: type[Worker]) -> Worker:
-        return next(work for work in self._features if isinstance(work, kind))
+    def get_worker(self, worker_type: type[WorkerT]) -> WorkerT:
+        """Return the feature worker that is an instance of ``worker_type``."""
+        return next(worker for worker in self._feature_workers if isinstance(worker, worker_type))
 
-    def begin(self, *, persistent: bool) -> None:
-        """Start all pending work of the log; ``persistent``: restart the persistent coroutines as well.
+    def start_workers(self, *, persistent: bool) -> None:
+        """Start or restart the workers, which take up all pending work of the log.
 
-        On the folder of a scan or a token, only the survey runs until it has replaced their made-up installations.
+        If ``persistent`` is true, the persistent coroutines are restarted as well. In a data folder that a
+        scan or a token filled, other work waits until the survey has replaced the placeholder installations.
         """
         context = self._context
-        around = self._around
-        context.begin(persistent=persistent)
-        self._surveying = SurveyWorker(context)
-        decider_type = DecisionWorker if self._decides else _Onlooker
-        self._deciding = decider_type(context, around, self._surveying)
-        self._importing = ImportWorker(context, around)
-        self._acting = ActionWorker(context, around, self._importing, self._surveying.lost)
-        self._reconciling = ReconcileWorker(context, self._inbox)
-        kept = {type(work): work for work in self._features if work.persistent and not persistent}
-        self._features = tuple(kept.get(type(work), work) for work in self._works())
-        self._received = self._hooks("received")
-        self._decided = self._hooks("decided")
-        self._taking_over = context.contact.taking_over = self._is_outgrown()
-        context.scheduler.start(self._surveying.run())
-        context.scheduler.start(self._deciding.run())
+        dependencies = self._dependencies
+        context.reset_coroutines(persistent=persistent)
+        self._survey_worker = SurveyWorker(context)
+        decider_type = DecisionWorker if self._decides else _SurveyRequester
+        self._decision_worker = decider_type(context, dependencies, self._survey_worker)
+        self._import_worker = ImportWorker(context, dependencies)
+        self._action_worker = ActionWorker(
+            context, dependencies, self._import_worker, self._survey_worker.on_repository_not_found
+        )
+        self._reconcile_worker = ReconcileWorker(context, self._inbox)
+        surviving_workers = {
+            type(worker): worker
+            for worker in self._feature_workers
+            if worker.persistent and not persistent
+        }
+        self._feature_workers = tuple(
+            surviving_workers.get(type(worker), worker) for worker in self._create_feature_workers()
+        )
+        self._received_hooks = self._collect_hooks("received")
+        self._decided_hooks = self._collect_hooks("decided")
+        self._taking_over = context.contact.is_taking_over = self._has_placeholder_installations()
+        context.scheduler.start(self._survey_worker.run())
+        context.scheduler.start(self._decision_worker.run())
         if self._taking_over:
             return
         context.unknown_rights = find_repos_with_unknown_rights(context.state)
-        context.upgrading = lacks_entries(context.history, context.state)
-        reconciling = (self._reconciling,) if context.limits.has_webhooks else ()
-        for work in (self._importing, self._acting, *reconciling, EraseWorker(context)):
-            context.scheduler.start(work.run())
-        for feature in self._features:
-            context.scheduler.start(restarted(context, type(feature).__name__, feature.run))
-        self._sweep()
+        context.is_upgrading = lacks_plan_entries(context.history, context.state)
+        reconcile_workers = (self._reconcile_worker,) if context.limits.has_webhooks else ()
+        for worker in (
+            self._import_worker,
+            self._action_worker,
+            *reconcile_workers,
+            EraseWorker(context),
+        ):
+            context.scheduler.start(worker.run())
+        for feature_worker in self._feature_workers:
+            context.scheduler.start(
+                run_with_restarts(context, type(feature_worker).__name__, feature_worker.run)
+            )
+        self._propose_sweeps()
 
-    def dismiss(self) -> None:
-        """Cancel the work that features delegated. It writes nothing on GitHub, and the next leader continues it."""
-        for work in self._features:
-            work.dismiss()
+    def cancel_delegated_work(self) -> None:
+        """Cancel the work that features delegated. Such work writes nothing on GitHub, and the next leader
+        continues it.
+        """
+        for worker in self._feature_workers:
+            worker.dismiss()
 
-    def hear(self, payload: Payload | None, key: str) -> None:
-        """Called after each entry is folded; ``payload`` is absent where it changed nothing."""
-        self._importing.noted(key)
+    def handle_entry(self, payload: Payload | None, key: str) -> None:
+        """Tell the workers about a log entry that was just folded. ``payload`` is ``None`` if the entry
+        changed nothing.
+        """
+        self._import_worker.track_cause(key)
         match payload:
             case Received(inbound):
-                self._surveying.received(inbound)
-                self._importing.received(inbound)
-                self._deciding.join(key)
-                self._tell(self._received, inbound)
+                self._survey_worker.on_inbound_received(inbound)
+                self._import_worker.on_inbound_received(inbound)
+                self._decision_worker.enqueue_cause(key)
+                self._call_hooks(self._received_hooks, inbound)
             case Decided():
-                self._tell(self._decided, payload)
-                self._acting.decided(payload)
+                self._call_hooks(self._decided_hooks, payload)
+                self._action_worker.enqueue_decision(payload)
                 if any(isinstance(fact, WritingAllowed) for fact in payload.facts):
-                    self._sweep()
-                if self._taking_over and not self._is_outgrown():
+                    self._propose_sweeps()
+                if self._taking_over and not self._has_placeholder_installations():
                     self._taking_over = False
-                    self._context.scheduler.soon(self._begin_again)
+                    self._context.scheduler.call_soon(self._restart_workers)
             case Unparked():
-                self._deciding.join(key)
+                self._decision_worker.enqueue_cause(key)
             case Attempting() | Parked():
                 pass  # the coroutine that proposed it continues
             case Done(_, action) | Failed(_, action) | Settled(_, action):
-                self._acting.settled(action)
+                self._action_worker.finish_action(action)
             case PolicyAdopted():
-                self._surveying.adopted()
-                self._sweep()
+                self._survey_worker.on_policy_adopted()
+                self._propose_sweeps()
             case FilesRead():
-                self._sweep()
-            case DeliveryMissed(at=at):
-                self._reconciling.missed(key, at)
-            case Reconciled(lost=since):
-                if since is not None:
-                    self._surveying.lost()
+                self._propose_sweeps()
+            case DeliveryMissed(at=missed_at):
+                self._reconcile_worker.on_delivery_missed(key, missed_at)
+            case Reconciled(lost=lost_since):
+                if lost_since is not None:
+                    self._survey_worker.on_repository_not_found()
             case Erased() | TermStarted() | MembershipChanged() | GroupChanged() | None:
                 pass
             case TokenChanged() | InboxRead():
@@ -163,31 +197,39 @@ class Leader:
             case _:
                 assert_never(payload)
 
-    def _tell(self, hooks: list[Callable[[Any], None]], news: object) -> None:
+    def _call_hooks(self, hooks: list[Callable[[Any], None]], event: object) -> None:
+        """Call each of the features' ``hooks`` with ``event``. An exception in one is parked, and the others
+        still run.
+        """
         for hook in hooks:
             try:
-                hook(news)
+                hook(event)
             except Exception as error:  # noqa: BLE001 whatever it is, the other features go on
-                park(self._context, error, f"{hook.__qualname__} ran")
+                park_failed_work(self._context, error, f"{hook.__qualname__} ran")
 
-    def _is_outgrown(self) -> bool:
+    def _has_placeholder_installations(self) -> bool:
+        """Return whether the state still has the made-up installations of a scan or a token, which a survey
+        must replace.
+        """
         return bool(list_obsolete_installations(self._context.state, as_user=self._context.as_user))
 
-    def _begin_again(self) -> None:
+    def _restart_workers(self) -> None:
+        """Restart all workers, if this replica still leads."""
         if self._context.fence is not None:
-            self.begin(persistent=True)
+            self.start_workers(persistent=True)
 
-    def _works(self) -> tuple[FeatureWorker, ...]:
-        return tuple(kind(self._context, self._around) for kind in WORKERS.rows)
+    def _create_feature_workers(self) -> tuple[FeatureWorker, ...]:
+        return tuple(worker_type(self._context, self._dependencies) for worker_type in WORKERS.rows)
 
-    def _hooks(self, name: str) -> list[Callable[[Any], None]]:
-        """The method ``name`` of the few features that override it."""
-        idle = getattr(FeatureWorker, name)
-        hooks = (getattr(work, name) for work in self._features)
-        return [hook for hook in hooks if hook.__func__ is not idle]
+    def _collect_hooks(self, name: str) -> list[Callable[[Any], None]]:
+        """Return the bound method ``name`` of each feature worker that overrides it. Few do."""
+        default_method = getattr(FeatureWorker, name)
+        hooks = (getattr(worker, name) for worker in self._feature_workers)
+        return [hook for hook in hooks if hook.__func__ is not default_method]
 
-    def _sweep(self) -> None:
+    def _propose_sweeps(self) -> None:
+        """Propose the sweeps that the last change of the policy, adoption or upgrade requires."""
         if self._taking_over:
             return
-        for cause, sweep in sweeps(self._context.state):
+        for cause, sweep in list_sweeps(self._context.state):
             self._context.scheduler.start(self._context.propose(Received(sweep), cause))

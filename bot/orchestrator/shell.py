@@ -1,6 +1,6 @@
-"""One running replica: it follows the log, and acts while it leads.
+"""Runs one replica: it follows the log, and acts while it leads.
 
-An exception in one of its coroutines stops it: it must not continue in an unknown condition.
+An exception in one of its coroutines stops the replica, since it must not continue in an unknown condition.
 """
 
 import asyncio
@@ -10,7 +10,7 @@ import structlog
 
 from bot.log.port import Fence
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.recovery import last_active
+from bot.orchestrator.runtime.recovery import find_last_active_time
 from bot.record.entry import CommittedEntry
 from bot.record.fact import OperatorAnswered
 from bot.record.message import Message
@@ -19,143 +19,164 @@ from bot.vocabulary import Index, Instant
 
 _logger = structlog.get_logger()
 
-STOP_TIMEOUT = 8.0
-"""Seconds that a write in flight gets at shutdown, so that GitHub's answer still becomes a receipt."""
+STOP_TIMEOUT_SECONDS = 8.0
+"""The time that a write in flight gets at shutdown, so that GitHub's response still becomes a receipt."""
 
 
-class Leading(Protocol):
-    """What a replica does while it leads; see ``Leader`` for the methods."""
+class LeaderRole(Protocol):
+    """The interface of the work that a replica does while it leads. See ``Leader`` for the methods."""
 
-    def begin(self, *, persistent: bool) -> None: ...
+    def start_workers(self, *, persistent: bool) -> None: ...
 
-    def dismiss(self) -> None: ...
+    def cancel_delegated_work(self) -> None: ...
 
-    def hear(self, payload: Payload | None, key: str) -> None: ...
+    def handle_entry(self, payload: Payload | None, key: str) -> None: ...
 
 
 class Shell:
-    def __init__(self, context: Context, leader: Leading, *, logs: bool = True) -> None:
+    """The main loop of a replica: it folds committed entries, and runs the leader's workers while the replica leads."""
+
+    def __init__(self, context: Context, leader: LeaderRole, *, logs: bool = True) -> None:
         self._logs = logs
         self._context = context
         self._leader = leader
-        self._answers: dict[str, asyncio.Future[tuple[Message, ...]]] = {}
-        self._claimed: tuple[Fence, Index] | None = None
-        context.clock_set_back = lambda: context.scheduler.soon(self._begin_anew)
+        self._answer_futures: dict[str, asyncio.Future[tuple[Message, ...]]] = {}
+        self._pending_leadership: tuple[Fence, Index] | None = None
+        context.on_clock_set_back = lambda: context.scheduler.call_soon(
+            self._restart_after_clock_set_back
+        )
 
     @property
-    def leading(self) -> bool:
+    def is_leading(self) -> bool:
         return self._context.fence is not None
 
     async def run(self, after: Index) -> None:
-        """Follow the log from ``after`` on. Returns when stopped; raises the error that stopped it."""
-        follow = asyncio.create_task(self._follow(after))
+        """Follow the log after the index ``after``. Return when the replica is stopped, or raise the error
+        that stopped it.
+        """
+        follow_task = asyncio.create_task(self._follow_log(after))
         try:
-            await asyncio.wait({follow, self._context.broken}, return_when=asyncio.FIRST_COMPLETED)
-            for ended in (self._context.broken, follow):
-                if ended.done():
-                    ended.result()
+            await asyncio.wait(
+                {follow_task, self._context.termination}, return_when=asyncio.FIRST_COMPLETED
+            )
+            for future in (self._context.termination, follow_task):
+                if future.done():
+                    future.result()
         finally:
             self._context.fence = None
-            follow.cancel()
+            follow_task.cancel()
             self._context.close()
 
     def lead(self, fence: Fence, upto: Index) -> None:
-        """Act in the term of ``fence`` as soon as all entries up to ``upto`` are folded."""
-        self._claimed = (fence, upto)
-        self._take_lead()
+        """Start to lead in the term of ``fence``, as soon as all entries up to ``upto`` are folded."""
+        self._pending_leadership = (fence, upto)
+        self._start_leading_if_caught_up()
 
-    def yield_lead(self) -> None:
-        """Stop acting: another replica leads, or none does."""
-        self._claimed = None
+    def step_down(self) -> None:
+        """Stop leading, since another replica leads or none does."""
+        self._pending_leadership = None
         if self._context.fence is not None:
             self._context.fence = None
-            self._context.begin(persistent=True)
+            self._context.reset_coroutines(persistent=True)
 
     async def stop(self) -> None:
-        """Start nothing new, let the writes in flight end and their receipts be committed, then return from ``run``."""
+        """Stop gracefully: start nothing new, wait for the writes in flight and their receipts, then make
+        ``run`` return.
+        """
         self._context.stopping = True
-        self._leader.dismiss()
-        idled = asyncio.create_task(self._context.scheduler.idled())
-        await asyncio.wait({idled}, timeout=STOP_TIMEOUT)
-        idled.cancel()
+        self._leader.cancel_delegated_work()
+        idle_task = asyncio.create_task(self._context.scheduler.wait_until_idle())
+        await asyncio.wait({idle_task}, timeout=STOP_TIMEOUT_SECONDS)
+        idle_task.cancel()
         self.halt()
 
     def halt(self) -> None:
         """Stop at once, like a killed process: nothing in flight is waited for, and no receipt is written."""
         self._context.stopping = True
         self._context.scheduler.cancel(persistent=True)
-        self._context.broke(None)
+        self._context.terminate(None)
 
     @property
     def sleeps_until(self) -> Instant | None:
-        """When the replica next acts without an event, if it is idle: for callers that control the clock."""
-        return self._context.scheduler.sleeps_until if self.idle else None
+        """The time at which an idle replica next acts without an event. It is for callers that control the clock."""
+        return self._context.scheduler.next_wake_time if self.idle else None
 
     @property
     def idle(self) -> bool:
         """Whether nothing is in progress: no proposal, no call and no crew."""
-        return self._context.scheduler.idle
+        return self._context.scheduler.is_idle
 
-    def roused(self) -> None:
-        """Do what is due now, since the clock may have jumped."""
-        self._context.scheduler.tick()
+    def run_due_timers(self) -> None:
+        """Run the work that is due now, since the clock may have jumped."""
+        self._context.scheduler.wake_due()
 
-    def clock_corrected(self) -> None:
-        """Give holders of claims a grace period, as after a start: they could not reach a machine that slept."""
-        self._context.since = self._context.now
-        self.roused()
+    def handle_clock_correction(self) -> None:
+        """Give the holders of claims a grace period, as after a start, and run the work that is due.
 
-    async def answer(self, cause: str) -> tuple[Message, ...]:
-        """The reply to the terminal's command ``cause``. Await it before the command is proposed."""
-        future = self._answers.setdefault(cause, asyncio.get_running_loop().create_future())
+        The holders could not reach a machine that slept.
+        """
+        self._context.active_since = self._context.now
+        self.run_due_timers()
+
+    async def wait_for_answer(self, cause: str) -> tuple[Message, ...]:
+        """Wait for the reply to the terminal's command ``cause``, and return it. Start to wait before the
+        command is proposed.
+        """
+        future = self._answer_futures.setdefault(cause, asyncio.get_running_loop().create_future())
         try:
             return await future
         finally:
-            self._answers.pop(cause, None)
+            self._answer_futures.pop(cause, None)
 
-    async def _follow(self, after: Index) -> None:
-        async for run in self._context.tail(after):
-            for committed in run:
-                self._record(committed)
-            self._context.recorded()
-            self._take_lead()
+    async def _follow_log(self, after: Index) -> None:
+        async for batch in self._context.tail(after):
+            for committed in batch:
+                self._apply_entry(committed)
+            self._context.notify_watchers()
+            self._start_leading_if_caught_up()
 
-    def _record(self, committed: CommittedEntry) -> None:
-        payload = self._context.record(committed)
-        if self._answers and isinstance(payload, Decided):
-            self._tell(payload)
-        if self.leading:
-            self._leader.hear(payload, committed.entry.key)
+    def _apply_entry(self, committed: CommittedEntry) -> None:
+        """Fold one committed entry, and pass it on to a waiting terminal and to the leader's workers."""
+        payload = self._context.apply_entry(committed)
+        if self._answer_futures and isinstance(payload, Decided):
+            self._deliver_terminal_answer(payload)
+        if self.is_leading:
+            self._leader.handle_entry(payload, committed.entry.key)
 
-    def _tell(self, decided: Decided) -> None:
-        """Return the reply to the terminal, if it waits for this decision and the decision is valid."""
-        future = self._answers.get(decided.cause)
-        messages = answered(decided)
+    def _deliver_terminal_answer(self, decided: Decided) -> None:
+        """Give the reply to the terminal, if that waits for this decision and the decision took effect."""
+        future = self._answer_futures.get(decided.cause)
+        messages = find_operator_answer(decided)
         if future is None or future.done() or messages is None:
             return
         if decided.cause not in self._context.state.waiting:
             future.set_result(messages)
 
-    def _take_lead(self) -> None:
-        if self._claimed is not None and self._context.state.applied >= self._claimed[1]:
-            (fence, _) = self._claimed
-            self._claimed = None
+    def _start_leading_if_caught_up(self) -> None:
+        if (
+            self._pending_leadership is not None
+            and self._context.state.applied >= self._pending_leadership[1]
+        ):
+            (fence, _) = self._pending_leadership
+            self._pending_leadership = None
             if self._logs:
                 _logger.info("leading", term=fence.term, replica=fence.replica)
             self._context.fence = fence
-            self._context.recall()
-            if self._context.contact.polls:
-                self._context.was_away(last_active(self._context.history, self._context.now))
-            self._leader.begin(persistent=True)
+            self._context.load_past_writes()
+            if self._context.contact.is_polling_only:
+                self._context.record_absence(
+                    find_last_active_time(self._context.history, self._context.now)
+                )
+            self._leader.start_workers(persistent=True)
 
-    def _begin_anew(self) -> None:
+    def _restart_after_clock_set_back(self) -> None:
         """Restart all workers except crews after the clock was set back, since their timers would fire late."""
-        if self.leading:
-            self._leader.begin(persistent=False)
+        if self.is_leading:
+            self._leader.start_workers(persistent=False)
 
 
-def answered(decided: Decided) -> tuple[Message, ...] | None:
-    """The reply to the terminal, if this decision contains one."""
+def find_operator_answer(decided: Decided) -> tuple[Message, ...] | None:
+    """Return the reply to the terminal that ``decided`` contains, or ``None`` if it has none."""
     for fact in decided.facts:
         if isinstance(fact, OperatorAnswered):
             return fact.messages

@@ -51,7 +51,7 @@ def test_each_example_of_the_index_is_accepted(entry: Entry) -> None:
         assert command is not None
         context = click.Context(command, context, name)
     if entry.module == COMMENT:
-        grammar = name_lookup.grammar_of(State(), app_of(State()), None)
+        grammar = name_lookup.get_thread_grammar(State(), app_of(State()), None)
         named = [re.sub(r"^(?=\w+#)", "acme/", word) for word in words]
         assert not isinstance(parse_line([entry.name, *named], grammar), Mistake)
     elif not isinstance(context.command, click.Group):

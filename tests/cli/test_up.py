@@ -102,7 +102,7 @@ def test_a_pull_request_that_was_merged_while_ecos_was_off_is_not_announced():
 
     known, announced, end = set(), [], harness.now + 30_000
     while harness.now < end and harness.step():
-        why_stale = harness.replica.freshness.why_stale
+        why_stale = harness.replica.freshness.explain_staleness
         read = {repo for repo in harness.state.repositories if not why_stale(repo)}
         known, lines = describe_news(view(harness), known, read)
         announced += lines

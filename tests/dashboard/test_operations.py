@@ -13,7 +13,7 @@ from bot.features.claims.tools import arguments as tools
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.messaging.events.event import all_types
-from bot.orchestrator.why.cause_history import leader_of
+from bot.orchestrator.why.cause_history import find_term_leader
 from bot.record.action import Withdraw
 from bot.record.inbound import SweepDue
 from bot.record.payload import Parked, Received, Refused
@@ -83,7 +83,7 @@ def test_a_delivery_from_webhook_to_github(harness: AgentHarness) -> None:
     told = anna.html(f"/deliveries/{guid}")
     assert "WAZAA#29 uses FLUENCE#20" in told
     assert "term 2 of replica replica; GitHub answered 201" in told
-    assert leader_of(Term(3), harness.history) is None
+    assert find_term_leader(Term(3), harness.history) is None
     assert Visitor(harness, "tom").get(row["url"]).status_code == 403
 
 

@@ -101,7 +101,7 @@ async def test_a_waiting_job_holds_no_budget_and_hands_out_nothing_erased(tmp_pa
             await ask_for_a_draft(life, replica)
             leader = replica.bot.replica.leader
             assert isinstance(leader, Leader)
-            workers = leader._features
+            workers = leader._feature_workers
             assert [one._reserved for one in workers if isinstance(one, DraftRunner)] == [{}]
             await ecos(life.environment, "erase", "WAZAA#29", "--yes")
             assert await replica.bot.messaging.dispatchers["crews"].claim(Taker("w"), 0) is None

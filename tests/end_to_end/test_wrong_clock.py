@@ -62,7 +62,7 @@ async def test_a_clock_that_jumps_a_year_ahead_ends_nothing_and_dates_nothing(
         async with serving(life, {"a": run}) as served:
             await fill(served)
         clock.ahead = YEAR
-        run.bot.shell.roused()
+        run.bot.shell.run_due_timers()
         life.say("anna", "/ecos help")
         await settled(life, run)
 

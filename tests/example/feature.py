@@ -6,11 +6,16 @@ from bot.commands.command import Command
 from bot.commands.row import CommandSpec, Group
 from bot.frozen import dataclass
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.command_answer import (
+    CommandAnswer,
+    CommandHandler,
+    Speaker,
+    resolve_command_item,
+)
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import kind
@@ -54,16 +59,16 @@ class WavesShown(Message):
     item: IssueId
 
 
-def _wave(said: Wave, speaker: Speaker, situation: Situation) -> Answer:
-    greeted = item_meant(said.target, Slot.TARGET, said, speaker, situation)
+def _wave(said: Wave, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    greeted = resolve_command_item(said.target, Slot.TARGET, said, speaker, situation)
     if isinstance(greeted, MistakeNoted):
-        return Answer(greeted)
-    return Answer(WavesShown(greeted), (Waved(greeted, speaker.provenance),))
+        return CommandAnswer(greeted)
+    return CommandAnswer(WavesShown(greeted), (Waved(greeted, speaker.provenance),))
 
 
 def _called(call: Inbound, situation: Situation) -> Decision:
     if not isinstance(call, WaveCalled):
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((Waved(call.item, call.provenance), OperatorAnswered(())))
 
 
@@ -71,12 +76,12 @@ def _count(branch: State, fact: Waved, index: Index, now: Instant) -> None:
     WAVES.put(branch, fact.item, WAVES.of(branch).get(fact.item, 0) + 1, index)
 
 
-def _told(fact: Waved | WaveCalled, log: LogText) -> str:
-    return f"{who(fact.provenance)} waved to {log.item(fact.item)}"
+def _told(fact: Waved | WaveCalled, log: LogFormatter) -> str:
+    return f"{format_provenance(fact.provenance)} waved to {log.format_item(fact.item)}"
 
 
 WAVE = Feature(
-    rows=(
+    commands=(
         CommandSpec(
             value=Wave,
             group=Group.VIEWS,
@@ -89,17 +94,18 @@ WAVE = Feature(
             examples=("/ecos wave", "/ecos wave WAZAA#29"),
         ),
     ),
-    meanings=(CommandHandler(Wave, _wave),),
+    command_handlers=(CommandHandler(Wave, _wave),),
     rules=(_called,),
     folds=(Fold(Waved, _count),),
     tables=(WAVES,),
-    wordings=(
+    message_renderers=(
         MessageRenderer(
             WavesShown,
             lambda said, audience: TEXTS[audience.language].waves_shown(
-                name=audience.name(said.item), count=WAVES.of(audience.state).get(said.item, 0)
+                name=audience.render_item_link(said.item),
+                count=WAVES.of(audience.state).get(said.item, 0),
             ),
         ),
     ),
-    sentences=(LogDescription(Waved, _told), LogDescription(WaveCalled, _told)),
+    log_descriptions=(LogDescription(Waved, _told), LogDescription(WaveCalled, _told)),
 )

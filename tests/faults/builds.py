@@ -14,8 +14,8 @@ from bot.features.claims import rules
 from bot.features.sessions.yjs.editor import Editor
 from bot.github.writes import reply
 from bot.github.writes.own_comments import Found
-from bot.orchestrator.feature import Feature, register
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.feature import Feature, register_feature_rows
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.record.inbound import CommentWritten
 from bot.record.kind import Fact, kind
 from bot.replica import Replica
@@ -44,10 +44,14 @@ def _add_kind() -> None:
         comments: int
 
     def rule(inbound: object, _: object) -> Decision:
-        return Decision((Counted(1),), ()) if isinstance(inbound, CommentWritten) else NOTHING
+        return (
+            Decision((Counted(1),), ()) if isinstance(inbound, CommentWritten) else EMPTY_DECISION
+        )
 
     register_features()
-    register((*FEATURES, Feature(rules=(rule,), folds=(Fold(Counted, lambda *_: None),))))
+    register_feature_rows(
+        (*FEATURES, Feature(rules=(rule,), folds=(Fold(Counted, lambda *_: None),)))
+    )
 
 
 async def _not_awaited(real: Real, *given: object) -> None:

@@ -167,7 +167,7 @@ class Orders:
                 "replica": group.mesh.me.replica,
                 "term": status.term,
                 "elected": group.engine.fence is not None,
-                "acts": bot.shell.leading,
+                "acts": bot.shell.is_leading,
                 "healthy": status.healthy and bool(state.installations),
                 "differs": any(row.same_state is False for row in status.members),
                 "applied": state.applied,

@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from bot.feature_list import FEATURES
-from bot.orchestrator.feature import Feature, register
+from bot.orchestrator.feature import Feature, register_feature_rows
 
 
 @contextmanager
 def added(feature: Feature) -> Iterator[None]:
-    register((*FEATURES, feature))
+    register_feature_rows((*FEATURES, feature))
     try:
         yield
     finally:
-        register(FEATURES)
+        register_feature_rows(FEATURES)

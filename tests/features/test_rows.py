@@ -7,13 +7,13 @@ from bot.commands.catalogue import catalogue
 from bot.commands.command import Command
 from bot.feature_list import FEATURES
 from bot.orchestrator import feature as declaration
-from bot.orchestrator.act.write_table import WRITES
+from bot.orchestrator.act.write_table import WRITE_KINDS
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.rules.command_table import MEANINGS
-from bot.orchestrator.say.replies import WORDINGS
-from bot.orchestrator.why.descriptions import SENTENCES
+from bot.orchestrator.rules.command_table import COMMAND_HANDLERS
+from bot.orchestrator.say.replies import MESSAGE_RENDERERS
+from bot.orchestrator.why.descriptions import LOG_DESCRIPTIONS
 from bot.record.action import Action, Refresh
 from bot.record.detail import WriteDetail
 from bot.record.fact import Fact, OperatorAnswered
@@ -32,7 +32,7 @@ COMMANDS = {one.__name__ for one in Command.__subclasses__()}
 
 def test_each_command_has_one_row_and_one_meaning() -> None:
     rows = Counter(row.value.__name__ for row in catalogue())
-    meanings = Counter(one.command.__name__ for one in MEANINGS.rows)
+    meanings = Counter(one.command.__name__ for one in COMMAND_HANDLERS.rows)
 
     assert rows == meanings == Counter(COMMANDS)
 
@@ -42,25 +42,29 @@ def test_each_fact_folds_once_and_all_that_is_told_has_one_sentence() -> None:
     told = facts + Counter(nouns_of(WriteDetail)) + Counter(nouns_of(FeatureInbound))
 
     assert Counter(row.fact for row in FOLDS.rows) == facts
-    assert Counter(row.fact for row in SENTENCES.rows) == told
+    assert Counter(row.fact for row in LOG_DESCRIPTIONS.rows) == told
 
 
 def test_each_action_and_each_aspect_that_is_kept_true_has_one_row() -> None:
     actions = {(noun, None) for noun in nouns_of(Action) if noun is not Refresh}
-    rows = Counter((row.action, row.aspect) for row in WRITES.rows)
+    rows = Counter((row.action, row.aspect) for row in WRITE_KINDS.rows)
 
     assert rows == Counter(actions | {(Refresh, aspect) for aspect in get_maintained_aspects()})
 
 
 def test_each_message_has_one_wording() -> None:
-    told = Counter(row.message for row in WORDINGS.rows)
+    told = Counter(row.message for row in MESSAGE_RENDERERS.rows)
 
     assert told == Counter(nouns_of(Message))
 
 
 def test_the_rule_of_a_feature_is_asked_after_those_of_the_core() -> None:
     def rule(inbound: Inbound, situation: Situation) -> Decision:
-        return Decision((OperatorAnswered(()),)) if isinstance(inbound, OperatorSpoke) else NOTHING
+        return (
+            Decision((OperatorAnswered(()),))
+            if isinstance(inbound, OperatorSpoke)
+            else EMPTY_DECISION
+        )
 
     with added(Feature(rules=(rule,))):
         decided = Decider().decided("1/0", OperatorSpoke("root", ("help",)), ())

@@ -106,7 +106,7 @@ def papers(data: bytes) -> None:
     text = _text(data)
     for one in references(text):
         assert one.id or one.title
-        assert not one.id or Paper(one.id, "").link
+        assert not one.id or Paper(one.id, "").url
         codec.dump(nearest(one, [Paper("10.5555/1", one.title, one.authors)]))
     codec.dump(unread(text))
 

@@ -8,7 +8,7 @@ from cProfile import Profile
 import pytest
 
 from bot.config.document import Mistake, parse_document
-from bot.orchestrator.runtime.library import words
+from bot.orchestrator.runtime.library import split_normalized_words
 from bot.text.links import read_links
 from bot.text.markdown.reader import read
 from bot.text.outline import outline
@@ -91,7 +91,7 @@ def test_a_long_run_of_accents_is_not_sorted() -> None:
     """Unicode's normalization sorts such a run in quadratic time."""
     name = "É" + "\u0301" * 200_000 + "\u0316" * 200_000
 
-    assert words(name) == [folded(name)] == ["e"]
+    assert split_normalized_words(name) == [folded(name)] == ["e"]
 
 
 @pytest.mark.parametrize("kind", ["section", "end"])

@@ -5,7 +5,7 @@ import pytest
 from bot.github.writes.marker import kept_marker, signed
 from bot.github.writes.task import Postponed, Settled, Tries
 from bot.lab.sandbox import faults
-from bot.orchestrator.act.action_run import perform, settle
+from bot.orchestrator.act.action_run import perform_task, settle_task
 from bot.vocabulary import Duration, Instant
 from tests.github.test_performer import OTHER, TEXT, links, methods, run, write
 from tests.github.virtual import Stage
@@ -19,7 +19,7 @@ def stage() -> Stage:
 def test_it_is_deleted_and_written_anew_and_counts_as_no_twin(stage: Stage) -> None:
     known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
 
-    done = run(stage, perform(links(stage, comment=known, anew=True)))
+    done = run(stage, perform_task(links(stage, comment=known, anew=True)))
 
     assert methods(stage) == ["GET", "DELETE", "POST"]
     assert stage.comments() == [TEXT]
@@ -30,7 +30,7 @@ def test_it_is_deleted_and_written_anew_and_counts_as_no_twin(stage: Stage) -> N
 def test_it_goes_even_if_it_says_the_right_thing_today(stage: Stage) -> None:
     known = write(stage, signed(TEXT, kept_marker("links", TEXT)))
 
-    done = run(stage, perform(links(stage, comment=known, anew=True)))
+    done = run(stage, perform_task(links(stage, comment=known, anew=True)))
 
     assert done.comment != known
     assert stage.comments() == [TEXT]
@@ -38,11 +38,11 @@ def test_it_goes_even_if_it_says_the_right_thing_today(stage: Stage) -> None:
 
 def test_one_whose_end_nobody_saw_is_found_and_kept(stage: Stage) -> None:
     known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
-    first = run(stage, perform(links(stage, comment=known, anew=True)))
+    first = run(stage, perform_task(links(stage, comment=known, anew=True)))
     stage.now = Instant(stage.now + 1_000)
     tries = Tries(1, stage.now, stage.now, uncertain=True)
 
-    again = run(stage, perform(links(stage, comment=known, anew=True, tries=tries)))
+    again = run(stage, perform_task(links(stage, comment=known, anew=True, tries=tries)))
 
     assert methods(stage) == ["GET", "GET"]
     assert again.comment == first.comment
@@ -53,10 +53,10 @@ def test_one_that_may_yet_land_is_waited_for(stage: Stage) -> None:
     known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
     late = faults.Rule(faults.LateWrite(Duration(24_000)), "POST")
     stage.suffer(faults.FaultPlan((late,)))
-    run(stage, perform(links(stage, comment=known, anew=True)))
+    run(stage, perform_task(links(stage, comment=known, anew=True)))
     tries = Tries(1, stage.now, stage.now, uncertain=True)
 
-    again = run(stage, perform(links(stage, comment=known, anew=True, tries=tries)))
+    again = run(stage, perform_task(links(stage, comment=known, anew=True, tries=tries)))
 
     assert isinstance(again, Postponed)
     stage.do(links(stage, comment=known, anew=True, tries=tries))
@@ -66,7 +66,7 @@ def test_one_that_may_yet_land_is_waited_for(stage: Stage) -> None:
 def test_with_nothing_to_say_it_only_goes(stage: Stage) -> None:
     known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
 
-    run(stage, perform(links(stage, comment=known, anew=True, text=None)))
+    run(stage, perform_task(links(stage, comment=known, anew=True, text=None)))
 
     assert stage.comments() == []
 
@@ -74,7 +74,7 @@ def test_with_nothing_to_say_it_only_goes(stage: Stage) -> None:
 def test_the_second_look_leaves_it_to_who_writes_it_anew(stage: Stage) -> None:
     known = write(stage, signed(OTHER, kept_marker("links", OTHER)))
 
-    assert run(stage, settle(links(stage, comment=known, anew=True))) == Settled()
+    assert run(stage, settle_task(links(stage, comment=known, anew=True))) == Settled()
 
     assert "PATCH" not in methods(stage)
     assert stage.comments() == [OTHER]

@@ -7,7 +7,7 @@ from bot.github.writes.marker import kept_marker, signed
 from bot.github.writes.task import Performed, Postponed, Result, Task
 from bot.lab.sandbox import faults
 from bot.lab.sandbox.acts import DeleteComment, PinComment, UnpinComment
-from bot.orchestrator.act.action_run import perform
+from bot.orchestrator.act.action_run import perform_task
 from bot.vocabulary import CommentId, Instant
 from tests.github.test_performer import OTHER, TEXT, links, methods, reply, run, say, write
 from tests.github.virtual import Stage
@@ -37,11 +37,11 @@ def known(stage: Stage, before: Performed, **more: object) -> Task:
 
 
 def test_new_links_are_pinned_and_edits_cost_no_further_call(stage: Stage) -> None:
-    first = run(stage, perform(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=Pin(True))))
     assert methods(stage) == ["GET", "POST", "GET", "PUT"]
     assert (pin_of(first), pinned(stage)) == (PinEnd.PINNED, first.comment)
 
-    other = run(stage, perform(known(stage, first, text=OTHER)))
+    other = run(stage, perform_task(known(stage, first, text=OTHER)))
 
     assert methods(stage) == ["GET", "PATCH"]
     assert (pin_of(other), pinned(stage)) == (None, first.comment)
@@ -51,9 +51,9 @@ def test_new_links_are_pinned_and_edits_cost_no_further_call(stage: Stage) -> No
 def test_links_that_stood_unpinned_are_pinned_when_they_are_looked_at(
     stage: Stage, text: str
 ) -> None:
-    first = run(stage, perform(links(stage)))
+    first = run(stage, perform_task(links(stage)))
 
-    assert pin_of(run(stage, perform(known(stage, first, text=text)))) is PinEnd.PINNED
+    assert pin_of(run(stage, perform_task(known(stage, first, text=text)))) is PinEnd.PINNED
     assert pinned(stage) == first.comment
 
 
@@ -61,29 +61,31 @@ def test_what_a_person_pinned_stays_first(stage: Stage) -> None:
     theirs = say(stage, "Read this first")
     stage.world.act(PinComment("anna", theirs), stage.now)
 
-    first = run(stage, perform(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=Pin(True))))
 
     assert methods(stage) == ["GET", "POST", "GET"]
     assert (pin_of(first), pinned(stage)) == (PinEnd.LEFT, theirs)
 
 
 def test_links_that_a_person_has_pinned_are_pinned(stage: Stage) -> None:
-    first = run(stage, perform(links(stage)))
+    first = run(stage, perform_task(links(stage)))
     stage.world.act(PinComment("anna", first.comment), stage.now)
 
-    assert pin_of(run(stage, perform(known(stage, first)))) is PinEnd.PINNED
+    assert pin_of(run(stage, perform_task(known(stage, first)))) is PinEnd.PINNED
     assert methods(stage) == ["GET"]
 
 
 @pytest.mark.parametrize("anew", [False, True])
 def test_a_pin_that_a_person_took_off_stays_off(stage: Stage, anew: bool) -> None:
-    first = run(stage, perform(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=Pin(True))))
     stage.world.act(UnpinComment("anna", first.comment), stage.now)
 
-    second = run(stage, perform(known(stage, first, text=OTHER, anew=anew)))
+    second = run(stage, perform_task(known(stage, first, text=OTHER, anew=anew)))
     third = run(
         stage,
-        perform(known(stage, second, plan=Pin(True, pin_of(second) or pin_of(first)), anew=anew)),
+        perform_task(
+            known(stage, second, plan=Pin(True, pin_of(second) or pin_of(first)), anew=anew)
+        ),
     )
 
     assert stage.comments() == [TEXT]
@@ -93,11 +95,11 @@ def test_a_pin_that_a_person_took_off_stays_off(stage: Stage, anew: bool) -> Non
 
 @pytest.mark.parametrize("gone", ["deleted by a person", "written anew"])
 def test_a_pin_goes_to_the_comment_that_takes_the_place(stage: Stage, gone: str) -> None:
-    first = run(stage, perform(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=Pin(True))))
     if gone == "deleted by a person":
         stage.world.act(DeleteComment("anna", first.comment), stage.now)
 
-    second = run(stage, perform(known(stage, first, anew=gone == "written anew")))
+    second = run(stage, perform_task(known(stage, first, anew=gone == "written anew")))
 
     assert second.comment != first.comment
     assert (pin_of(second), pinned(stage)) == (PinEnd.PINNED, second.comment)
@@ -106,12 +108,12 @@ def test_a_pin_goes_to_the_comment_that_takes_the_place(stage: Stage, gone: str)
 def test_a_github_that_pins_nothing_costs_the_pin_once_and_nothing_else(stage: Stage) -> None:
     stage.suffer(faults.FaultPlan(natives_missing=True))
 
-    first = run(stage, perform(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=Pin(True))))
     assert (pin_of(first), first.refusal) == (
         PinEnd.REFUSED,
         "the comment is not pinned: 404 Not Found",
     )
-    second = run(stage, perform(known(stage, first, text=OTHER)))
+    second = run(stage, perform_task(known(stage, first, text=OTHER)))
 
     assert methods(stage) == ["GET", "PATCH"]
     assert second.refusal is None
@@ -123,7 +125,7 @@ def test_a_refusal_is_no_failure(stage: Stage, status: int) -> None:
     rule = faults.Rule(faults.Status(status, retry_after_s=None), "PUT")
     stage.suffer(faults.FaultPlan((rule,)))
 
-    result = run(stage, perform(links(stage, plan=Pin(True))))
+    result = run(stage, perform_task(links(stage, plan=Pin(True))))
 
     assert stage.comments() == [TEXT]
     if status == 403:
@@ -137,7 +139,7 @@ def test_a_pin_that_must_wait_finds_its_comment_again(stage: Stage) -> None:
         faults.FaultPlan((faults.Rule(faults.Status(429, retry_after_s=5), "PUT"),)),
     )
 
-    first = run(stage, perform(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=Pin(True))))
 
     assert isinstance(first, Postponed)
     assert first.uncertain, "the comment is there, and lists may not show it yet"
@@ -154,13 +156,13 @@ def test_a_twin_that_goes_takes_no_pin_along(stage: Stage) -> None:
     stage.world.act(PinComment("anna", later), stage.now)
     stage.now = Instant(stage.now + 20_000)
 
-    run(stage, perform(links(stage, plan=Pin(True))))
+    run(stage, perform_task(links(stage, plan=Pin(True))))
 
     assert stage.comment_ids() == [oldest]
     assert pinned(stage) == oldest
 
 
 def test_replies_are_not_pinned(stage: Stage) -> None:
-    run(stage, perform(reply(stage, plan=Pin(True))))
+    run(stage, perform_task(reply(stage, plan=Pin(True))))
 
     assert pinned(stage) is None

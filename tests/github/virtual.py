@@ -23,7 +23,7 @@ from bot.lab.sandbox.stories.seed import Identity, seed
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Answered, Observer, Request
 from bot.lab.sandbox.world import World
-from bot.orchestrator.act.action_run import earliest, perform, settle
+from bot.orchestrator.act.action_run import compute_earliest_repeat_time, perform_task, settle_task
 from bot.record.action import Action, ActionId
 from bot.vocabulary import CommentId, Index, Instant, IssueId, RepoName
 from tests.lab.sandbox.client import public_key
@@ -143,8 +143,8 @@ class Stage:
         result: object = None
         while not isinstance(result, Performed | GivenUp):
             now = replace(task, tries=life.tries)
-            self.now = Instant(max(self.now, earliest(now)))
-            result = self._survive(perform(now), life)
+            self.now = Instant(max(self.now, compute_earliest_repeat_time(now)))
+            result = self._survive(perform_task(now), life)
         settled = self._settle(task, result, life) if isinstance(result, Performed) else None
         self.now = Instant(self.now + 60_000)
         self.world.advance(self.now)
@@ -206,7 +206,7 @@ class Stage:
         while not isinstance(result, Settled):
             known = task.comment if done.comment is None else done.comment
             result = self._survive(
-                settle(replace(task, tries=life.tries, comment=known)), life, settling=True
+                settle_task(replace(task, tries=life.tries, comment=known)), life, settling=True
             )
             assert not isinstance(result, GivenUp), result
         return result

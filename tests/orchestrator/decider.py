@@ -2,9 +2,9 @@
 
 from dataclasses import dataclass, field, replace
 
-from bot.orchestrator.inputs.incoming_text import lane_of
-from bot.orchestrator.inputs.situation import freeze, look_at
-from bot.orchestrator.inputs.text_parsing import read
+from bot.orchestrator.inputs.incoming_text import get_ordering_item
+from bot.orchestrator.inputs.situation import build_situation_if_current, build_text_request
+from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.record.inbound import (
     Actor,
@@ -87,11 +87,11 @@ class Decider(Writer):
 
     def decided(self, cause: str, inbound: Inbound, rights: tuple[PermissionSeen, ...]) -> Decided:
         observed = Observed(self.state.recorded_at, APP, rights)
-        own = lane_of(inbound)
+        own = get_ordering_item(inbound)
         wanted = (*ALWAYS_READ_KEYS, *map(keys.make_item_key, {*ITEMS, *([own] if own else [])}))
         known = build_slice(self.state, wanted)
-        looked = read(look_at(inbound, known, APP), self.words)
-        situation = freeze(cause, inbound, observed, known, looked)
+        looked = fetch_and_parse_texts(build_text_request(inbound, known, APP), self.words)
+        situation = build_situation_if_current(cause, inbound, observed, known, looked)
         assert situation is not None
         decision = decide(inbound, situation)
         return Decided(

@@ -24,7 +24,7 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.say import replies
 from bot.orchestrator.shell import Shell
-from bot.orchestrator.sync.reconcile_worker import Inbox
+from bot.orchestrator.sync.reconcile_worker import WebhookInbox
 from bot.record import codec
 from bot.record.action import BLOCKED_LABEL, Action, React, Reaction, Refresh, Reply
 from bot.record.entry import CommittedEntry, Entry, Proposal
@@ -82,7 +82,9 @@ class Replica:
             ports = Ports(lambda: self._now, Memory(), self, self, warn=lambda _: None)
             context = Context(ports, Pacer(), "https://github.com", Limits())
             around = GatherDependencies(lambda: context.state, lambda: b"salt", "github.com")
-            inbox = Inbox(1, lambda *_: True, lambda _: False, lambda *_: asyncio.sleep(0, 202))
+            inbox = WebhookInbox(
+                1, lambda *_: True, lambda _: False, lambda *_: asyncio.sleep(0, 202)
+            )
             shell = Shell(context, Leader(context, around, inbox))
             context.state = log.state
             context.inbounds = {
@@ -247,14 +249,14 @@ def test_a_text_is_made_for_what_is_taken_up_and_for_nothing_else(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     made = 0
-    whole = replies.reply
+    whole = replies.render_reply
 
     def counted(*said: Any) -> str:
         nonlocal made
         made += 1
         return whole(*said)
 
-    monkeypatch.setattr(replies, "reply", counted)
+    monkeypatch.setattr(replies, "render_reply", counted)
     log = owing(*map(ACTIONS["reply"], items(MANY)))
     begun = len(attempted(log, at_work(log, well)))
 

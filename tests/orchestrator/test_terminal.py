@@ -2,10 +2,10 @@
 
 import pytest
 
-from bot.orchestrator.inputs.quoted_input import with_typed
+from bot.orchestrator.inputs.quoted_input import add_terminal_line
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.replies import reply
-from bot.orchestrator.shell import answered as told
+from bot.orchestrator.say.replies import render_reply
+from bot.orchestrator.shell import find_operator_answer as told
 from bot.record import codec
 from bot.record.payload import Decided
 from tests.orchestrator.decider import Decider
@@ -19,7 +19,9 @@ def answered(*words: str) -> str:
     assert isinstance(decided, Decided)
     messages = told(decided)
     assert messages is not None
-    return reply(messages, Audience(decider.state, with_typed(words, decider.words), ""))
+    return render_reply(
+        messages, Audience(decider.state, add_terminal_line(words, decider.words), "")
+    )
 
 
 @pytest.mark.parametrize(

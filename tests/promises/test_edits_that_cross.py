@@ -124,7 +124,7 @@ def test_an_edit_on_top_of_ours_stays_and_one_sentence_tells_of_the_other() -> N
 @pytest.mark.long
 @pytest.mark.parametrize("plan", ["none", "late write"])
 def test_without_the_repair_an_edit_is_lost(plan: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(edit_conflict, "lost", lambda *_: ())
+    monkeypatch.setattr(edit_conflict, "find_lost_edits", lambda *_: ())
     lost = [
         moment
         for moment in range(steps(PLANS[plan], replaced=False))
@@ -137,7 +137,7 @@ def test_without_the_repair_an_edit_is_lost(plan: str, monkeypatch: pytest.Monke
 def test_without_what_was_put_back_in_mind_ecos_would_quarrel_with_itself(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(edit_conflict, "_meant", lambda *_: [])
+    monkeypatch.setattr(edit_conflict, "_list_deliberate_restores", lambda *_: [])
     with pytest.raises(AssertionError, match="a quarrel"):
         quarrel()
 

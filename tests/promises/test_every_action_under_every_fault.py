@@ -54,7 +54,7 @@ from bot.lab.sandbox.faults import (
 )
 from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.wire import Observer
-from bot.orchestrator.act.write_table import writes
+from bot.orchestrator.act.write_table import index_write_kinds
 from bot.record.action import (
     BLOCKED_LABEL,
     Action,
@@ -612,7 +612,10 @@ def observer() -> Observer | None:
 
 def test_every_kind_of_action_has_a_case() -> None:
     """A merge is judged from the whole state, so ``tests/features/merging`` gives it its faults and kills."""
-    assert writes().keys() == {(MergePull, None), *(case.kind for case in CASES.values())}
+    assert index_write_kinds().keys() == {
+        (MergePull, None),
+        *(case.kind for case in CASES.values()),
+    }
 
 
 @pytest.mark.each_choice(1)

@@ -16,7 +16,7 @@ from bot.github.own import journal
 from bot.github.own.seal import seal_in
 from bot.lab.sandbox.wire import Observer
 from bot.log.reader import LedgerReader
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.runtime.recovery import recover_state
 from bot.state import snapshot
 from tests.cli.living import STORY, lived_in, sandbox, settled
 from tests.data_folders import OWN_DATA
@@ -92,7 +92,7 @@ def parse_state(saved: bytes) -> Any:
 def test_log_folds_to_all_that_the_release_had_in_its_snapshot(data: Path) -> None:
     ((saved,),) = query_file(data / "ledger.sqlite", "SELECT blob FROM snapshots")
     with LedgerReader(data / "ledger.sqlite") as history:
-        folded = snapshot.serialize_state(recover(history))
+        folded = snapshot.serialize_state(recover_state(history))
 
     assert list(find_losses(parse_state(saved), parse_state(folded))) == []
 

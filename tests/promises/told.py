@@ -11,7 +11,7 @@ from typing import Any
 
 from bot.feature_list import register_features
 from bot.log.reader import LedgerReader
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.runtime.recovery import recover_state
 from bot.record.link import Provenance
 from bot.state.model import State
 from bot.state.views import LinkRow, build_item_status, get_issue_ref
@@ -20,7 +20,7 @@ from bot.state.views import LinkRow, build_item_status, get_issue_ref
 def told(ledger: Path) -> str:
     """A line for each link that stands, and each section with its text."""
     with LedgerReader(ledger) as history:
-        state = recover(history)
+        state = recover_state(history)
         lines = sorted(_links(state))
         for item, section in sorted(_sections(state).items()):
             lines += [

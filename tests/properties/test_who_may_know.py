@@ -15,7 +15,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.model.store import Store
-from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.inputs import command_answer, name_lookup, visibility
 from bot.orchestrator.say import audience
 from bot.record.payload import Decided
@@ -168,7 +168,7 @@ def decided(harness: ReplicaHarness) -> list[str]:
     """All that was decided to be done in the open repository, kind and target, in order."""
     here = harness.id("WAZAA#29").repo
     return [
-        row_of(action).target(action)
+        get_write_kind(action).target(action)
         for one in harness.payloads()
         if isinstance(one, Decided)
         for action in one.actions

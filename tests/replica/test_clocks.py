@@ -6,7 +6,7 @@ from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DAY as DAY_BUDGET
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status, TimeoutAfter
-from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
+from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.record.draft import DraftEngine, ModelUsage
 from bot.record.payload import Done
 from bot.vocabulary import DAY, HOUR
@@ -51,12 +51,12 @@ def answers(
 @RESTARTED
 def test_a_busy_thread_is_answered_in_every_hour(restarted: bool) -> None:
     harness = wrong()
-    assert all(answers(harness) for _ in range(REPLY_BUDGET))
+    assert all(answers(harness) for _ in range(MAX_REPLIES_PER_HOUR))
     set_right(harness, restarted=restarted)
 
-    assert all(answers(harness) for _ in range(REPLY_BUDGET - 1))
+    assert all(answers(harness) for _ in range(MAX_REPLIES_PER_HOUR - 1))
     harness.wait(HOUR)
-    assert all(answers(harness) for _ in range(REPLY_BUDGET - 1))
+    assert all(answers(harness) for _ in range(MAX_REPLIES_PER_HOUR - 1))
 
 
 @RESTARTED

@@ -8,7 +8,7 @@ from bot.cli.admin.erase import texts_at
 from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
 from bot.lab.sandbox import acts
-from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.record.draft import DraftEngine
 from bot.record.inbound import CommentDeleted
 from bot.record.payload import Erased
@@ -71,9 +71,11 @@ def test_the_log_holds_and_tells_the_same_state_after_an_erasure() -> None:
     assert not any(
         words.encode() in serialize_state(harness.state) for words in harness.words.values()
     )
-    outcomes = {one.outcome for one in replay(harness.history.read(), harness.history.text)}
-    assert Outcome.TEXT_ERASED in outcomes
-    assert Outcome.DIFFERS not in outcomes
+    outcomes = {
+        one.outcome for one in replay_decisions(harness.history.read(), harness.history.text)
+    }
+    assert ReplayOutcome.TEXT_ERASED in outcomes
+    assert ReplayOutcome.DIFFERS not in outcomes
 
 
 def test_why_a_text_was_erased_stands_with_the_cause_of_its_deletion() -> None:
@@ -199,7 +201,7 @@ def test_what_comes_after_a_repository_went_and_came_back_is_spared() -> None:
 
 
 def test_many_texts_go_piece_by_piece(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.orchestrator.sync.erase_worker.PIECE", 2)
+    monkeypatch.setattr("bot.orchestrator.sync.erase_worker.MAX_TEXTS_PER_ENTRY", 2)
     harness = ReplicaHarness()
     where = harness.open("anna", "WAZAA", "A rumour")
     for nth in range(4):

@@ -10,12 +10,12 @@ from bot.lab.sandbox import acts
 from bot.log.outcome import Stopped
 from bot.orchestrator.act import action_worker
 from bot.orchestrator.act.action_queue import ActionQueue
-from bot.orchestrator.act.action_run import perform
+from bot.orchestrator.act.action_run import perform_task
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.replies import reply
+from bot.orchestrator.say.replies import render_reply
 from bot.record.action import ActionId, Refresh, Reply
 from bot.record.message import HelpShown, Message
 from bot.record.payload import Decided, Done, Failed, Parked
@@ -96,11 +96,11 @@ def test_a_text_that_cannot_be_made_is_given_up_and_nobody_waits_for_it(
     def told(messages: tuple[Message, ...], audience: Audience) -> str:
         if any(isinstance(one, HelpShown) for one in messages):
             raise KeyError(29)
-        return reply(messages, audience)
+        return render_reply(messages, audience)
 
     harness = ReplicaHarness()
     harness.flow()
-    monkeypatch.setattr(replies, "reply", told)
+    monkeypatch.setattr(replies, "render_reply", told)
     harness.say("tom", "WAZAA#29", "/ecos help")
     harness.say("tom", "WAZAA#31", "/ecos status")
     harness.flow()
@@ -115,14 +115,14 @@ def test_a_write_that_breaks_us_half_way_is_given_up_and_nobody_waits_for_it(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     async def performed(task: Task) -> Result:
-        ended = await perform(task)
+        ended = await perform_task(task)
         if isinstance(task.action, Reply) and task.action.item.number == 29:
             raise KeyError(29)
         return ended
 
     harness = ReplicaHarness()
     harness.flow()
-    monkeypatch.setattr(action_worker, "perform", performed)
+    monkeypatch.setattr(action_worker, "perform_task", performed)
     harness.say("tom", "WAZAA#29", "/ecos help")
     harness.say("tom", "WAZAA#31", "/ecos status")
     harness.flow()
@@ -219,7 +219,7 @@ def test_a_replica_that_stops_during_a_write_leaves_it_to_the_next(
     harness.flow()
     harness.say("tom", "WAZAA#29", "/ecos help")
     with monkeypatch.context() as patch:
-        patch.setattr(action_worker, "perform", stopping)
+        patch.setattr(action_worker, "perform_task", stopping)
         with pytest.raises(Stopped):
             harness.flow()
     harness.die()

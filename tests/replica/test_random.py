@@ -10,7 +10,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rates, WebhookRates, chance, within
 from bot.lab.sandbox.model.records import Comment
 from bot.lab.sandbox.model.refusal import Refusal
-from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.record import codec
 from bot.record.action import Reply, Withdraw, make_action_id
 from bot.record.payload import Decided, Done, Received
@@ -111,8 +111,8 @@ def test_nothing_is_lost_doubled_or_decided_otherwise(seed: int) -> None:
     assert not harness.state.outbox
     assert shown(harness) == promised(harness)
     assert doubled(harness) == []
-    outcomes = {one.outcome for one in replay(harness.history.read(), harness.words.get)}
-    assert outcomes <= {Outcome.SAME, *([Outcome.VOID] if harness.crashes else [])}
+    outcomes = {one.outcome for one in replay_decisions(harness.history.read(), harness.words.get)}
+    assert outcomes <= {ReplayOutcome.SAME, *([ReplayOutcome.VOID] if harness.crashes else [])}
     assert not harness.state.erasing
     assert without_sections(harness.text("WAZAA#29")) == (PLAN if seed >= DRAFTING else OPENED)
     assert compute_state_hash(refolded(harness)) == compute_state_hash(harness.state)
@@ -129,8 +129,8 @@ def promised(harness: ReplicaHarness) -> list[str]:
     """The replies of all decisions that hold, but those that were taken back."""
     held = {
         one.index
-        for one in replay(harness.history.read(), harness.history.text)
-        if one.outcome is not Outcome.VOID
+        for one in replay_decisions(harness.history.read(), harness.history.text)
+        if one.outcome is not ReplayOutcome.VOID
     }
     entries = (codec.decode(one.entry) for one in harness.history.read() if one.entry.index in held)
     decisions = [one for one in entries if isinstance(one, Decided)]

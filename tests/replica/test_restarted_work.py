@@ -79,11 +79,11 @@ def test_what_is_trusted_of_gathering_is_what_would_be_found_anew(
     def compared(*given: Any) -> Any:
         nonlocal trusted
         trusted += 1
-        found = situation.situation_of(*given)
-        assert found == situation.freeze(*given)
+        found = situation.build_situation(*given)
+        assert found == situation.build_situation_if_current(*given)
         return found
 
-    monkeypatch.setattr(decision_worker, "situation_of", compared)
+    monkeypatch.setattr(decision_worker, "build_situation", compared)
     harness = ReplicaHarness()
     harness.flow()
     for nth, where in enumerate(("WAZAA#29", "WAZAA#30", "ECOYSTEM#236") * 4):

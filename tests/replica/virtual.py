@@ -34,8 +34,8 @@ from bot.log.memory import Memory
 from bot.log.port import TERM_STARTED, Fence, Receipt
 from bot.log.tail import Tail
 from bot.messaging.database import Database
-from bot.orchestrator.inputs.name_lookup import owners
-from bot.orchestrator.runtime.library import Library
+from bot.orchestrator.inputs.name_lookup import list_ecosystem_owners
+from bot.orchestrator.runtime.library import PaperLibrary
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports, SessionReader
 from bot.record import codec
@@ -84,7 +84,7 @@ class Course:
     limits: Limits = field(default_factory=Limits)
     allowance: Allowance = Allowance()
     session: SessionReader | None = None
-    library: Library = Library()
+    library: PaperLibrary = PaperLibrary()
     token: str | None = None
     copied_upto: Index = Index(0)
 
@@ -266,7 +266,7 @@ class Life:
         attribution = Attribution(Authorship(journal, lambda: self.replica.state))
         if journal and harness.course.token:
             sealing = Sealing(self, attribution, journal, self._clock)
-            github = AsUser(sealing, owners, lambda: self.replica.state)
+            github = AsUser(sealing, list_ecosystem_owners, lambda: self.replica.state)
         return Attributed(github, attribution), attribution
 
     @property
@@ -346,7 +346,7 @@ class Life:
         self.replica.shell.lead(fence, self._tail.head)
 
     async def _hear(self, cause: str) -> None:
-        self._river.told[cause] = await self.replica.shell.answer(cause)
+        self._river.told[cause] = await self.replica.shell.wait_for_answer(cause)
 
     async def _receive(self, webhook: Webhook) -> None:
         status = await delivered(self._endpoint, webhook)

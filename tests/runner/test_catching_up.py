@@ -7,7 +7,7 @@ import pytest
 from bot.cli.main import main
 from bot.lab.runs.lab import USER
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.freshness import UNREAD, Freshness
+from bot.orchestrator.runtime.freshness import NOT_READ_REASON, Freshness
 from bot.record.clients import AttemptEnding
 from bot.runner import claim, judge
 from bot.runner.git.workspace import Workspace
@@ -21,14 +21,16 @@ class Night:
 
     def __init__(self, machine, monkeypatch):
         self.lab, self.reason, self.stale_beats = machine.lab, None, 0
-        why_stale, beat = Freshness.why_stale, claim.Claim._beat
+        why_stale, beat = Freshness.explain_staleness, claim.Claim._beat
 
         async def count_beat(held, **options):
             stale = await beat(held, **options)
             self.stale_beats += bool(stale)
             return stale
 
-        monkeypatch.setattr(Freshness, "why_stale", lambda *args: self.reason or why_stale(*args))
+        monkeypatch.setattr(
+            Freshness, "explain_staleness", lambda *args: self.reason or why_stale(*args)
+        )
         monkeypatch.setattr(claim.Claim, "_beat", count_beat)
         monkeypatch.setattr(claim, "BEAT_SECONDS", 3_600)
         monkeypatch.setattr(claim, "STALE_SECONDS", 0.01)
@@ -39,7 +41,7 @@ class Night:
 
         async def run_and_sleep(*arguments):
             result = await original(*arguments)
-            self.reason = UNREAD
+            self.reason = NOT_READ_REASON
             return result
 
         self._monkeypatch.setattr(owner, method, run_and_sleep)
@@ -67,7 +69,7 @@ def night(machine, monkeypatch):
 async def test_no_agent_starts_until_the_bot_has_caught_up(machine, night, tmp_path):
     started = tmp_path / "started"
     attempt = await machine.claim_issue(f"touch '{started}'")
-    night.reason = UNREAD
+    night.reason = NOT_READ_REASON
     running = await night.start(attempt)
     assert not started.exists()
 
@@ -101,7 +103,7 @@ async def test_an_issue_closed_during_a_long_push_gets_no_pull_request(machine, 
 @pytest.mark.long
 async def test_a_single_run_fails_if_the_repository_keeps_failing(machine, night, monkeypatch):
     night.reason = "GitHub answers 502"
-    monkeypatch.setattr(Freshness, "_keeps_failing", lambda *_: True)
+    monkeypatch.setattr(Freshness, "_is_failing_persistently", lambda *_: True)
 
     async with machine.lab.runner("--once") as runner:
         await machine.lab.until(lambda: runner.ended)
@@ -111,6 +113,6 @@ async def test_a_single_run_fails_if_the_repository_keeps_failing(machine, night
 
 
 async def test_status_says_that_it_may_be_out_of_date(machine, night, capfd):
-    night.reason = UNREAD
+    night.reason = NOT_READ_REASON
     await asyncio.to_thread(main, ("status",), machine.lab.environment())
     assert "This may be out of date: " in capfd.readouterr().err

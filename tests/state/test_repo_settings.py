@@ -5,7 +5,7 @@ import pytest
 from bot.config.document import parse_document
 from bot.config.policy import policy_hash, policy_in
 from bot.config.repository_file import read_file
-from bot.orchestrator.inputs.name_lookup import names_in
+from bot.orchestrator.inputs.name_lookup import build_name_resolver
 from bot.record.fact import InstallationObserved, RepositoryObserved, RepositoryRemoved
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import FilesRead, PolicyAdopted
@@ -71,7 +71,7 @@ def keep(log: Writer, home: RepositorySnapshot, kind: FileKind, text: str) -> No
 
 
 def meant(log: Writer, alias: str, where: RepositorySnapshot) -> str | None:
-    found = names_in(where, log.state).meant(alias)
+    found = build_name_resolver(where, log.state).resolve_name(alias)
     return None if found is None else found.name
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.orchestrator.inputs.text_parsing import reading_of
+from bot.orchestrator.inputs.text_parsing import parse_content
 from tests.text.spelt import GRAMMAR, said
 
 ADDRESS = "https://github.com/o/gear/issues/1"
@@ -91,7 +91,9 @@ def test_parent_mark_in_a_list_of_items_counts_only_for_its_item() -> None:
     ],
 )
 def test_words_that_only_cite_an_item_state_nothing(text: str) -> None:
-    assert {claim.relation for claim in reading_of(text, GRAMMAR, plan=False).claims} == {"relates"}
+    assert {claim.relation for claim in parse_content(text, GRAMMAR, plan=False).claims} == {
+        "relates"
+    }
 
 
 @pytest.mark.parametrize("label", ["## Blocked by", "### Bloqué par", "**Depends on**"])
@@ -114,7 +116,7 @@ def test_words_that_only_cite_an_item_state_nothing(text: str) -> None:
     ],
 )
 def test_list_under_blocked_by_counts_after_any_sentence(label: str, sentence: str) -> None:
-    reading = reading_of(f"{label}\n\n{sentence}\n\n- #1\n- [ ] #2 Rates", GRAMMAR, plan=True)
+    reading = parse_content(f"{label}\n\n{sentence}\n\n- #1\n- [ ] #2 Rates", GRAMMAR, plan=True)
 
     assert [claim.mention.number for claim in reading.claims if claim.waits] == [1, 2]
     assert reading.outline is None or all(

@@ -2,13 +2,13 @@
 
 import pytest
 
-from bot.orchestrator.inputs.name_lookup import grammar_of
+from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.record.observed import AppSeen
 from bot.state.model import State
 from bot.text.pull_names import read_branch_number, read_title
 from bot.vocabulary import UserId
 
-GRAMMAR = grammar_of(State(), AppSeen("ecos", UserId(1), "github.com"), None)
+GRAMMAR = get_thread_grammar(State(), AppSeen("ecos", UserId(1), "github.com"), None)
 
 
 def claimed_by(title: str) -> list[int]:

@@ -31,7 +31,7 @@ class PlanHarness(Gate):
         self.settle()
         audience = Audience(self.state, self.history.text, "", now=self.now)
         standing = audience.work.explain_status(self.id(issue))
-        data = serialize_status(standing, audience.short, words=audience.words)
+        data = serialize_status(standing, audience.render_short_name, words=audience.words)
         return "; ".join((data["status"], *data["reasons"]))
 
     def read_rollup(self):

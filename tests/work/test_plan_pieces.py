@@ -6,7 +6,7 @@ from bot.dashboard.forecast import forecast
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.replies import reply
+from bot.orchestrator.say.replies import render_reply
 from bot.record.message import StatusShown
 from tests.replica.harness import place
 from tests.work.plans import PLAN, REDEEM, SELL, STORE, PlanHarness
@@ -196,7 +196,7 @@ def test_status_of_a_plan_lists_the_entries_that_name_nothing():
     assert "Coupons" not in harness.said(PLAN)[-1]  # The thread is public.
 
     terminal = Audience(harness.state, harness.history.text, "", now=harness.now)
-    assert "- line 2: `#244 Coupons`" in reply((StatusShown(harness.id(PLAN)),), terminal)
+    assert "- line 2: `#244 Coupons`" in render_reply((StatusShown(harness.id(PLAN)),), terminal)
 
 
 def test_status_does_not_say_that_an_unmerged_pull_request_closed_the_issue():

@@ -24,7 +24,9 @@ def harness_with(**settings: object) -> AgentHarness:
 def standing(harness: AgentHarness, where: str) -> str:
     harness.settle()
     audience = Audience(harness.state, harness.history.text, "", now=harness.now)
-    data = serialize_status(audience.work.explain_status(harness.id(where)), audience.short)
+    data = serialize_status(
+        audience.work.explain_status(harness.id(where)), audience.render_short_name
+    )
     return "; ".join((str(data["status"]), *data["reasons"]))  # type: ignore[misc]
 
 

@@ -200,7 +200,7 @@ def test_an_upgrade_labels_only_the_issue_with_an_unresolved_blocker(
 ) -> None:
     with monkeypatch.context() as earlier:
         earlier.setattr(decision_worker, "RULES_VERSION", 8)
-        earlier.setattr(link, "note_blockers", lambda *_: ())
+        earlier.setattr(link, "list_stated_blockers", lambda *_: ())
         harness = ReplicaHarness()
         harness.act(acts.CloseIssue("anna", place("FLUENCE#20").repo, 20))
         harness.say("anna", CHORE, "Depends on FLUENSE#20")

@@ -4,7 +4,7 @@ import pytest
 
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
-from bot.orchestrator.sync.earlier_entries import SINCE
+from bot.orchestrator.sync.earlier_entries import ENTRIES_RULES_VERSION
 from bot.text import outline
 from bot.text.headings import Topic
 from bot.text.plan import topics
@@ -18,8 +18,8 @@ def test_only_what_differs_is_written_and_nothing_is_copied_to_github(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     with monkeypatch.context() as earlier:
-        earlier.setattr(decision_worker, "RULES_VERSION", SINCE - 1)
-        earlier.setattr(link, "note_entries", lambda *_: ())
+        earlier.setattr(decision_worker, "RULES_VERSION", ENTRIES_RULES_VERSION - 1)
+        earlier.setattr(link, "record_plan_entries", lambda *_: ())
         harness = ReplicaHarness()
         harness.rewrite("anna", "WAZAA#29", PLAN)
         harness.say("anna", "DevTools#162", "Depends on WAZAA#31")
@@ -39,7 +39,7 @@ def test_only_what_differs_is_written_and_nothing_is_copied_to_github(
 
 def test_dependency_that_an_earlier_version_copied_to_github_stays(monkeypatch):
     with monkeypatch.context() as earlier:
-        earlier.setattr(decision_worker, "RULES_VERSION", SINCE - 1)
+        earlier.setattr(decision_worker, "RULES_VERSION", ENTRIES_RULES_VERSION - 1)
         earlier.setattr(outline, "read_order", lambda *_: [])
         harness = ReplicaHarness()
         text = "- [ ] #31\n- [ ] FLUENCE#20\n\n## Dependencies\n- #31 → FLUENCE#20"
@@ -59,7 +59,7 @@ def test_dependency_that_an_earlier_version_copied_to_github_stays(monkeypatch):
 
 def test_dependency_of_a_former_part_on_its_plan_is_not_copied_to_github(monkeypatch):
     with monkeypatch.context() as earlier:
-        earlier.setattr(decision_worker, "RULES_VERSION", SINCE - 1)
+        earlier.setattr(decision_worker, "RULES_VERSION", ENTRIES_RULES_VERSION - 1)
         earlier.setattr(topics, "topic_of", lambda _: Topic.WORK)
         harness = ReplicaHarness()
         harness.rewrite("anna", "WAZAA#29", "## Scope\n- #31")

@@ -50,10 +50,13 @@ def test_an_outsider_adds_few() -> None:
     gate = Gate()
     text = "Depends-On: " + ", ".join(f"far/lib#{number}" for number in range(2, 31))
     pull = gate.pull(text, by="stranger", fork=True)
-    assert len([*upstream.followed(gate.state)]) == upstream.OUTSIDERS_PER_TEXT
+    assert len([*upstream.list_followed_items(gate.state)]) == upstream.MAX_ITEMS_PER_OUTSIDER_TEXT
     assert "over the limit of upstream items" in gate.summary(pull)
     gate.pull(text)
-    assert len([*upstream.followed(gate.state)]) == upstream.OUTSIDERS_PER_TEXT + upstream.PER_TEXT
+    assert (
+        len([*upstream.list_followed_items(gate.state)])
+        == upstream.MAX_ITEMS_PER_OUTSIDER_TEXT + upstream.MAX_NEW_ITEMS_PER_TEXT
+    )
 
 
 def test_a_repository_that_turns_private_is_not_shown_and_opens_no_gate() -> None:

@@ -16,9 +16,9 @@ from bot.errors import Outage, UserMistake
 from bot.features.sessions import operations
 from bot.log.history import Reading
 from bot.log.reader import LedgerReader
-from bot.orchestrator.runtime.recovery import recover
-from bot.orchestrator.why.cause_history import find_cause, life_of
-from bot.orchestrator.why.sentences import Sentences
+from bot.orchestrator.runtime.recovery import recover_state
+from bot.orchestrator.why.cause_history import find_cause, read_cause_events
+from bot.orchestrator.why.sentences import LogDescriber
 from bot.record.comment import ANCHOR_PREFIXES, CommentKind, describe_comment, make_comment_id
 from bot.record.payload import Received
 from bot.record.text import Place
@@ -130,9 +130,9 @@ def _preview(meant: Selection, history: Reading) -> Iterator[str]:
 
 def _meant(subject: str, history: LedgerReader) -> Selection:
     """Raises UserMistake if ecos does not know ``subject``."""
-    found = Opened(history, recover(history))
+    found = Opened(history, recover_state(history))
     audience = found.audience()
-    say = Sentences(audience)
+    say = LogDescriber(audience)
 
     def at(name: str, place: Place) -> Selection:
         sessions = sorted(
@@ -149,11 +149,11 @@ def _meant(subject: str, history: LedgerReader) -> Selection:
         if number.isdecimal():
             item = found.meant(words)
             comment = make_comment_id(kind, int(number))
-            name = f"{describe_comment(comment)} of {say.item(item)}{audience.title(item)}"
+            name = f"{describe_comment(comment)} of {say.format_item(item)}{audience.render_title(item)}"
             return at(name, Place(item.repo, item.number, comment))
     if "#" in subject or "://" in subject:
         item = found.meant(subject)
-        name = f"{say.item(item)}{audience.title(item)} with its comments"
+        name = f"{say.format_item(item)}{audience.render_title(item)} with its comments"
         return at(name, Place(item.repo, item.number))
     cause = find_cause(subject, history)
     if cause is not None:
@@ -165,14 +165,16 @@ def _meant(subject: str, history: LedgerReader) -> Selection:
             f"{subject!r} is no delivery, item or repository that ecos knows: write REPO#12, REPO, the address of a "
             "comment, or a delivery's GUID"
         ) from None
-    return at(f"the whole repository {say.repository(repo)}", Place(repo))
+    return at(f"the whole repository {say.format_repository(repo)}", Place(repo))
 
 
-def _brought(cause: str, say: Sentences, history: LedgerReader) -> Selection:
+def _brought(cause: str, say: LogDescriber, history: LedgerReader) -> Selection:
     """The texts that were stored with the entries of ``cause``."""
-    life = life_of(cause, history)
+    life = read_cause_events(cause, history)
     descriptions = (
-        say.received(one.payload.inbound) for one in life if isinstance(one.payload, Received)
+        say.describe_inbound(one.payload.inbound)
+        for one in life
+        if isinstance(one.payload, Received)
     )
     texts = sorted(text for one in life for text in history.texts_from(one.entry.index))
     return Selection(f"{cause} ({next(descriptions, 'nothing received')})", tuple(texts))

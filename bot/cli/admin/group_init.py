@@ -31,7 +31,7 @@ from bot.log.ledger import Ledger
 from bot.log.reader import LedgerReader
 from bot.log.schema import damage
 from bot.messaging.tokens import tokens_to_import
-from bot.orchestrator.runtime.recovery import refuse_newer
+from bot.orchestrator.runtime.recovery import refuse_newer_ledger
 from bot.record.group import Seat
 from bot.system.private_files import make_private_folder
 
@@ -160,7 +160,7 @@ def _founding(data: Path, files: GroupFolder, backup: Path | None) -> Iterator[L
         if backup is not None:
             _restore(backup, path, undo)
         with closing(open_ledger(path)) as ledger:
-            refuse_newer(ledger.newest_fold(), ledger.newest("decided"))
+            refuse_newer_ledger(ledger.newest_fold(), ledger.newest("decided"))
             if (owner := ledger.vote().group) is not None:
                 add = "" if pbft_name(owner) else "use `ecos group add`; or, "
                 raise Misconfigured(
@@ -239,7 +239,7 @@ def _restore(backup: Path, path: Path, undo: ExitStack) -> None:
     if _is_there(path):
         raise Misconfigured(f"{path.parent} has a ledger: move it away, or change ECOS_DATA_DIR")
     with LedgerReader(backup) as source:
-        refuse_newer(source.newest_fold(), source.newest("decided"))
+        refuse_newer_ledger(source.newest_fold(), source.newest("decided"))
         if not (found := source.verify()).holds:
             raise Misconfigured(f"{backup}: entry {found.bad} is damaged: use another backup")
         copy_ledger(source, path)

@@ -19,7 +19,7 @@ from bot.cli.client.loopback import ready, speak
 from bot.cli.output.formatting import show, show_result
 from bot.cli.terminal import confirm, json_option, pass_environment
 from bot.errors import UserMistake
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.runtime.recovery import recover_state
 from bot.record import codec
 from bot.record.leaving import DeleteReplies, ThreadLeft
 from bot.state.feature_tables.adoption import is_stopped_by_operator
@@ -63,7 +63,7 @@ class Ledger:
     def look(self) -> None:
         with opened_ledger(self.environment) as history:
             if history.head().index != self.state.applied:
-                self.state = recover(history)
+                self.state = recover_state(history)
                 found = self.footprint.things(history, self.state)
                 self.things = sorted(found, key=lambda one: (one.kind, one.item, one.name))
 

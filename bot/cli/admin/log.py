@@ -21,8 +21,8 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.log.exchange import verify_export
 from bot.log.history import LogCheck
 from bot.log.reader import LedgerReader
-from bot.orchestrator.decide.replay import Outcome, Replayed, replay
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.decide.replay import ReplayOutcome, ReplayResult, replay_decisions
+from bot.orchestrator.runtime.recovery import recover_state
 from bot.state.fold.evolve import FOLD_VERSION, fold_entry
 from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
@@ -190,15 +190,15 @@ def rebuild_command(environment: Mapping[str, str], check: bool) -> int:
         same_state = _compare_states(history)
         counts = Counter(one.outcome for one in _replayed(history))
         stored = history.newest_fold() or counts.total()
-    show(", ".join(f"{outcome.value} {counts[outcome]}" for outcome in Outcome))
+    show(", ".join(f"{outcome.value} {counts[outcome]}" for outcome in ReplayOutcome))
     if not stored:
         raise UserMistake(NOTHING_COMPARED)
     if same_state is None:
         show(f"not compared: the state, which has no snapshot of this version; {_SAVE_ONE}")
-    if earlier := counts[Outcome.OTHER_RULES]:
+    if earlier := counts[ReplayOutcome.OTHER_RULES]:
         show(f"not compared: {counted(earlier, 'decision')} by the rules of an earlier version")
-    passed = integrity.holds and same_state is not False and not counts[Outcome.DIFFERS]
-    decisions = {outcome.name.lower(): counts[outcome] for outcome in Outcome}
+    passed = integrity.holds and same_state is not False and not counts[ReplayOutcome.DIFFERS]
+    decisions = {outcome.name.lower(): counts[outcome] for outcome in ReplayOutcome}
     compared = {"passed": passed, "same_state": same_state, "decisions": decisions}
     show_result(compared | _integrity(integrity))
     return 0 if passed else 1
@@ -222,15 +222,15 @@ def _compare_states(history: LedgerReader) -> bool | None:
     if kept is None:
         show("no snapshot to compare with")
         return None
-    live = compute_state_hash(recover(history, end))
+    live = compute_state_hash(recover_state(history, end))
     same = there == kept.state_hash and live == rebuilt
     show(f"snapshot at entry {kept.index}: {'same' if same else f'DIFFERS ({live} at the end)'}")
     return same
 
 
-def _replayed(history: LedgerReader) -> Iterator[Replayed]:
-    for one in replay(history.read(), history.text):
-        if one.outcome is Outcome.DIFFERS:
+def _replayed(history: LedgerReader) -> Iterator[ReplayResult]:
+    for one in replay_decisions(history.read(), history.text):
+        if one.outcome is ReplayOutcome.DIFFERS:
             show(f"entry {one.index}: {one.cause} would be decided differently today")
         yield one
 

@@ -25,9 +25,9 @@ from bot.config.settings import Settings, read_settings
 from bot.errors import Misconfigured, UserMistake
 from bot.github.app_auth import AppAuth, load_key
 from bot.github.client import HttpGitHub
-from bot.orchestrator.inputs.admission import admitted
+from bot.orchestrator.inputs.admission import is_admitted
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.why.sentences import Sentences
+from bot.orchestrator.why.sentences import LogDescriber
 from bot.record import codec
 from bot.record.action import make_action_id
 from bot.record.inbound import Inbound
@@ -190,9 +190,9 @@ def _rehearsal(found: Opened, settings: Settings, ask: Ask) -> DryRun:
 def _notes(found: Opened, state: State, cause: str, meaning: Translated) -> Iterator[str]:
     if found.history.by_key(cause):
         yield "This delivery is in the log already: nothing would happen."
-    if not admitted(meaning.inbound, state):
+    if not is_admitted(meaning.inbound, state):
         yield "Its owner is not in the policy: ecos would answer 204, and nothing would happen."
-    elif not admitted(meaning.inbound, state, meaning.repository):
+    elif not is_admitted(meaning.inbound, state, meaning.repository):
         yield "The policy does not select its repository: ecos would answer 204, and nothing would happen."
 
 
@@ -206,15 +206,17 @@ def _document(decided: Decided, audience: Audience, notes: list[str], ask: Ask) 
 
 
 def _lines(inbound: Inbound, decided: Decided, audience: Audience, ask: Ask) -> Iterator[str]:
-    say = Sentences(audience)
+    say = LogDescriber(audience)
     texts = dict(says(decided, audience))
-    yield f"received: {say.received(inbound)}"
+    yield f"received: {say.describe_inbound(inbound)}"
     if not isinstance(ask, OfflineGitHub):
-        yield from (f"GitHub said: {line}" for line in say.asked(decided.observed, inbound))
-    yield from (f"found: {say.fact(fact)}" for fact in decided.facts)
+        yield from (
+            f"GitHub said: {line}" for line in say.describe_observations(decided.observed, inbound)
+        )
+    yield from (f"found: {say.describe_fact(fact)}" for fact in decided.facts)
     for place, action in enumerate(decided.actions):
         name = make_action_id(decided.cause, place)
-        yield f"to do: {say.action(action)} ({name})"
+        yield f"to do: {say.describe_action(action)} ({name})"
         yield from (f"    | {line}" for line in texts.get(name, "").splitlines())
     if not decided.facts and not decided.actions:
         yield "nothing would happen"

@@ -21,7 +21,7 @@ from bot.features.claims.performance.report import (
     report,
 )
 from bot.features.claims.performance.samples import Samples
-from bot.orchestrator.say.log_text import when
+from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.garbage_collector import resting_collector
 from bot.vocabulary import Instant, IssueId
 
@@ -72,7 +72,7 @@ def monitor(
     elif not state.applied:
         show("No data: the log is empty.")
     elif start > state.recorded_at:
-        show(f"No data since then: the log ends at {when(state.recorded_at)}.")
+        show(f"No data since then: the log ends at {format_timestamp(state.recorded_at)}.")
     else:
         show("\n".join(_lines(result, figures, found.worked, bool(samples.claimed))))
 
@@ -87,7 +87,7 @@ def _plan(words: str, known: Opened) -> IssueId:
 def _lines(
     result: Mapping[str, Any], figures: Sequence[Figure], worked: int, claimed: bool
 ) -> Iterator[str]:
-    yield f"From {when(result['since'])} to the log's last entry at {when(result['until'])}. A dash means no data."
+    yield f"From {format_timestamp(result['since'])} to the log's last entry at {format_timestamp(result['until'])}. A dash means no data."
     if any(one not in RUNNER for one in figures) and not _has_data(
         result["all"], [one for one in figures if one in RUNNER]
     ):

@@ -103,7 +103,7 @@ def _add_titles(environment: Mapping[str, str], rows: list[dict[str, Any]]) -> N
 
         with opened(environment, quiet=True) as found:
             for one in untitled:
-                one["title"] = found.audience().title_words(found.meant(one["item"]))
+                one["title"] = found.audience().get_title_text(found.meant(one["item"]))
 
 
 def _follow(environment: Mapping[str, str], after: str | None) -> None:

@@ -12,8 +12,8 @@ from bot.github.reconcile import IGNORED, Attempt, read_attempts
 from bot.github.registration import DELIVERIES
 from bot.log.history import Reading
 from bot.orchestrator.runtime.limits import Limits
-from bot.orchestrator.runtime.recovery import recorded_at
-from bot.orchestrator.say.log_text import when
+from bot.orchestrator.runtime.recovery import get_entry_time
+from bot.orchestrator.say.log_text import format_timestamp
 from bot.record import codec
 from bot.record.payload import DeliveryMissed, make_webhook_cause
 from bot.state.deliveries import get_redelivery_window
@@ -47,7 +47,7 @@ def listed(ask: Ask, app: int, history: Reading, state: State) -> Iterator[Findi
         yield warn(ABOUT, f"cannot be checked, so some may be missing: {outage}")
         return
     now = answer["at"]
-    begun = recorded_at(history, Index(1)) if history.head().index else now
+    begun = get_entry_time(history, Index(1)) if history.head().index else now
     # GitHub gives whole seconds, and what was sent before the log began is not expected in it.
     since = max(begun - begun % 1000, now - get_redelivery_window(state))
     ignored = {one.delivery for one in attempts if one.status == IGNORED}
@@ -65,7 +65,7 @@ def listed(ask: Ask, app: int, history: Reading, state: State) -> Iterator[Findi
     elif absent:
         yield from _absent({cause: absent[cause] for cause in absent.keys() - state.missed}, now)
     elif not state.missed:
-        first = when(min(one.at for one in sent.values()))
+        first = format_timestamp(min(one.at for one in sent.values()))
         yield ok(ABOUT, f"none missing of the newest {len(sent)} that GitHub lists, since {first}")
 
 
@@ -89,5 +89,7 @@ def _arrived(cause: str, history: Reading) -> bool:
 
 def _named(missing: Sequence[tuple[Instant, str, str]]) -> str:
     """The oldest, each given with its time, cause and event."""
-    first = (f"{cause} ({event}, {when(at)})" for at, cause, event in sorted(missing)[:SHOWN])
+    first = (
+        f"{cause} ({event}, {format_timestamp(at)})" for at, cause, event in sorted(missing)[:SHOWN]
+    )
     return ", ".join(first) + (f" and {len(missing) - SHOWN} more" if missing[SHOWN:] else "")

@@ -33,8 +33,13 @@ from bot.errors import Misconfigured, Outage, UserMistake
 from bot.github.notices import without
 from bot.log.history import Reading
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.runtime.recovery import recover
-from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait, waits
+from bot.orchestrator.runtime.recovery import recover_state
+from bot.orchestrator.why.waits import (
+    IN_PROGRESS_REASON,
+    STOPPED_BOT_REPORT,
+    Wait,
+    list_pending_work,
+)
 from bot.state.backlog import BacklogKind
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.model import State
@@ -131,7 +136,7 @@ def _findings(
     file = environment.get("ECOS_ECOSYSTEM", "").strip()
     try:
         with opened_ledger(environment) as history:
-            state = recover(history)
+            state = recover_state(history)
             grouped = history.meta("group") is not None and not member
             yield from machine.ledger(history, state)
             yield from _service(state, report, app)
@@ -171,7 +176,7 @@ def _problems(found: Iterable[Finding]) -> Iterator[Finding]:
 def _github(
     environment: Mapping[str, str], ask: Ask, state: State | None, way: polling.Way, keyless: bool
 ) -> Iterator[Finding]:
-    owners = name_lookup.owners(state or State())
+    owners = name_lookup.list_ecosystem_owners(state or State())
     try:
         if way.token:
             yield from polling.user(ask, state or State())
@@ -204,7 +209,7 @@ def _of_scan(environment: Mapping[str, str]) -> Iterator[Finding]:
         yield skip("App", "`ecos scan` filled this data folder; `ecos setup` makes an App for it")
     try:
         with opened_ledger(environment) as history:
-            state = recover(history)
+            state = recover_state(history)
             if state.imports:
                 yield warn(
                     "scan", "only a part was read; `ecos scan` of the repositories reads all"
@@ -239,7 +244,7 @@ def _report(
     state: State, history: Reading, report: Mapping[str, Any], *, running: bool
 ) -> Iterator[Finding]:
     """``report``: the report of the running bot."""
-    if running and report in ({}, STOPPED):
+    if running and report in ({}, STOPPED_BOT_REPORT):
         yield warn(
             "replica",
             "it gave no report, so signatures, events, queues and its group were not checked",
@@ -252,13 +257,13 @@ def _report(
         yield warn("GitHub", report["ending"])
     for what, problem in report.get("missing", {}).items():
         yield warn("GitHub", without(what, problem))
-    for wait in waits(state, history, report):
+    for wait in list_pending_work(state, history, report):
         if wait.what is not BacklogKind.PARKED:  # they have a line of their own
             yield _wait(wait, wall_clock())
 
 
 def _wait(wait: Wait, now: int) -> Finding:
-    if wait.why != AT_WORK:
+    if wait.why != IN_PROGRESS_REASON:
         return warn("waits", str(wait))
     if now - wait.since > STALLED:
         return warn("waits", f"{wait}; if `ecos status` shows no progress, read the bot's log")

@@ -8,7 +8,7 @@ from bot.cli.checkup.registration import Ask, answered, message_in
 from bot.errors import Outage
 from bot.github.objects import Shape, parse
 from bot.github.writes.check_run import DEPENDENCIES
-from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.inputs.adoption import is_adopted
 from bot.state.model import State
 from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, InstallationId, RepoName
@@ -42,7 +42,7 @@ def gates(ask: Ask, app: int | None, state: State) -> Iterator[Finding]:
     for repo, known in sorted(state.repositories.items()):
         if known.installation is not None and get_check_level(state, repo) is CheckLevel.GATE:
             name = known.snapshot.name
-            if adopted(repo, state):
+            if is_adopted(repo, state):
                 yield _gate(ask, app, name, known.installation)
             else:
                 yield warn(

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 
 from bot.cli.checkup.finding import Finding, skip
-from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.inputs.adoption import is_adopted
 from bot.record.action import BLOCKED_LABEL
 from bot.record.link import Link
 from bot.state.feature_tables.claims import get_stored_marks
@@ -50,7 +50,7 @@ def _is_unproven_relation(link: Link, state: State) -> bool:
 
 def _is_open_and_adopted(item: IssueId, state: State) -> bool:
     known = state.items.get(item)
-    return known is not None and known.state is ItemState.OPEN and adopted(item.repo, state)
+    return known is not None and known.state is ItemState.OPEN and is_adopted(item.repo, state)
 
 
 def _describe(link: Link, state: State) -> str:

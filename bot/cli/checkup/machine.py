@@ -16,7 +16,7 @@ from bot.config.variables import KEY, KEY_PATH, VARIABLES, data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.log.reader import LedgerReader
-from bot.orchestrator.say.log_text import when
+from bot.orchestrator.say.log_text import format_timestamp
 from bot.state.model import State
 from bot.state.views import list_parked_causes
 from bot.system.private_files import how_to_hide, how_to_hide_key, is_exposed
@@ -98,7 +98,7 @@ def ledger(history: LedgerReader, state: State) -> Iterator[Finding]:
     else:
         yield ok(
             "log",
-            f"{verdict.checked} entries, all intact, the last at {when(head.recorded_at)}",
+            f"{verdict.checked} entries, all intact, the last at {format_timestamp(head.recorded_at)}",
         )
     stuck = list_parked_causes(state)
     if stuck:

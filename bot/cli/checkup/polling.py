@@ -20,7 +20,7 @@ from bot.errors import Misconfigured, Outage
 from bot.features.polling.worker import MARK
 from bot.github.port import REFUSED
 from bot.github.registration import EXPIRY, RATE_LIMIT, SCOPES, USER
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.runtime.recovery import recover_state
 from bot.state.model import State
 
 FINE_GRAINED = (
@@ -52,7 +52,7 @@ def way_of(environment: Mapping[str, str], report: Mapping[str, Any]) -> Way:
         if yes_or_no("ECOS_POLL", text["ECOS_POLL"]):
             return Way(polls=True, token=not app)
         with opened_ledger(environment) as history:
-            state = recover(history)
+            state = recover_state(history)
             marks = history.by_key(MARK)
             if marks and marks[-1].entry.term == state.term:
                 return Way(polls=True, token=not app and (has_token(state, {}) or not state.app))

@@ -17,7 +17,7 @@ from bot.log.file_guard import LedgerLost, refuse_lost
 from bot.log.history import Reading
 from bot.messaging.bus.choice import open_bus
 from bot.messaging.tokens import tokens_of_file
-from bot.orchestrator.say.log_text import when
+from bot.orchestrator.say.log_text import format_timestamp
 from bot.state.pending import MAX_CLOCK_SKEW, is_beyond_clock_skew
 from bot.system.clock import wall_clock
 from bot.vocabulary import Instant
@@ -51,8 +51,8 @@ def clock(bot_state: Mapping[str, Any]) -> Iterator[Finding]:
     report = bot_state.get("clock")
     if not report or not report["ahead"]:
         return
-    machine = when(report["now"] + report["ahead"])
-    own = when(report["now"])
+    machine = format_timestamp(report["now"] + report["ahead"])
+    own = format_timestamp(report["now"])
     times = f"the machine's clock says {machine}, and ecos goes by {own}"
     if report["refuted"]:
         yield wrong("time", f"{times}, since GitHub disagrees: set the machine's clock")
@@ -67,7 +67,7 @@ def future(history: Reading, now: Instant) -> Iterator[Finding]:
     first = history.at(Instant(now + MAX_CLOCK_SKEW)) + 1
     yield warn(
         "log",
-        f"from entry {first} on it is dated in the future, up to {when(last)}. If it is not {when(now)} now, set "
+        f"from entry {first} on it is dated in the future, up to {format_timestamp(last)}. If it is not {format_timestamp(now)} now, set "
         "this machine's clock. Else a clock was ahead, and may have closed or deleted sessions: restore a backup "
         "from before that entry, or go on, and new entries get that date until it has come",
     )

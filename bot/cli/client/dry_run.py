@@ -13,14 +13,14 @@ from typing import TypeVar
 from bot.errors import BrokenInvariant
 from bot.github.client import HttpGitHub
 from bot.github.port import Answer, Call, Outcome
-from bot.orchestrator.act.write_table import row_of
-from bot.orchestrator.decide.gather import GatherDependencies, gather
-from bot.orchestrator.inputs.incoming_text import source_of
-from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest, freeze
-from bot.orchestrator.inputs.text_parsing import read
+from bot.orchestrator.act.write_table import get_write_kind
+from bot.orchestrator.decide.gather import GatherDependencies, gather_inputs
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
+from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest, build_situation_if_current
+from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.sync.survey import news, survey
+from bot.orchestrator.sync.survey import build_installation_changes, survey_installations
 from bot.record.action import (
     ActionId,
     make_action_id,
@@ -80,7 +80,7 @@ class DryRun:
 
     def survey(self, inbound: Inbound) -> None:
         """If the installation of ``inbound`` is unknown, read its repositories from GitHub, as the bot does."""
-        source = source_of(inbound)
+        source = get_inbound_source(inbound)
         if (
             source is None
             or source.installation is None
@@ -88,8 +88,8 @@ class DryRun:
         ):
             return
         if source.installation not in self.state.installations:
-            for found in at_once(survey(lambda: self.state, self.send)):
-                for piece in news(found, self.state):
+            for found in at_once(survey_installations(lambda: self.state, self.send)):
+                for piece in build_installation_changes(found, self.state):
                     self.decide(f"survey:{found.installation.id}", piece, ())
 
     def decide(self, cause: str, inbound: Inbound, texts: tuple[Text, ...]) -> Decided:
@@ -98,12 +98,12 @@ class DryRun:
         around = GatherDependencies(
             lambda: self.state, lambda: os.urandom(SALT_BYTES), self.host, self.app
         )
-        gathered = at_once(gather(cause, inbound, around, self))
+        gathered = at_once(gather_inputs(cause, inbound, around, self))
         self.app = gathered.app
         self.new |= {text.id: text.content for text in gathered.texts}
-        observed = gathered.observed(self.now)
+        observed = gathered.to_observed(self.now)
         known = build_slice(self.state, gathered.wanted)
-        situation = freeze(cause, inbound, observed, known, gathered.looked)
+        situation = build_situation_if_current(cause, inbound, observed, known, gathered.looked)
         if situation is None:
             raise BrokenInvariant("the state moved during a rehearsal, and nobody else holds it")
         found = decide(inbound, situation)
@@ -135,11 +135,11 @@ class DryRun:
     async def send(self, call: Call) -> Outcome:
         return self.outcome(call)
 
-    async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
+    async def send_calls(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
         return tuple(self.outcome(call) for call in calls)
 
-    async def look(self, look: TextRequest) -> ParsedTexts:
-        return read(look, self.text)
+    async def read_texts(self, look: TextRequest) -> ParsedTexts:
+        return fetch_and_parse_texts(look, self.text)
 
 
 def at_once(work: Coroutine[None, None, Result]) -> Result:
@@ -159,6 +159,6 @@ def says(decided: Decided, audience: Audience) -> Iterator[tuple[ActionId, str]]
         here = Audience(
             audience.state, audience.words, audience.pages, known.snapshot if known else None
         )
-        text = row_of(action).shown(action, here)
+        text = get_write_kind(action).shown(action, here)
         if text is not None:
             yield make_action_id(decided.cause, place), text

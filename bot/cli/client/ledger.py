@@ -22,11 +22,11 @@ from bot.log.memory import Memory
 from bot.log.reader import LedgerReader
 from bot.log.schema import damage
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.runtime.recovery import recover, refuse_newer
+from bot.orchestrator.runtime.recovery import recover_state, refuse_newer_ledger
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import when
-from bot.orchestrator.scan_view import scan_view
-from bot.orchestrator.sync.earlier_entries import with_entries
+from bot.orchestrator.say.log_text import format_timestamp
+from bot.orchestrator.scan_view import build_scan_view
+from bot.orchestrator.sync.earlier_entries import add_missing_plan_entries
 from bot.record import codec
 from bot.record.observed import AppSeen
 from bot.record.payload import Decided
@@ -55,7 +55,7 @@ class Opened:
 
     def meant(self, words: str) -> IssueId:
         """The item that ``words`` name: ``REPO#12``, ``ALIAS#12``, ``owner/repo#12`` or its URL. Raises UserMistake."""
-        grammar = name_lookup.grammar_of(self.state, app_of(self.state), None)
+        grammar = name_lookup.get_thread_grammar(self.state, app_of(self.state), None)
         mention = read_reference(bare(words), 0, grammar)
         if mention is None:
             raise UserMistake(
@@ -63,7 +63,7 @@ class Opened:
             )
         if mention.repo is None:
             raise UserMistake(f"{words} names no repository: write REPO{bare(words)}")
-        found = name_lookup.look_up(mention, None, self.state)
+        found = name_lookup.look_up_mention(mention, None, self.state)
         if found is None:
             raise UserMistake(
                 f"ecos knows no repository as {words} names it: check the name, or read it with `ecos scan OWNER/REPO`"
@@ -85,7 +85,7 @@ def opened_ledger(environment: Mapping[str, str]) -> Iterator[LedgerReader]:
     refuse_tracked(data_dir(environment))
     with LedgerReader(path) as history:
         try:
-            refuse_newer(history.newest_fold(), history.newest("decided"))
+            refuse_newer_ledger(history.newest_fold(), history.newest("decided"))
             yield history
         except apsw.Error as error:
             raise Misconfigured(f"{path}: {damage(error)}") from error
@@ -135,7 +135,7 @@ def opened(
                 f"ecos had no data at that time: {_beginning(history)}. Give a later time"
             )
         with resting_collector():
-            state = recover(history, index)
+            state = recover_state(history, index)
         if is_filled_by_scan(state) and state.imports and not quiet:
             names = sorted(str(state.repositories[one].snapshot.name) for one in state.imports)
             more = f" and {len(names) - 1} more" if names[1:] else ""
@@ -144,13 +144,17 @@ def opened(
                 err=True,
             )
         api_url = environment.get("ECOS_GITHUB_API_URL", "").strip()
-        state = add_filed_issues(with_entries(state, history), history.text)
-        yield Opened(history, scan_view(state), api_url)
+        state = add_filed_issues(add_missing_plan_entries(state, history), history.text)
+        yield Opened(history, build_scan_view(state), api_url)
 
 
 def _beginning(history: Reading) -> str:
     first = next(iter(history.page(Index(0), 1)), None)
-    return f"its log starts at {when(first.entry.recorded_at)}" if first else "its log is empty"
+    return (
+        f"its log starts at {format_timestamp(first.entry.recorded_at)}"
+        if first
+        else "its log is empty"
+    )
 
 
 @contextmanager

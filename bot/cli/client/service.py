@@ -6,8 +6,8 @@ from typing import Any
 from bot.cli.client.loopback import speak
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.say.log_text import when
-from bot.orchestrator.why.waits import STOPPED, SURVEY
+from bot.orchestrator.say.log_text import format_timestamp
+from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, SURVEY_WORK_NAME
 from bot.state.imports import is_filled_by_scan, is_token_installation
 from bot.state.model import State
 
@@ -22,15 +22,15 @@ def bot_report(environment: Mapping[str, str]) -> Mapping[str, Any]:
     except UserMistake:  # an older one, which has no report
         return {}
     except (Outage, Misconfigured):
-        return STOPPED
+        return STOPPED_BOT_REPORT
 
 
 def find_staleness(report: Mapping[str, Any] | None, state: State) -> str | None:
     """Say why what the log knows may be out of date. A scan, and a look at the past, show their time anyway."""
     if report is None or is_filled_by_scan(state):
         return None
-    if report is STOPPED:
-        return f"ecos is not running, and its log ends at {when(state.recorded_at)}."
+    if report is STOPPED_BOT_REPORT:
+        return f"ecos is not running, and its log ends at {format_timestamp(state.recorded_at)}."
     return report.get("stale")
 
 
@@ -45,11 +45,11 @@ def as_whom(polling: Mapping[str, Any]) -> str:
 
 def how_far(polling: Mapping[str, Any]) -> str:
     if polling["unreachable"]:
-        return f"waits since {when(polling['unreachable_since'])}: {polling['unreachable']}"
+        return f"waits since {format_timestamp(polling['unreachable_since'])}: {polling['unreachable']}"
     if polling["read_until"] is None:
         return "is catching up"
     count = polling["repositories"]
-    return f"has read {count} {'repository' if count == 1 else 'repositories'} up to {when(polling['read_until'])}"
+    return f"has read {count} {'repository' if count == 1 else 'repositories'} up to {format_timestamp(polling['read_until'])}"
 
 
 def has_token(state: State, report: Mapping[str, Any]) -> bool:
@@ -61,7 +61,7 @@ def has_token(state: State, report: Mapping[str, Any]) -> bool:
 
 def served(state: State) -> tuple[str, ...]:
     """The accounts that ecos works for."""
-    owners = name_lookup.owners(state)
+    owners = name_lookup.list_ecosystem_owners(state)
     accounts = (one for one in state.installations.values() if not one.suspended)
     return tuple(sorted(one.login for one in accounts if one.login.casefold() in owners))
 
@@ -70,13 +70,13 @@ def unserved(state: State, report: Mapping[str, Any]) -> str | None:
     """Why ecos works for nobody, if so, and how to change that."""
     if served(state):
         return None
-    owners = name_lookup.owners(state)
+    owners = name_lookup.list_ecosystem_owners(state)
     suspended = sorted(
         one.login for one in state.installations.values() if one.login.casefold() in owners
     )
     if suspended:
         return f"ecos is suspended for {', '.join(suspended)}: unsuspend it in the settings of that account"
-    why = report.get("delays", {}).get(SURVEY)
+    why = report.get("delays", {}).get(SURVEY_WORK_NAME)
     if has_token(state, report):
         if why is not None or report.get("surveyed") is False:
             return "GitHub has not listed your repositories yet"

@@ -168,7 +168,9 @@ def _of_owners(
     with opened_or_empty({"ECOS_DATA_DIR": str(reader.settings.data_dir)}) as ledger:
         state = ledger.state
     logins = {account.login.casefold(): account.login for account in state.installations.values()}
-    proposed = [logins.get(owner, owner) for owner in sorted(name_lookup.owners(state))] or [login]
+    proposed = [
+        logins.get(owner, owner) for owner in sorted(name_lookup.list_ecosystem_owners(state))
+    ] or [login]
     if options.yes:
         return scanned(proposed)
     if options.command == "up":  # Its five questions leave none for the owner.

@@ -9,7 +9,7 @@ from bot.errors import Outage
 from bot.github import changes
 from bot.github.objects import instant
 from bot.github.own.attribution import text_in
-from bot.orchestrator.say.wording import minute
+from bot.orchestrator.say.wording import format_minute
 from bot.record.snapshots import RepositorySnapshot
 from bot.state.imports import make_scan_installation_id
 from bot.system.clock import wall_clock
@@ -28,7 +28,7 @@ def warn_of_other_writer(reader: Reader, session: Session, login: str) -> list[s
         doubt = f"Warning: ecos could not check whether another installation writes as @{login}"
         return [f"{doubt}: {outage}. If one runs, stop it first."] if outage else []
     warning = (
-        f"Warning: another installation of ecos wrote as @{login} in {item} at {minute(at)}. If it still runs, stop it "
+        f"Warning: another installation of ecos wrote as @{login} in {item} at {format_minute(at)}. If it still runs, stop it "
         "first. Otherwise both may answer a command before one of them stands back."
     )
     return [warning]

@@ -10,8 +10,8 @@ from bot.cli.scan.session import Session
 from bot.features.rollup.wanted import renderer
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.proposal import previews
-from bot.orchestrator.scan_view import counting_unknown
+from bot.orchestrator.say.proposal import render_adoption_previews
+from bot.orchestrator.scan_view import trust_unknown_writers
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.vocabulary import IssueRef
@@ -42,12 +42,12 @@ class Preview:
 
 def preview(session: Session, ledger: Opened, answers: Answers) -> Preview:
     """Links count where rights are unknown, so ecos writes at most this."""
-    state = counting_unknown(session.state)
+    state = trust_unknown_writers(session.state)
     state.policy = replace(answers, adopted=False).policy()
     audience = Audience(state, ledger.history.text, ledger.pages, now=wall_clock())
     installations = {state.repositories[repo].installation for repo in session.repos}
-    adopted = tuple(unmarked(line) for line in previews(installations, audience))
-    if (item := adoption.proposal(state)) is None:
+    adopted = tuple(unmarked(line) for line in render_adoption_previews(installations, audience))
+    if (item := adoption.find_proposal_issue(state)) is None:
         return Preview(None, None, adopted)
     home = state.repositories[item.repo].snapshot
     render = renderer(item, Audience(state, audience.words, ledger.pages, home, audience.now))

@@ -13,7 +13,7 @@ from bot.features.awareness.needs import Entry, describe, find_needs, list_advic
 from bot.features.awareness.ranking import signals, silenced, silencing
 from bot.features.awareness.signal import FIGURES
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import day, minute
+from bot.orchestrator.say.wording import format_day, format_minute
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, Instant
@@ -40,7 +40,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
         now = known.state.recorded_at
         start = Instant(0) if since is None else read_since(since, now)
         if now and wall_clock() - now > DAY:
-            show(f"As of {minute(now)}, when the log ends.", err=True)
+            show(f"As of {format_minute(now)}, when the log ends.", err=True)
         staleness = find_staleness(bot_report(environment), known.state)
         warn_if_stale(staleness)
         found = signals(audience)
@@ -70,7 +70,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
 
 
 def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, str]:
-    since = day(entry.since) if entry.since else "unknown   "
+    since = format_day(entry.since) if entry.since else "unknown   "
     return entry.rule, since, describe(entry, audience, more)
 
 

@@ -25,7 +25,7 @@ from bot.github.port import Answer, Call, Outcome
 from bot.github.writes.check_run import CheckRun, Conclusion
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import Urgency
-from bot.orchestrator.act.write_table import writes
+from bot.orchestrator.act.write_table import index_write_kinds
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import ActionId, Refresh
 from bot.record.inbound import RepositorySnapshot
@@ -188,7 +188,7 @@ def _wanted(item: IssueId, home: RepositorySnapshot, audience: Audience) -> Iter
     state = audience.state
     installation = state.repositories[home.id].installation
     assert installation is not None, "it counts as installed"
-    for row in writes().values():
+    for row in index_write_kinds().values():
         if row.urgency is Urgency.GATE and row.aspect is not None:
             refresh = Refresh(item, row.aspect)
             task = Task(

@@ -28,9 +28,13 @@ from bot.features.checks.plan import PlanShown
 from bot.features.checks.review import describe_review
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
-from bot.orchestrator.inputs.quoted_input import TYPED, noted, with_typed
+from bot.orchestrator.inputs.quoted_input import (
+    TERMINAL_LINE_ID,
+    add_terminal_line,
+    build_mistake_message,
+)
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.rules.command_table import answer
+from bot.orchestrator.rules.command_table import execute_command
 from bot.orchestrator.say import replies
 from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
@@ -134,7 +138,7 @@ def _complete_items(environment: Mapping[str, str], words: Sequence[str], most: 
     if not (most and any(map(NUMBER.fullmatch, words))):
         return completed
     with opened_or_empty(environment) as found:
-        aliases = name_lookup.grammar_of(found.state, app_of(found.state), None).aliases
+        aliases = name_lookup.get_thread_grammar(found.state, app_of(found.state), None).aliases
     items = 0
     for place, word in enumerate(words):
         before = words[place - 1].lstrip("-").casefold() if place else ""
@@ -167,19 +171,22 @@ def _show_answer(reply: Reply) -> None:
 def _answer(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
     with opened_or_empty(environment) as found:
         app = app_of(found.state)
-        meant = parse_line(words, name_lookup.grammar_of(found.state, app, None))
+        meant = parse_line(words, name_lookup.get_thread_grammar(found.state, app, None))
         message: Message | None
         if isinstance(meant, Mistake):
-            message = noted(meant, TYPED)
+            message = build_mistake_message(meant, TERMINAL_LINE_ID)
         else:
             observed = Observed(wall_clock(), app)
             situation = Situation("terminal", observed, found.state)
             by = Provenance(UserId(0), "operator", Permission.ADMIN)
-            speaker = Speaker(by, observed.at, TYPED)
-            message = answer(meant, speaker, situation).message
+            speaker = Speaker(by, observed.at, TERMINAL_LINE_ID)
+            message = execute_command(meant, speaker, situation).message
         assert message is not None, "what only answers says something"
-        audience = replace(found.audience(), words=with_typed(words, found.history.text))
-        reply: Reply = {"ok": not message.failed, "message": replies.reply((message,), audience)}
+        audience = replace(found.audience(), words=add_terminal_line(words, found.history.text))
+        reply: Reply = {
+            "ok": not message.failed,
+            "message": replies.render_reply((message,), audience),
+        }
         if isinstance(message, MistakeNoted):
             reply["reason"] = message.kind.value
         if isinstance(message, PlanShown):

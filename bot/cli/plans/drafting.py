@@ -31,7 +31,7 @@ from bot.messaging.jsonrpc import Nothing
 from bot.operations import LIST_JOBS
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say import replies
-from bot.orchestrator.why.cause_history import life_of, took_hold
+from bot.orchestrator.why.cause_history import did_decision_take_effect, read_cause_events
 from bot.record import action
 from bot.record.draft import CrewFault, PapersChecked, SyncOutcome
 from bot.record.fact import OperatorAnswered
@@ -110,7 +110,7 @@ def docs(environment: Mapping[str, str], words: Sequence[str], *, if_empty: str 
         why = f"`ecos why {draft}` says why. In a muted issue, write `/ecos unmute`."
         return {**reply, "ok": False, "message": f"Nothing is proposed: {why}"}
     with opened(environment) as ledger:
-        reply["message"] = replies.reply(messages, ledger.audience())
+        reply["message"] = replies.render_reply(messages, ledger.audience())
     if (proposal := section_in(reply["message"], "draft")) is not None:
         reply |= {"text": proposal.content, "message": _outcome(SyncOutcome.PROPOSED, draft)}
         if words[0] == "split" and not has_boxes(proposal.content):
@@ -139,7 +139,9 @@ def _failure(report: CrewReported, reply: Reply) -> Iterator[str]:
 def _lacks_issue(environment: Mapping[str, str], words: Sequence[str]) -> bool:
     """Whether the command is right, and names no issue."""
     with opened_or_empty(environment) as found:
-        meant = parse_line(words, name_lookup.grammar_of(found.state, app_of(found.state), None))
+        meant = parse_line(
+            words, name_lookup.get_thread_grammar(found.state, app_of(found.state), None)
+        )
     return getattr(meant, "issue", "a mistake") is None
 
 
@@ -154,9 +156,11 @@ def _begun(environment: Mapping[str, str], reply: Reply) -> str | None:
 
 def _decision(environment: Mapping[str, str], cause: str) -> tuple[Inbound, Decided] | None:
     with opened_ledger(environment) as history:
-        life = life_of(cause, history)
+        life = read_cause_events(cause, history)
         for event in life:
-            if isinstance(event.payload, Decided) and took_hold(event, life, history):
+            if isinstance(event.payload, Decided) and did_decision_take_effect(
+                event, life, history
+            ):
                 assert isinstance(life[0].payload, Received), "a cause begins with its inbound"
                 return life[0].payload.inbound, event.payload
     return None

@@ -47,7 +47,7 @@ def graph_command(
         center = found.meant(item)
         audience = found.audience()
         if out is None:
-            text = replies.reply((GraphShown(center),), audience)
+            text = replies.render_reply((GraphShown(center),), audience)
         else:
             _write(Path(out), _picture(center, found))
             text = f"drawn in {out}"
@@ -56,19 +56,19 @@ def graph_command(
 
 def _graph(center: IssueId, audience: Audience) -> dict[str, object]:
     """All of it, also where the picture is cut short."""
-    items = (center, *mermaid.neighbourhood(center, audience))
+    items = (center, *mermaid.find_neighbours(center, audience))
     names = {item: get_issue_ref(audience.state, item) for item in items}
     nodes = [
         {
             "item": name,
-            "title": audience.title_words(item),
+            "title": audience.get_title_text(item),
             "status": audience.work.get_status(item) if item in audience.state.items else None,
         }
         for item, name in names.items()
     ]
     links = [
         {"source": names[link.source], "relation": link.relation, "target": names[link.target]}
-        for link in mermaid.edges(items, audience)
+        for link in mermaid.list_outgoing_links(items, audience)
         if link.target in names
     ]
     return {"item": names[center], "items": nodes, "links": links}
@@ -77,11 +77,11 @@ def _graph(center: IssueId, audience: Audience) -> dict[str, object]:
 def _picture(item: IssueId, found: Opened) -> str:
     """An SVG document. Raises UserMistake if there is nothing to draw."""
     audience = found.audience()
-    block = mermaid.graph(item, mermaid.neighbourhood(item, audience), audience)
+    block = mermaid.render_neighbourhood(item, mermaid.find_neighbours(item, audience), audience)
     drawn = draw(block.removeprefix("```mermaid\n").removesuffix("\n```"))
     if drawn is None:
         raise UserMistake(
-            f"nothing to draw around {audience.name(item)}: it has no links yet. `ecos link` makes one"
+            f"nothing to draw around {audience.render_item_link(item)}: it has no links yet. `ecos link` makes one"
         )
     head, _, rest = drawn.partition(">")
     return f'{head} xmlns="http://www.w3.org/2000/svg">{_SHEET}{rest}\n'

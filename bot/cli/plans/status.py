@@ -15,12 +15,12 @@ from bot.cli.scan.report import Report
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
 from bot.features.claims.runs.joining import map_next_round
-from bot.orchestrator.inputs.incoming_text import lane_of
-from bot.orchestrator.runtime.recovery import received
+from bot.orchestrator.inputs.incoming_text import get_ordering_item
+from bot.orchestrator.runtime.recovery import load_inbound
 from bot.orchestrator.say import replies
-from bot.orchestrator.say.log_text import when
-from bot.orchestrator.why.sentences import Sentences
-from bot.orchestrator.why.waits import STOPPED, waits
+from bot.orchestrator.say.log_text import format_timestamp
+from bot.orchestrator.why.sentences import LogDescriber
+from bot.orchestrator.why.waits import STOPPED_BOT_REPORT, list_pending_work
 from bot.record.message import StatusShown
 from bot.state.imports import is_filled_by_scan
 from bot.state.reach import find_unreachable_repos
@@ -92,7 +92,10 @@ def _document(found: Opened, report: Mapping[str, Any] | None) -> Any:
     more = {
         "served": served(found.state),
         "unserved": unserved(found.state, report or {}),
-        "waits": (*waits(found.state, found.history, report), *_describe_next_round(found)),
+        "waits": (
+            *list_pending_work(found.state, found.history, report),
+            *_describe_next_round(found),
+        ),
         "polling": (report or {}).get("polling"),
         "stale": find_staleness(report, found.state),
         "privacy": list_privacy_warnings(found.state, found.history.text),
@@ -128,10 +131,13 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
     yield f"  undecided   {now.waiting}, and {now.parked} parked", bool(now.parked)
     for row in list_parked_causes(found.state):
         yield f"              {row.cause}: {row.parked}", True
-    for wait in (*waits(found.state, found.history, report), *_describe_next_round(found)):
+    for wait in (
+        *list_pending_work(found.state, found.history, report),
+        *_describe_next_round(found),
+    ):
         yield f"  waits       {wait}", True
     for cycle in now.circles:
-        path = " → ".join(map(Sentences(found.audience()).item, cycle.path))
+        path = " → ".join(map(LogDescriber(found.audience()).format_item, cycle.path))
         label = "cycle " if on_terminal() else "circle"  # Scripts may look for the word "circle".
         yield f"  {label}      {path} ({cycle.relation.value})", True
     outbox = ", ".join(f"{number} {kind}" for kind, number in now.outbox)
@@ -149,8 +155,11 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
         yield f"              {what}: {problem}", True
     for warning in list_privacy_warnings(found.state, found.history.text):
         yield f"  privacy     {warning}", True
-    stopped = report is None or report is STOPPED
-    yield f"  as of       entry {now.applied}, {when(now.recorded_at)}, term {now.term}", stopped
+    stopped = report is None or report is STOPPED_BOT_REPORT
+    yield (
+        f"  as of       entry {now.applied}, {format_timestamp(now.recorded_at)}, term {now.term}",
+        stopped,
+    )
 
 
 def _describe_next_round(found: Opened, item: IssueId | None = None) -> Iterator[str]:
@@ -170,14 +179,17 @@ def _of_scan(now: Overview, found: Opened) -> Iterator[Line]:
     yield f"  plans       {len(find_master_issues(found.state))}", False
     for row in list_parked_causes(found.state):
         yield f"  parked      {row.cause}: {row.parked}", True
-    yield f"  as of       {when(now.recorded_at)}: `ecos scan` reads what changed since", True
+    yield (
+        f"  as of       {format_timestamp(now.recorded_at)}: `ecos scan` reads what changed since",
+        True,
+    )
 
 
 def _row(found: Opened, item: IssueId) -> ItemStatus:
     concerns = {
         cause: lane
         for cause in found.state.waiting
-        if (lane := lane_of(received(found.history, cause))) is not None
+        if (lane := get_ordering_item(load_inbound(found.history, cause))) is not None
     }
     return build_item_status(found.state, item, concerns)
 
@@ -187,7 +199,9 @@ def _item_document(found: Opened, item: IssueId) -> Any:
     audience = found.audience()
     done = compute_progress(item, audience.work)
     work = (
-        serialize_status(audience.work.explain_status(item), audience.short, words=audience.words)
+        serialize_status(
+            audience.work.explain_status(item), audience.render_short_name, words=audience.words
+        )
         if row.seen
         else {}
     )
@@ -208,14 +222,14 @@ def _show_item(found: Opened, item: IssueId, whole: bool) -> None:
         if not whole:
             return
         show("")
-    show_markdown(replies.reply((StatusShown(item),), audience))
+    show_markdown(replies.render_reply((StatusShown(item),), audience))
     if whole:
         show("\n".join(("", *_rest(row, found))))
 
 
 def _rest(row: ItemStatus, found: Opened) -> Iterator[str]:
     for pending in row.pending:
-        due = f", due {when(pending.due)}" if pending.due else ""
+        due = f", due {format_timestamp(pending.due)}" if pending.due else ""
         yield f"to be done: {pending.kind} ({pending.action}), tried {pending.attempts} times{due}"
     for cause in row.waiting:
         reason = f"parked: {cause.parked}" if cause.parked else "not decided yet"

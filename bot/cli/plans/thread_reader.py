@@ -155,7 +155,7 @@ class ThreadReader:
             naming = at_once(listing.whole(self.rehearsal.send, call, listing.read_references))
         except NotOffered:
             return
-        ours = (one for one in naming if name_lookup.is_ours(one.repository, home, state))
+        ours = (one for one in naming if name_lookup.is_in_ecosystem(one.repository, home, state))
         open_references = [one for one in ours if one.state is ItemState.OPEN]
         for found in open_references[:MOST_THREADS]:
             if (there := self.repository(found.repository)) is not None:
@@ -173,7 +173,7 @@ class ThreadReader:
     def _item(self, home: RepositorySnapshot, found: ItemRead) -> ItemSnapshot:
         self._look_up(home, found.body or "")
         texts = _texts(Place(home.id, found.number))
-        item = texts.item(found)
+        item = texts.build_item_snapshot(found)
         marks = found.marks if found.kind is ItemKind.ISSUE else None
         written = ItemWritten(_source(home, found.author), item, ItemChange.OPENED, marks=marks)
         self.rehearsal.decide(f"item:{home.id}/{found.number}", written, texts.all)
@@ -194,7 +194,7 @@ class ThreadReader:
             there = self.repository(found.repository)
             if there is not None:
                 texts = _texts(Place(there.id, found.number))
-                other = texts.item(replace(found, body=None))
+                other = texts.build_item_snapshot(replace(found, body=None))
                 link = Link(item.id, relation, other.id)
                 source = _source(home, GHOST)
                 made = RelationChanged(source, link, True, (item, other), there)
@@ -205,7 +205,7 @@ class ThreadReader:
     ) -> None:
         """Commands count, such as a waiver: nobody is answered, since nothing is written."""
         texts = _texts(Place(home.id, item.id.number, found.id))
-        body = texts.lay_aside(words)
+        body = texts.add_text(words)
         comment = CommentSnapshot(found.id, found.author, body, found.created_at, found.updated_at)
         self._look_up(home, words)
         written = CommentWritten(_source(home, found.author), item, comment)
@@ -221,7 +221,7 @@ class ThreadReader:
             meant = [row.repo for row in short if row.alias.casefold() == name.casefold()]
             names |= dict.fromkeys(meant or [RepoName(owner or home.name.owner, name)])
         for one in [*names][:MOST_NAMES]:
-            if one.folded() not in self.asked and name_lookup.is_ours(one, home, state):
+            if one.folded() not in self.asked and name_lookup.is_in_ecosystem(one, home, state):
                 self.repository(one)
 
     def _ask(self, call: Call) -> Outcome:

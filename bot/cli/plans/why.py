@@ -13,10 +13,16 @@ from bot.cli.terminal import json_option, pass_environment
 from bot.errors import UserMistake
 from bot.features.claims.runs.facts import BeatCalled
 from bot.orchestrator.say import replies
-from bot.orchestrator.say.log_text import TRACES, when
-from bot.orchestrator.why.cause_history import Event, find_cause, life_of, names, touching
-from bot.orchestrator.why.sentences import Sentences
-from bot.orchestrator.why.story import Story
+from bot.orchestrator.say.log_text import HISTORY_TRACERS, format_timestamp
+from bot.orchestrator.why.cause_history import (
+    CauseEvent,
+    contains_item,
+    find_cause,
+    find_decisions_about_item,
+    read_cause_events,
+)
+from bot.orchestrator.why.sentences import LogDescriber
+from bot.orchestrator.why.story import CauseNarrator
 from bot.record.action import Refresh
 from bot.record.message import StatusShown, WhyShown
 from bot.record.payload import (
@@ -48,21 +54,21 @@ def why_command(environment: Mapping[str, str], subject: str) -> None:
                 "`ecos why` tells its delivery, and while it is to be done in `ecos status ITEM`; an item is "
                 "written as REPO#12."
             )
-        life = life_of(cause, found.history)
+        life = read_cause_events(cause, found.history)
         show_result([_document(event) for event in life], _explain_cause(cause, life, found))
 
 
-def _explain_cause(cause: str, life: tuple[Event, ...], found: Opened) -> Iterator[str]:
-    story = Story(Sentences(found.audience()), found.history)
+def _explain_cause(cause: str, life: tuple[CauseEvent, ...], found: Opened) -> Iterator[str]:
+    story = CauseNarrator(LogDescriber(found.audience()), found.history)
     yield cause
-    for entry, lines in story.steps(life):
-        yield f"\nentry {entry.index}, {when(entry.recorded_at)}: {next(lines)}"
+    for entry, lines in story.describe_entries(life):
+        yield f"\nentry {entry.index}, {format_timestamp(entry.recorded_at)}: {next(lines)}"
         yield from (f"    {line}" for line in lines)
-    yield from (f"\n{line}" for line in story.outlook(cause))
+    yield from (f"\n{line}" for line in story.describe_pending_state(cause))
 
 
 def _explain_item(item: IssueId, subject: str, found: Opened) -> None:
-    causes = list(touching(item, found.history))
+    causes = list(find_decisions_about_item(item, found.history))
     if not causes and item not in found.state.items:
         raise UserMistake(f"ecos does not know {subject}; check the number")
     if wants_json():
@@ -70,9 +76,9 @@ def _explain_item(item: IssueId, subject: str, found: Opened) -> None:
         keys = [cause for cause, _, _ in causes]
         show_result({"item": get_issue_ref(found.state, item), "causes": keys, "links": links})
         return
-    show_markdown(replies.reply((StatusShown(item), WhyShown(item)), found.audience()))
-    say = Sentences(found.audience())
-    for trace in TRACES.rows:
+    show_markdown(replies.render_reply((StatusShown(item), WhyShown(item)), found.audience()))
+    say = LogDescriber(found.audience())
+    for trace in HISTORY_TRACERS.rows:
         if lines := list(trace.at(item, found.history, say)):
             show("\n".join(lines))
     show("\nWhat concerned it, oldest first (`ecos why CAUSE` shows each in full):\n")
@@ -84,7 +90,7 @@ def _explain_item(item: IssueId, subject: str, found: Opened) -> None:
         lines = _touches(item, decided, say)
         looked += not lines
         if lines:
-            heard = say.received(received.inbound) if received else "an older ecos knew"
+            heard = say.describe_inbound(received.inbound) if received else "an older ecos knew"
             show("\n    ".join((f"- {cause}: {heard}", *lines)))
     if looked:
         show(
@@ -104,28 +110,28 @@ def _earlier_beats(causes: Iterable[tuple[str, Received | None]]) -> set[str]:
     return {cause for _, cause in beats} - {*latest_by_attempt.values()}
 
 
-def _touches(item: IssueId, decided: Decided, say: Sentences) -> list[str]:
+def _touches(item: IssueId, decided: Decided, say: LogDescriber) -> list[str]:
     """The facts about ``item`` itself, or else the actions; repeated checks of what ecos keeps there are left out."""
-    found = [say.fact(fact) for fact in decided.facts if names(fact, item)]
+    found = [say.describe_fact(fact) for fact in decided.facts if contains_item(fact, item)]
     return found or [
-        f"to do: {say.action(action)}"
+        f"to do: {say.describe_action(action)}"
         for action in decided.actions
-        if names(action, item) and not isinstance(action, Refresh)
+        if contains_item(action, item) and not isinstance(action, Refresh)
     ]
 
 
 def _explain_named(subject: str, found: Opened) -> bool:
     """If ``subject`` names something of a feature, describe it and return True."""
-    say = Sentences(found.audience())
-    for trace in TRACES.rows:
+    say = LogDescriber(found.audience())
+    for trace in HISTORY_TRACERS.rows:
         if (life := trace.named(subject, found.history, say)) is not None:
-            documents = (_document(Event(entry, None)) for entry in life.entries)
+            documents = (_document(CauseEvent(entry, None)) for entry in life.entries)
             show_result([document | {"repeated": False} for document in documents], life.lines)
             return True
     return False
 
 
-def _document(event: Event) -> dict[str, Any]:
+def _document(event: CauseEvent) -> dict[str, Any]:
     entry = event.entry
     payload = json.loads(entry.payload) if entry.payload else None
     return {

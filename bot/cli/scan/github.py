@@ -13,7 +13,7 @@ from bot.errors import BrokenInvariant, Outage
 from bot.github.limits import MINUTE, Limits, is_limit, named_wait
 from bot.github.port import Answer, Call, GitHub, Outcome
 from bot.github.spending.response_times import LONGEST_RESPONSE, ResponseTimes
-from bot.orchestrator.say.log_text import when
+from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.clock import wall_clock
 from bot.system.network.failures import has_remedy
 from bot.vocabulary import Duration, Instant
@@ -106,7 +106,9 @@ class ReadOnly:
         until = named_wait(answer, now) or Instant(now + MINUTE)
         used_up = answer.headers.get("x-ratelimit-remaining") == "0"
         if last or used_up or until - now > SHORT_LIMIT:
-            again = f"run the scan again after {when(Instant(until + MINUTE))[11:16]} UTC"
+            again = (
+                f"run the scan again after {format_timestamp(Instant(until + MINUTE))[11:16]} UTC"
+            )
             if self.source:
                 raise RateLimited(f"GitHub's rate limit is used up: {again}")
             raise RateLimited(

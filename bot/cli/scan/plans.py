@@ -22,15 +22,19 @@ from bot.github.port import Call, Outcome
 from bot.github.reader import NotOffered
 from bot.github.standing import read_related, standing_call
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.text_parsing import reading_of
-from bot.orchestrator.say.audience import other_end
-from bot.orchestrator.scan_view import counting_unknown
-from bot.orchestrator.sync.import_differences import deleted_comments, is_at, look_for
-from bot.orchestrator.sync.import_entries import Entries
-from bot.orchestrator.sync.import_piece import Import
+from bot.orchestrator.inputs.text_parsing import parse_content
+from bot.orchestrator.say.audience import get_other_end
+from bot.orchestrator.scan_view import trust_unknown_writers
+from bot.orchestrator.sync.import_differences import (
+    fetch_item_or_log_removal,
+    is_item_at_ref,
+    log_deleted_comments,
+)
+from bot.orchestrator.sync.import_entries import ImportEntryWriter
+from bot.orchestrator.sync.import_piece import RepositoryImport
 from bot.orchestrator.sync.import_pulls import PullImporter
-from bot.orchestrator.sync.import_relations import Relations
-from bot.orchestrator.sync.part_titles import log_all_matches
+from bot.orchestrator.sync.import_relations import RelationImporter
+from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans
 from bot.record.inbound import RepositorySnapshot
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
@@ -49,7 +53,7 @@ class PlanReader:
 
     def __init__(self, scanner: Scanner) -> None:
         self._scanner = scanner
-        self._entries: dict[RepoId, Entries] = {}
+        self._entries: dict[RepoId, ImportEntryWriter] = {}
         self._found: dict[IssueId, ItemRead] = {}
         self._asked: set[IssueId] = set()
         self._locks = defaultdict[object, asyncio.Lock](asyncio.Lock)
@@ -77,7 +81,7 @@ class PlanReader:
                 *(partial(self._thread, one, one in plans) for one in sorted(due))
             )
             read |= due
-            view = counting_unknown(scanner.state)
+            view = trust_unknown_writers(scanner.state)
             view.tables = view.tables.set(TRACKED_MASTERS.name, Map(dict.fromkeys(plans, True)))
             work = build_work_for_readers(view, None)
             due = {one for plan in plans for one in find_remaining_items(plan, work)} - read
@@ -86,7 +90,7 @@ class PlanReader:
             await scanner.end(
                 entries, Instant(0), (one.number for one in plans if one.repo == repo)
             )
-        await log_all_matches(scanner.context)
+        await log_part_matches_of_all_plans(scanner.context)
         return plans
 
     async def _send_once(self, call: Call) -> Outcome:
@@ -94,7 +98,7 @@ class PlanReader:
             self._answers[key] = await self._send(call)
         return self._answers[key]
 
-    async def _entries_of(self, name: RepoName) -> Entries | None:
+    async def _entries_of(self, name: RepoName) -> ImportEntryWriter | None:
         """``None`` if GitHub does not show the repository."""
         scanner = self._scanner
         async with self._locks[name.folded()]:
@@ -103,7 +107,7 @@ class PlanReader:
             if (repo := found.snapshot.id) not in self._entries:
                 await scanner.install([found])
                 await scanner.read_files(repo)
-                self._entries[repo] = Entries(
+                self._entries[repo] = ImportEntryWriter(
                     replace(scanner.work(repo), since=scanner.state.applied)
                 )
         return self._entries[repo]
@@ -116,8 +120,8 @@ class PlanReader:
         found = self._found[item]
         entries = self._entries[item.repo]
         work = entries.work
-        home = entries.work.home.snapshot
-        comments = await listing.thread(work.ask, work.access, found)
+        home = entries.work.repository.snapshot
+        comments = await listing.thread(work.send_request, work.installation, found)
         named = [
             *await self._named(home, [found.body or ""], plain=is_plan, plan=True),
             *await self._named(home, _bodies(comments), plain=False, plan=False),
@@ -128,12 +132,12 @@ class PlanReader:
             await self._add(IssueRef(one.repository, one.number), one)
         near = self._among((*named, *(IssueRef(one.repository, one.number) for one in naming)))
         async with self._logging:
-            await Relations(work).compare([found], Instant(0))
-            await entries.bodies([item.number])
-            await entries.comments(comments)
-            await deleted_comments(work, found, comments)
+            await RelationImporter(work).sync_changed_issues([found], Instant(0))
+            await entries.log_bodies([item.number])
+            await entries.log_comments(comments)
+            await log_deleted_comments(work, found, comments)
             for repo, theirs in [*self._entries.items()]:
-                await theirs.bodies(one.number for one in near if one.repo == repo)
+                await theirs.log_bodies(one.number for one in near if one.repo == repo)
         # The timeline does not say whether a reference came from a comment, so read the comments where no body explains it.
         others = self._among(IssueRef(one.repository, one.number) for one in naming)
         unexplained = others - _related(item, work.state)
@@ -143,14 +147,14 @@ class PlanReader:
         entries = self._entries[item.repo]
         work = entries.work
         found = self._found[item]
-        comments = await listing.thread(work.ask, work.access, found)
+        comments = await listing.thread(work.send_request, work.installation, found)
         async with self._logging:
-            await entries.comments(comments)
-            await deleted_comments(work, found, comments)
+            await entries.log_comments(comments)
+            await log_deleted_comments(work, found, comments)
 
     def _among(self, refs: Iterable[IssueRef]) -> set[IssueId]:
         """The items of ``refs`` that were read."""
-        found = (name_lookup.find(ref, self._scanner.state) for ref in refs)
+        found = (name_lookup.look_up_ref(ref, self._scanner.state) for ref in refs)
         return {one[1] for one in found if one and one[1] in self._found}
 
     async def _named(
@@ -159,15 +163,15 @@ class PlanReader:
         """What ``texts`` link to; ``plain``: also what they only mention. ``plan``: also what they list."""
         texts = [*filter(most_mentions, texts)]
         scanner = self._scanner
-        await scanner.prepare(home, texts)
+        await scanner.prefetch_named_repositories(home, texts)
         assert scanner.around.app is not None
-        grammar = name_lookup.grammar_of(scanner.state, scanner.around.app, home)
+        grammar = name_lookup.get_thread_grammar(scanner.state, scanner.around.app, home)
         wanted: list[Mention] = []
         for text in texts:
             with suppress(
                 Exception
             ):  # A text that cannot be parsed is parked by the decision about it.
-                found = reading_of(text, grammar, plan=plan)
+                found = parse_content(text, grammar, plan=plan)
                 wanted += (
                     one.mention
                     for one in found.claims
@@ -176,11 +180,11 @@ class PlanReader:
                 if found.outline:
                     for entry in found.outline.entries:
                         wanted += (*entry.stands, *entry.requires)
-        refs = (name_lookup.resolve(one, home, scanner.state) for one in wanted)
+        refs = (name_lookup.resolve_mention(one, home, scanner.state) for one in wanted)
         return [*dict.fromkeys(filter(None, refs))]
 
     async def _add(self, ref: IssueRef, found: ItemRead | None = None) -> None:
-        if ref.repo.owner.casefold() in name_lookup.owners(self._scanner.state):
+        if ref.repo.owner.casefold() in name_lookup.list_ecosystem_owners(self._scanner.state):
             await self._item(ref, found)
 
     async def _item(self, ref: IssueRef, found: ItemRead | None = None) -> IssueId | None:
@@ -198,27 +202,31 @@ class PlanReader:
                     )
                 self._asked.add(item)
                 if found is None and item in work.state.items:
-                    found = await look_for(work, item)
+                    found = await fetch_item_or_log_removal(work, item)
                 elif found is None:
-                    found = reader.read_item(await work.ask(reader.item_call(work.access, ref)))
-                if found is not None and is_at(found, work.ref(ref.number)):
-                    await entries.items([found])
+                    found = reader.read_item(
+                        await work.send_request(reader.item_call(work.installation, ref))
+                    )
+                if found is not None and is_item_at_ref(found, work.build_issue_ref(ref.number)):
+                    await entries.log_items([found])
                     self._found[item] = found
         return item if item in self._found else None
 
 
-async def _around(work: Import, item: ItemRead) -> list[ItemRead]:
+async def _around(work: RepositoryImport, item: ItemRead) -> list[ItemRead]:
     """The items that name ``item``, its parts and its blockers."""
-    ref = work.ref(item.number)
+    ref = work.build_issue_ref(item.number)
     found = list[ItemRead]()
     with suppress(NotOffered):
-        timeline = listing.timeline_call(work.access, ref)
-        found += await listing.whole(work.ask, timeline, listing.read_references)
+        timeline = listing.timeline_call(work.installation, ref)
+        found += await listing.whole(work.send_request, timeline, listing.read_references)
     if item.relatives.parts:
-        found += await listing.whole(work.ask, listing.parts_call(work.access, ref), read_related)
+        found += await listing.whole(
+            work.send_request, listing.parts_call(work.installation, ref), read_related
+        )
     if item.relatives.blockers:
-        blockers = standing_call(work.access, ref, Relation.DEPENDS_ON)
-        found += await listing.whole(work.ask, blockers, read_related)
+        blockers = standing_call(work.installation, ref, Relation.DEPENDS_ON)
+        found += await listing.whole(work.send_request, blockers, read_related)
     return found
 
 
@@ -226,7 +234,7 @@ def _related(item: IssueId, state: State) -> set[IssueId]:
     """The items to which a body, or GitHub itself, gives ``item`` more than a mention."""
     records = ((one, state.links[one]) for one in state.list_links_in_effect(item))
     return {
-        other_end(link, item)
+        get_other_end(link, item)
         for link, record in records
         if link.relation is not Relation.RELATES
         if record.native.is_made_by_others or any(not one.origin.comment for one in record.proofs)

@@ -29,7 +29,12 @@ from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.ports import Ports
-from bot.orchestrator.runtime.recovery import recover, refuse_newer, snapshot_of, waiting_inbounds
+from bot.orchestrator.runtime.recovery import (
+    build_snapshot,
+    load_waiting_inbounds,
+    recover_state,
+    refuse_newer_ledger,
+)
 from bot.orchestrator.shell import Shell
 from bot.orchestrator.sync.erase_worker import EraseWorker
 from bot.record import codec
@@ -61,21 +66,21 @@ class _Deciding:
         self.opened: Callable[[], None] = lambda: None
         self.begun = asyncio.Event()
 
-    def blocks(self, installation: InstallationId | None) -> bool:
+    def is_blocked(self, installation: InstallationId | None) -> bool:
         return False
 
-    def begin(self, *, persistent: bool) -> None:
-        self._context.begin(persistent=persistent)
+    def start_workers(self, *, persistent: bool) -> None:
+        self._context.reset_coroutines(persistent=persistent)
         self._deciding = DecisionWorker(self._context, self._around, self)
         self._context.scheduler.start(EraseWorker(self._context).run())
         self.begun.set()
 
-    def dismiss(self) -> None:
+    def cancel_delegated_work(self) -> None:
         """Nobody works for it."""
 
-    def hear(self, payload: Payload | None, key: str) -> None:
+    def handle_entry(self, payload: Payload | None, key: str) -> None:
         if isinstance(payload, Received | Unparked):
-            self._deciding.join(key)
+            self._deciding.enqueue_cause(key)
 
 
 class _Ending:
@@ -89,7 +94,7 @@ class _Ending:
         try:
             return await self._github.send(call)
         except Interrupted as failure:
-            self._context().broke(failure)
+            self._context().terminate(failure)
             return await asyncio.Future()  # Wait until the ending replica cancels this task.
 
 
@@ -109,9 +114,9 @@ async def scanning(
     async with AsyncExitStack() as stack:
         ledger = _opened(folder)
         stack.callback(ledger.close)
-        refuse_newer(ledger.newest_fold(), ledger.newest("decided"))
+        refuse_newer_ledger(ledger.newest_fold(), ledger.newest("decided"))
         with resting_collector():
-            state = recover(ledger)
+            state = recover_state(ledger)
         if ledger.meta("group") is not None or (
             state.app is not None and not state.app.is_scanning
         ):
@@ -126,7 +131,7 @@ async def scanning(
         stack.push_async_callback(log.close)
         ports = Ports(clock, ledger, log, _Ending(github, lambda: context), warn=lambda _: None)
         context: Context = Context(ports, Pacer(UNPACED), "", LIMITS)
-        context.resume(state, waiting_inbounds(ledger, state))
+        context.resume(state, load_waiting_inbounds(ledger, state))
         around = GatherDependencies(
             lambda: context.state, salt, host, AppSeen("ecos", SCANNER_USER_ID, host)
         )
@@ -142,7 +147,7 @@ async def scanning(
             await asyncio.wait({following})
             saved = ledger.latest_snapshot(FOLD_VERSION)
             if context.state.applied - (saved.index if saved else 0) >= SNAPSHOT:
-                ledger.save_snapshot(snapshot_of(context.state))
+                ledger.save_snapshot(build_snapshot(context.state))
 
 
 def _opened(folder: Path) -> Ledger:

@@ -18,7 +18,7 @@ from bot.features.claims.texts import why
 from bot.features.plan_finder.report import describe_file, list_files, list_gaps
 from bot.features.rollup.data import PlanSummary
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import day
+from bot.orchestrator.say.wording import format_day
 from bot.record.link import Link
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.claims import find_taken_reason
@@ -66,7 +66,7 @@ class Report:
             "rights_unknown": any(one.provenance.right is Permission.UNKNOWN for one in statements),
             "counts": {
                 "items": len(items),
-                "open": sum(self._audience.open(one.id) for one in items),
+                "open": sum(self._audience.is_open(one.id) for one in items),
                 "links": len(self._links()),
                 "ready": len(ready),
                 "blocked": len(blocked),
@@ -146,11 +146,11 @@ class Report:
         known = {
             entry: served
             for entry in list_needs(served)
-            if entry.item is None or self._audience.open(entry.item)
+            if entry.item is None or self._audience.is_open(entry.item)
         }
         followed = OpenWork(served).watched
         for entry in scanned:
-            if entry.item and not (entry.item.repo in followed and served.open(entry.item)):
+            if entry.item and not (entry.item.repo in followed and served.is_open(entry.item)):
                 known[entry] = self._audience
         return known
 
@@ -175,7 +175,7 @@ class Report:
             "url": f"{self._audience.pages}/{name}/{path}/{item.number}",
         } | serialize_status(
             self._audience.work.explain_status(item),
-            self._audience.short,
+            self._audience.render_short_name,
             words=self._audience.words,
         )
 
@@ -192,12 +192,15 @@ class Report:
             **self._item(item),
             **PlanSummary(item, self._audience).counts(),
             "activity": activity.liveness.value,
-            "last_progress": day(activity.progressed_at) if activity.progressed_at else None,
+            "last_progress": format_day(activity.progressed_at) if activity.progressed_at else None,
         }
 
     def _ranked(self, one: RankedItem) -> Data:
-        active = day(self._state.items[one.item].updated_at)
-        return self._item(one.item) | {"why": str(why(one, self._audience.short)), "active": active}
+        active = format_day(self._state.items[one.item].updated_at)
+        return self._item(one.item) | {
+            "why": str(why(one, self._audience.render_short_name)),
+            "active": active,
+        }
 
     def _waiting(self, item: IssueId) -> Data:
         blockers = self._audience.work.find_blockers(item)
@@ -211,7 +214,7 @@ class Report:
         return [self._item(items[0]) for items in pieces]
 
     def _newest(self, item: IssueId) -> tuple[bool, int, IssueId]:
-        return not self._audience.open(item), -self._state.items[item].updated_at, item
+        return not self._audience.is_open(item), -self._state.items[item].updated_at, item
 
     def _name(self, item: IssueId) -> str:
         return str(get_issue_ref(self._state, item))

@@ -27,7 +27,7 @@ from bot.github.app_auth import ANONYMOUS, Token
 from bot.github.client import HttpGitHub
 from bot.github.own.attribution import Attribution
 from bot.github.own.port import Attributed
-from bot.orchestrator.say.log_text import when
+from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS
@@ -107,7 +107,7 @@ class Reader:
 
                 def shown(label: str, done: int, total: int | None) -> None:
                     if github.resume > wall_clock():
-                        label += f"; GitHub asks to wait until {when(github.resume)[11:19]} UTC"
+                        label += f"; GitHub asks to wait until {format_timestamp(github.resume)[11:19]} UTC"
                     bar.update(task, description=label, completed=done, total=total)
 
                 await session.run(targets, shown)

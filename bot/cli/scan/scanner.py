@@ -19,13 +19,13 @@ from bot.github.reader import InstallationRead, NotOffered
 from bot.log.salts import salt
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.recovery import recorded_at
+from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.sync import survey
-from bot.orchestrator.sync.import_differences import look_for
-from bot.orchestrator.sync.import_entries import Entries
-from bot.orchestrator.sync.import_pages import Importer, Lists
-from bot.orchestrator.sync.import_piece import Import, Job, source_at
-from bot.orchestrator.sync.part_titles import log_all_matches
+from bot.orchestrator.sync.import_differences import fetch_item_or_log_removal
+from bot.orchestrator.sync.import_entries import ImportEntryWriter
+from bot.orchestrator.sync.import_pages import Importer, ListProgress
+from bot.orchestrator.sync.import_piece import ImportJob, RepositoryImport, build_import_source
+from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans
 from bot.record.inbound import (
     Actor,
     Inbound,
@@ -75,19 +75,21 @@ class Scanner:
     async def send(self, call: Call) -> Outcome:
         return await self.github(call)
 
-    async def turn(self) -> None:
+    async def yield_to_other_work(self) -> None:
         """Nothing else is to be decided."""
 
-    def believes(self, what: str) -> bool:
+    def should_skip_refused_list(self, what: str) -> bool:
         return True
 
-    async def run_all(self, *jobs: Job) -> None:
+    async def run_all(self, *jobs: ImportJob) -> None:
         """At the same time. If one fails, the others first log what they have read."""
         for result in await asyncio.gather(*(job() for job in jobs), return_exceptions=True):
             if isinstance(result, BaseException):
                 raise result
 
-    async def prepare(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
+    async def prefetch_named_repositories(
+        self, home: RepositorySnapshot, texts: Iterable[str]
+    ) -> None:
         """Make known the repositories that ``texts`` may name by a short name."""
         async with self._learning:
             nearby = await self.repositories.nearby(home.name.owner)
@@ -106,14 +108,14 @@ class Scanner:
     async def say(self, inbound: Inbound) -> None:
         cause = f"scan:{salt().hex()}"
         await self.context.propose(Received(inbound), cause)
-        await self.context.decided(cause)
+        await self.context.wait_for_decision(cause)
 
     async def catch_up(self) -> None:
         """Decide what the last scan left undecided, and try again what it parked."""
         for cause, waiting in sorted(self.state.waiting.items(), key=lambda one: one[1].received):
             if waiting.parked is not None:
                 await self.context.propose(Unparked(cause, ParkedChoice.RETRY, "ecos scan"), cause)
-            await self.context.decided(cause)
+            await self.context.wait_for_decision(cause)
 
     async def gone(self, owners: Sequence[str]) -> list[RepoId]:
         """The known repositories of ``owners`` that GitHub no longer shows. A stranger cannot tell."""
@@ -140,7 +142,9 @@ class Scanner:
             installation = InstallationRead(
                 make_scan_installation_id(owner.id), owner, suspended=False
             )
-            for piece in survey.news(survey.Found(installation, (*own,), (*gone,)), self.state):
+            for piece in survey.build_installation_changes(
+                survey.Found(installation, (*own,), (*gone,)), self.state
+            ):
                 await self.say(piece)
 
     async def import_all(self, repos: Sequence[RepoId]) -> None:
@@ -150,7 +154,7 @@ class Scanner:
         whole = [self._importer(repo) for repo in begun]
         await self._each(whole, self._list)
         await self._each(whole, self._resolve)
-        stale = (repo for repo, at in begun.items() if at < self.context.since - STALE)
+        stale = (repo for repo, at in begun.items() if at < self.context.active_since - STALE)
         again = [*(repo for repo in repos if repo not in begun), *stale]
         for repo in again:
             if repo not in self.state.imports:
@@ -161,11 +165,11 @@ class Scanner:
         outside = sorted(self._outside({*repos}) & known)
         shown = {repo for repo in sorted({one.repo for one in outside}) if await self._shown(repo)}
         await self.run_all(*(partial(self._refresh, one) for one in outside if one.repo in shown))
-        await log_all_matches(self.context)
+        await log_part_matches_of_all_plans(self.context)
 
-    def work(self, repo: RepoId) -> Import:
+    def work(self, repo: RepoId) -> RepositoryImport:
         since = self.state.imports.get(repo, self.state.applied)
-        return Import(
+        return RepositoryImport(
             repo=repo,
             since=since,
             changed=self.state.changed.get(repo),
@@ -180,12 +184,14 @@ class Scanner:
         scan = SCANS.of(self.state).get(repo)
         if scan is not None and self._scanned[repo].pushed_at < scan.complete:
             return
-        name = work.home.snapshot.name
+        name = work.repository.snapshot.name
         shared = (FileKind.OWNER,) if name.name.casefold() == OWNER_CONFIG_REPOSITORY else ()
         for kind in (*shared, FileKind.REPOSITORY):
             place = FilePlace(repo, kind)
             try:
-                data = read_contents(await self.send(contents_call(work.access, name, place.path)))
+                data = read_contents(
+                    await self.send(contents_call(work.installation, name, place.path))
+                )
             except NotOffered:
                 return
             known = self.state.files.get(place)
@@ -201,17 +207,19 @@ class Scanner:
         async with self._room:
             await update_list(repo, pushed_at, self.context, self.send, salt())
 
-    async def end(self, entries: Entries, complete: Instant, plans: Iterable[int] = ()) -> None:
+    async def end(
+        self, entries: ImportEntryWriter, complete: Instant, plans: Iterable[int] = ()
+    ) -> None:
         """Log what was read of a repository, and whose titles an agent may be shown."""
         repo = entries.work.repo
-        owner = entries.work.home.snapshot.owner
+        owner = entries.work.repository.snapshot.owner
         authors = {
             one.author
             for one in self.state.items.values()
             if one.id.repo == repo and one.state is ItemState.OPEN and one.kind is ItemKind.ISSUE
         }
         others = sorted((one for one in authors if one.id != owner), key=lambda one: one.id)
-        rights = await entries.rights(others[0]) if others else self.around.rights.get(repo)
+        rights = await entries.fetch_rights(others[0]) if others else self.around.rights.get(repo)
         known = rights.known.items() if rights else ()
         trusted = {owner, *(user for user, right in known if right.covers(Permission.TRIAGE))}
         before = SCANS.of(self.state).get(repo, Scan(Instant(0)))
@@ -248,18 +256,20 @@ class Scanner:
         if found is None or found.snapshot.id != repo:
             return False
         if found.snapshot.name != former:
-            source = source_at(replace(known, snapshot=found.snapshot), GHOST)
+            source = build_import_source(replace(known, snapshot=found.snapshot), GHOST)
             await self.say(RepositoryChanged(source, RepositoryChange.CHANGED, former))
         return True
 
     async def _refresh(self, item: IssueId) -> None:
         """Its state may have changed since the last scan."""
         work = self.work(item.repo)
-        if found := await look_for(work, item):
-            await Entries(work).items([found if work.scans else replace(found, body=None)])
+        if found := await fetch_item_or_log_removal(work, item):
+            await ImportEntryWriter(work).log_items(
+                [found if work.is_scan else replace(found, body=None)]
+            )
 
     def _importer(self, repo: RepoId) -> Importer:
-        return Importer(self.work(repo), Lists())
+        return Importer(self.work(repo), ListProgress())
 
     async def _each(
         self, all_: list[Importer], step: Callable[[Importer], Awaitable[None]]
@@ -273,22 +283,22 @@ class Scanner:
 
     async def _list(self, importer: Importer) -> None:
         await importer.list_items()
-        work = importer.work
-        shared = work.home.snapshot.name.name.casefold() == OWNER_CONFIG_REPOSITORY
+        work = importer.repo_import
+        shared = work.repository.snapshot.name.name.casefold() == OWNER_CONFIG_REPOSITORY
         if shared or any(one.repo == work.repo for one in self.state.items):
             await self.read_files(work.repo)
 
     async def _resolve(self, importer: Importer) -> None:
-        repo = importer.work.repo
-        await importer.resolve()
+        repo = importer.repo_import.repo
+        await importer.resolve_links()
         if importer.lists.unread:
             self.refused[repo] = min(importer.lists.unread)
             return
-        await self.end(importer.entries, Instant(self._began(repo) - MAX_WEBHOOK_DELAY))
-        await importer.end()
+        await self.end(importer.entry_writer, Instant(self._began(repo) - MAX_WEBHOOK_DELAY))
+        await importer.finish_import()
 
     def _began(self, repo: RepoId) -> Instant:
-        return recorded_at(self.context.history, self.state.imports[repo])
+        return get_entry_time(self.context.history, self.state.imports[repo])
 
     def _complete(self, repo: RepoId) -> Instant:
         """Since when to read. Not later than GitHub's time of the newest change, in case this clock is ahead."""

@@ -117,7 +117,7 @@ class Session:
             await learn_readers(scanner, listed)
         whole = (one for target, some in found.items() if not target.number for one in some)
         self.repos = [*dict.fromkeys(one.snapshot.id for one in whole)]
-        for item in [*upstream.followed(scanner.state)]:
+        for item in [*upstream.list_followed_items(scanner.state)]:
             await scanner.say(LookDue(item))
         await scanner.import_all(self.repos)
         refs = [

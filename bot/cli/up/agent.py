@@ -76,7 +76,7 @@ def describe_agent_issues(ledger: Opened) -> Iterator[str]:
         return
     yield f"An agent takes {which} when they are ready, and those on which you press Run:"
     for item in issues[:LISTED]:
-        title = one_line(audience.title_words(item) or "")
+        title = one_line(audience.get_title_text(item) or "")
         yield f"  {get_issue_ref(ledger.state, item)}  {title}  ({audience.work.get_status(item).value})"
     if issues[LISTED:]:
         yield f"  and {len(issues[LISTED:])} more"

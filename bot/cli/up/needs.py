@@ -51,7 +51,7 @@ class NeedsPrinter:
                 await asyncio.sleep(SHORTEST_PAUSE)
 
     def _find_fresh(self) -> set[RepoId]:
-        why_stale = self._bot.replica.freshness.why_stale
+        why_stale = self._bot.replica.freshness.explain_staleness
         return {repo for repo in self._bot.state.repositories if not why_stale(repo)}
 
 

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Awaitable, Callable
 
-from bot.orchestrator.runtime.recovery import snapshot_of
+from bot.orchestrator.runtime.recovery import build_snapshot
 from bot.record.group import GroupChanged
 from bot.record.payload import Payload, TermStarted
 from bot.state.model import State
@@ -19,7 +19,7 @@ Digest = Callable[[State], Awaitable[str]]
 
 
 async def in_thread(state: State) -> str:
-    return (await asyncio.to_thread(snapshot_of, state)).state_hash
+    return (await asyncio.to_thread(build_snapshot, state)).state_hash
 
 
 class Checkpoints:

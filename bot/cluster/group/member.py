@@ -145,7 +145,7 @@ class Member:
         fence = self.engine.fence if self.able else None
         if fence != self._acting:
             self._acting = fence
-            replica.shell.yield_lead()
+            replica.shell.step_down()
             if fence is not None:
                 replica.shell.lead(fence, self.engine.status().committed)
 

@@ -15,7 +15,7 @@ from bot.errors import Outage, UserMistake
 from bot.github.grant import grant_call
 from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
 from bot.messaging.peers import Identity, Peers
-from bot.orchestrator.inputs.incoming_text import source_of
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.inbound import InstallationChanged
 from bot.replica import Replica
 from bot.system.tasks import wait_for
@@ -103,7 +103,10 @@ class Gateway:
         """Strangers may have installed the App too. Their events do not enter the log."""
         return installation in self._replica.state.installations or any(
             (isinstance(one, InstallationChanged) and one.installation == installation)
-            or ((source := source_of(one)) is not None and source.installation == installation)
+            or (
+                (source := get_inbound_source(one)) is not None
+                and source.installation == installation
+            )
             for one in self._replica.inbounds.values()
         )
 

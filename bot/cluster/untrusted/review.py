@@ -19,7 +19,7 @@ from bot.consensus.pbft.committee import EXECUTOR
 from bot.consensus.quorum import NodeId
 from bot.errors import Outage
 from bot.github.port import Call, GitHub, Outcome
-from bot.orchestrator.verify_decision import OUTDATED, UNCHECKED, salts_of
+from bot.orchestrator.verify_decision import OUTDATED, UNCHECKED, make_salt_source
 from bot.record import codec
 from bot.record.entry import Entry, Proposal
 from bot.record.payload import Decided, Parked, Payload, Received
@@ -106,7 +106,7 @@ class Review:
                 return "this ecos cannot read it: all members need the same version"
             case Decided() | Parked() as payload:
                 async with self._turns[origin]:
-                    return await self._recheck.refusal(proposal, payload)
+                    return await self._recheck.find_rejection_reason(proposal, payload)
             case Received() if webhook := self._webhook.fullmatch(proposal.key):
                 return await self._webhook_refusal(DeliveryId(webhook[1]), proposal)
             case _:
@@ -118,7 +118,7 @@ class Review:
             return NOT_SENT
         if self._replica.received(proposal.key):
             return REPEATED
-        texts = replace(self._endpoint.texts, salt=salts_of(proposal))
+        texts = replace(self._endpoint.texts, salt=make_salt_source(proposal))
         try:
             sent = translate(found[0], delivery, found[1], texts)
         except Malformed:

@@ -202,7 +202,7 @@ class PbftService:
 
     def _decide_if_primary(self) -> None:
         shell, fence = self._replica.shell, self.engine.fence
-        shell.yield_lead()
+        shell.step_down()
         if fence is not None:
             shell.lead(fence, self.engine.status().committed)
 

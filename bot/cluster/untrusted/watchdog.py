@@ -7,7 +7,7 @@ from itertools import count
 import structlog
 
 from bot.cluster.pbft.engine import Pbft
-from bot.orchestrator.inputs.incoming_text import source_of
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.replica import Replica
 
 LOOKS = 10
@@ -40,7 +40,7 @@ async def watch_primary(engine: Pbft, replica: Replica, period: float) -> None:
 def _due(replica: Replica) -> Iterator[str]:
     state = replica.state
     for cause, inbound in replica.inbounds.items():
-        source = source_of(inbound)
+        source = get_inbound_source(inbound)
         suspended = source is not None and state.is_suspended(source.installation)
         if state.waiting[cause].parked is None and not suspended:
             yield cause

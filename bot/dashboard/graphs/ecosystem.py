@@ -181,7 +181,7 @@ class Map:
 
     def _repository(self, repo: RepoId) -> Data:
         name = self._state.repositories[repo].snapshot.name
-        short = str(self._viewer.audience.repository(repo))
+        short = str(self._viewer.audience.render_repo_name(repo))
         return {"name": str(name), "short": short, "url": _narrowed(repository=str(name))}
 
 

@@ -43,7 +43,7 @@ async def _agents(viewer: Viewer, request: Request) -> Data:
 
 
 def claim_row(viewer: Viewer, item: IssueId, claim: Claim) -> Data:
-    pull = claim.pull if claim.pull and viewer.audience.readable(claim.pull) else None
+    pull = claim.pull if claim.pull and viewer.audience.can_see_item(claim.pull) else None
     return {
         "item": viewer.item(item),
         "holder": str(claim.holder),

@@ -14,9 +14,9 @@ from bot.dashboard.paging import ROWS, number, paged
 from bot.dashboard.threads import in_thread
 from bot.dashboard.translation import message
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.why.cause_history import life_of
-from bot.orchestrator.why.sentences import Sentences
-from bot.orchestrator.why.story import Story
+from bot.orchestrator.why.cause_history import read_cause_events
+from bot.orchestrator.why.sentences import LogDescriber
+from bot.orchestrator.why.story import CauseNarrator
 from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Received, make_webhook_cause
@@ -55,8 +55,8 @@ def _within(value: Any, repos: Container[RepoId]) -> bool:
     return not isinstance(value, tuple) or all(_within(one, repos) for one in value)
 
 
-def _sentences(parts: Parts) -> Sentences:
-    return Sentences(Audience(parts.state, parts.ledger.text, ""))
+def _sentences(parts: Parts) -> LogDescriber:
+    return LogDescriber(Audience(parts.state, parts.ledger.text, ""))
 
 
 def _listed(viewer: Viewer, request: Request) -> Data:
@@ -83,7 +83,7 @@ def _listed(viewer: Viewer, request: Request) -> Data:
         if isinstance(payload := codec.decode(entry), Received):
             shown = detailed and _within(payload, viewer.sees)
             what = (
-                say.received(payload.inbound)
+                say.describe_inbound(payload.inbound)
                 if shown
                 else codec.get_kind_name(type(payload.inbound))
             )
@@ -115,10 +115,10 @@ def _cause(words: str, parts: Parts) -> str:
 def _traced(viewer: Viewer, request: Request) -> Data:
     parts = request.parts
     cause = _cause(request.path["cause"], parts)
-    life = life_of(cause, parts.ledger) if may_open(cause, viewer, parts) else ()
+    life = read_cause_events(cause, parts.ledger) if may_open(cause, viewer, parts) else ()
     if not life:
         raise NotFound
-    story = Story(_sentences(parts), parts.ledger, replay=False)
+    story = CauseNarrator(_sentences(parts), parts.ledger, replay=False)
     detailed = reads_all(viewer, parts) and _within(life, viewer.sees)
 
     def step(entry: Entry, lines: Iterator[str]) -> Data:
@@ -136,8 +136,8 @@ def _traced(viewer: Viewer, request: Request) -> Data:
         "cause": cause,
         "at": iso(life[0].entry.recorded_at),
         "detailed": detailed,
-        "outlook": [*story.outlook(cause)],
-        "steps": paged(request, "steps", [*story.steps(life)], lambda pair: step(*pair)),
+        "outlook": [*story.describe_pending_state(cause)],
+        "steps": paged(request, "steps", [*story.describe_entries(life)], lambda pair: step(*pair)),
     }
 
 

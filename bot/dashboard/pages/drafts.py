@@ -36,7 +36,7 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
         raise NotFound(message("This draft is not open, or you may not see it."))
     shown = (
         await viewer.may(JUDGING, draft.item.repo)
-        and all(audience.readable(one.item) for one in (*draft.cites, *draft.stands))
+        and all(audience.can_see_item(one.item) for one in (*draft.cites, *draft.stands))
         and not is_outdated(draft, audience.state, audience.words)
     )
     item = viewer.item(draft.item)

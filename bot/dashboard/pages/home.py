@@ -27,8 +27,8 @@ from bot.features.awareness.needs import (
 from bot.features.awareness.ranking import brief, signals, waiting_for_people
 from bot.features.awareness.signal import NEEDS, Concern, Signal
 from bot.features.drafts.table import OPEN
-from bot.orchestrator.say.plan_order import Step, is_pull, order_of
-from bot.orchestrator.say.wording import day
+from bot.orchestrator.say.plan_order import MergeStep, compute_merge_order, is_pull
+from bot.orchestrator.say.wording import format_day
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import find_issue_for_repair, get_repair_state, is_agent_pull
@@ -79,7 +79,7 @@ async def overview(viewer: Viewer, request: Request) -> Data:
         "plan_files": await offer_files(viewer, parts),
         "running": await running(viewer, parts),
         "paused": await paused(viewer, parts),
-        "today": day(parts.now()),
+        "today": format_day(parts.now()),
     }
 
 
@@ -137,14 +137,16 @@ def find_open_pulls(plan: Plan) -> set[IssueId]:
     solving = {
         pull for item in planned for pull in audience.work.get_neighbours(item).solving_items
     }
-    return {item for item in planned | solving if audience.open(item) and is_pull(item, audience)}
+    return {
+        item for item in planned | solving if audience.is_open(item) and is_pull(item, audience)
+    }
 
 
 def _overview(viewer: Viewer, *, twin: bool) -> Data:
     """Computes the plans before the signals: a renewal can pause between two plans, but not during the signals."""
     audience = viewer.audience
     state = viewer.audience.state
-    known = filter(audience.state_of, dict.fromkeys(list_masters_in_order(state)))
+    known = filter(audience.get_item_state, dict.fromkeys(list_masters_in_order(state)))
     activities = {master: assess_activity(master, audience.work) for master in known}
     ordered = (Plan(master, viewer) for master in sort_plans_by_activity(activities))
     plans = {plan: _summary(plan, activities[plan.master], twin=twin) for plan in ordered}
@@ -218,19 +220,19 @@ def _is_run(item: IssueId, state: State) -> bool:
 
 
 def _build_reviews(pulls: Sequence[IssueId], viewer: Viewer) -> list[Data]:
-    order = order_of(pulls, viewer.audience)
+    order = compute_merge_order(pulls, viewer.audience)
     steps = {step.item: step for step in (*order.free, *order.stopped)}
     return [_review(steps[pull], viewer) for pull in pulls]
 
 
-def _review(step: Step, viewer: Viewer) -> Data:
+def _review(step: MergeStep, viewer: Viewer) -> Data:
     """``waits_for``: what must be done or merged first. ``unread``: dependencies that ecos cannot resolve."""
     state = viewer.audience.state
     pull = step.item
     issue = find_issue_for_repair(pull, state) if is_agent_pull(pull, state) else None
     return {
         "item": viewer.item(pull),
-        "issue": viewer.item(issue) if issue and viewer.audience.readable(issue) else None,
+        "issue": viewer.item(issue) if issue and viewer.audience.can_see_item(issue) else None,
         "by": get_repair_state(pull, state).maker or f"@{state.items[pull].author.login}",
         "since": iso(state.items[pull].created_at),
         "waits_for": [viewer.item(one) for one in step.first[:2]],
@@ -246,12 +248,12 @@ def _summary(plan: Plan, activity: PlanActivity, *, twin: bool) -> Data:
     expected = forecast(plan.master, plan.audience, plan.language, with_record=twin)
     return plan.summary(expected) | {
         "activity": activity.liveness.value,
-        "last_progress": day(activity.progressed_at) if activity.progressed_at else None,
+        "last_progress": format_day(activity.progressed_at) if activity.progressed_at else None,
     }
 
 
 def _risk(plan: Plan, summary: Data, found: Sequence[Signal]) -> Risk | None:
-    if not plan.audience.open(plan.master):
+    if not plan.audience.is_open(plan.master):
         return None
     shown = plan.rollup
     then = summary["trend"][-1 - QUIET_WEEKS]

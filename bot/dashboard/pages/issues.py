@@ -42,7 +42,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> Data:
     standing = work.explain_status(item)
     language = audience.state.policy.language
     reasons = (
-        render_reason(reason, audience.short, language, audience.words)
+        render_reason(reason, audience.render_short_name, language, audience.words)
         for reason in standing.reasons
         if not (
             reason.taken and reason.taken.stage is ClaimStage.IN_REVIEW
@@ -115,7 +115,7 @@ async def _needs_approval(viewer: Viewer, item: IssueId, parts: Parts) -> bool:
 def _describe_pull(viewer: Viewer, item: IssueId, *, may_triage: bool) -> Data | None:
     state = viewer.audience.state
     pull = find_closing_pull(item, state)
-    if pull is None or not viewer.audience.readable(pull.id):
+    if pull is None or not viewer.audience.can_see_item(pull.id):
         return None
     is_repairable = is_agent_pull(pull.id, state) and find_issue_for_repair(pull.id, state) == item
     is_here = pull.is_open_pull and pull.id.repo == item.repo

@@ -25,8 +25,8 @@ from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.awareness.ranking import signals_of
 from bot.features.awareness.signal import NEEDS, Signal
-from bot.orchestrator.runtime.recovery import recorded_at
-from bot.orchestrator.say.wording import day
+from bot.orchestrator.runtime.recovery import get_entry_time
+from bot.orchestrator.say.wording import format_day
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import Index, Instant, IssueId
 
@@ -74,7 +74,7 @@ async def master(viewer: Viewer, request: Request) -> Data:
             if (then := (now // 3_600 - 24 * days) * 3_600) > start
         ],
         "future": at is None and bool(request.query.get("at")),
-        "today": day(request.parts.now()),
+        "today": format_day(request.parts.now()),
         **({"slider": slider} if choice.twin else {}),
     }
 
@@ -95,7 +95,7 @@ def _chosen(viewer: Viewer, request: Request) -> _Choice:
 
 
 def _began(parts: Parts) -> Instant:
-    return recorded_at(parts.ledger, Index(1))
+    return get_entry_time(parts.ledger, Index(1))
 
 
 def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:

@@ -17,7 +17,7 @@ from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.messaging.bus.queue import JobRow
 from bot.messaging.jsonrpc import Nothing
-from bot.orchestrator.why.waits import Wait, waits
+from bot.orchestrator.why.waits import Wait, list_pending_work
 from bot.state.pending import Refusal
 from bot.state.views import WaitingRow, list_parked_causes
 from bot.vocabulary import IssueId
@@ -82,10 +82,12 @@ def _backlog(viewer: Viewer, request: Request, report: Mapping[str, Any]) -> Dat
         one for one in list_parked_causes(state) if may_open(one.cause, viewer, request.parts)
     ]
     refused = viewer.audience.state.refused
-    items = sorted(filter(viewer.audience.readable, refused))
+    items = sorted(filter(viewer.audience.can_see_item, refused))
     refusals = [(item, one) for item in items for one in refused[item]]
     return {
-        "waiting": paged(request, "waiting", [*waits(state, request.parts.ledger, report)], wait),
+        "waiting": paged(
+            request, "waiting", [*list_pending_work(state, request.parts.ledger, report)], wait
+        ),
         "missed": len(state.missed),
         "parked": paged(request, "parked", causes, stuck),
         "refusals": paged(request, "refusals", refusals, lambda pair: refusal(*pair)),

@@ -12,8 +12,8 @@ from bot.dashboard.translation import message
 from bot.errors import UserMistake
 from bot.features.suggestions.search import Search
 from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
-from bot.orchestrator.say.audience import other_end
-from bot.orchestrator.say.item_terms import age_order
+from bot.orchestrator.say.audience import get_other_end
+from bot.orchestrator.say.item_terms import get_creation_sort_key
 from bot.record.link import Link
 from bot.state.visibility import may_link_items
 from bot.text.words import keys
@@ -52,7 +52,7 @@ def _issues(parts: Parts, viewer: Viewer) -> Data:
     )
     # The cache checks at each request that the texts which were read still exist. Only those that are shown need that.
     search = Search(replace(viewer.audience, words=parts.ledger.text))
-    newest = heapq.nlargest(ISSUES, issues, key=age_order)
+    newest = heapq.nlargest(ISSUES, issues, key=get_creation_sort_key)
     return {"issues": [_issue(one.id, search, viewer) for one in newest]}
 
 
@@ -70,7 +70,9 @@ def _similar(item: IssueId, other: IssueId, score: float, viewer: Viewer) -> Dat
     """``pair``: for the form; ``None`` if they are linked, or cannot be."""
     state = viewer.audience.state
     ends = (viewer.item(item), viewer.item(other))
-    linked = any(other_end(link, item) == other for link in viewer.audience.shown(item))
+    linked = any(
+        get_other_end(link, item) == other for link in viewer.audience.list_visible_links(item)
+    )
     offered = not linked and (
         may_link_items(state, item, other) or may_link_items(state, other, item)
     )
@@ -86,7 +88,9 @@ def _offered(data: Data) -> Iterator[Data]:
 async def _with_released_fields(viewer: Viewer, request: Request) -> Data:
     data = await _data(viewer, request)
     verdicts = VERDICTS.of(viewer.audience.state).values()
-    accepted = [one.accepted for one in verdicts if all(map(viewer.audience.readable, one.pair))]
+    accepted = [
+        one.accepted for one in verdicts if all(map(viewer.audience.can_see_item, one.pair))
+    ]
     return {
         **data,
         "status": "shown",

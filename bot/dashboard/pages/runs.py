@@ -120,7 +120,7 @@ def _result(viewer: Viewer, attempt: AgentAttempt) -> str:
 
 
 def _pull(viewer: Viewer, run: Run) -> Data | None:
-    return viewer.item(run.pull) if run.pull and viewer.audience.readable(run.pull) else None
+    return viewer.item(run.pull) if run.pull and viewer.audience.can_see_item(run.pull) else None
 
 
 async def _runs(viewer: Viewer, request: Request) -> Data:

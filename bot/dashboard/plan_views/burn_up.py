@@ -19,8 +19,10 @@ def burn_up(plan: Plan) -> Data | None:
     if not items or not plan.rollup.progress.total or plan.master not in state.items:
         return None
     last = (audience.now or state.recorded_at) // DAY
-    if not audience.open(plan.master) and not plan.rollup.open:
-        last = min(last, max(map(audience.since, (plan.master, *items))) // DAY or last)
+    if not audience.is_open(plan.master) and not plan.rollup.open:
+        last = min(
+            last, max(map(audience.get_state_change_time, (plan.master, *items))) // DAY or last
+        )
     began = max(
         state.items[plan.master].created_at, min(state.items[one].created_at for one in items)
     )

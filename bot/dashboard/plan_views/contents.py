@@ -56,7 +56,7 @@ class Contents:
         ended = (one for one in self.parent if not work.is_open(one))
         self.listed: list[Part] = [
             *plan.rollup.open,
-            *sorted(ended, key=lambda one: (-plan.audience.since(one), one)),
+            *sorted(ended, key=lambda one: (-plan.audience.get_state_change_time(one), one)),
             *(one for one in self.parts[plan.master] if isinstance(one, Task)),
         ]
 
@@ -87,7 +87,9 @@ class Contents:
         if self._texts and task not in self._words:
             entries = self.progress[task.of].tasks
             tasks = (Task(task.of, one) for one in entries)
-            self._words.update(zip(tasks, self.plan.audience.tasks(task.of, entries), strict=True))
+            self._words.update(
+                zip(tasks, self.plan.audience.get_entry_texts(task.of, entries), strict=True)
+            )
         return _ADDRESS.sub(r"\1#\2", self._words.get(task, ""))
 
     def line(self, part: Part) -> Data:
@@ -134,6 +136,8 @@ class Contents:
             ):
                 audience = self.plan.audience
                 return str(
-                    render_reason(reason, audience.short, self.plan.language, audience.words)
+                    render_reason(
+                        reason, audience.render_short_name, self.plan.language, audience.words
+                    )
                 )
         return ""

@@ -8,10 +8,15 @@ from bot.commands.row import CommandSpec, Group
 from bot.features.adoption.facts import ADOPTED_IN, Adopted, AdoptionStopped
 from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.adoption import adopted_by, listed
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, Subject
+from bot.orchestrator.inputs.adoption import is_adopted_by_owner, is_adopted_in_policy
+from bot.orchestrator.inputs.command_answer import (
+    CommandAnswer,
+    CommandHandler,
+    CommandSubject,
+    Speaker,
+)
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.reversal import Act, Reversal
+from bot.orchestrator.say.reversal import UndoableAct, UndoHandler
 from bot.record.inbound import RepositorySnapshot
 from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, Permission
@@ -39,7 +44,7 @@ ROWS = (
 )
 
 
-def _adopt(command: Adopt, speaker: Speaker, situation: Situation) -> Answer:
+def _adopt(command: Adopt, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Adopts ecos in the installation of the thread's repository; on the terminal in all installations."""
     if command.stop:
         return _stop(speaker.repository, speaker, situation.known)
@@ -47,18 +52,18 @@ def _adopt(command: Adopt, speaker: Speaker, situation: Situation) -> Answer:
     here = speaker.origin.item if speaker.origin else None
     observed = (one for one in _meant(state, speaker.repository) if not _is_adopted(one, state))
     facts = tuple(Adopted(one, speaker.provenance, speaker.at, here) for one in observed)
-    return Answer(AdoptionConfirmed(news=bool(facts)), facts)
+    return CommandAnswer(AdoptionConfirmed(news=bool(facts)), facts)
 
 
-def _stop(where: RepositorySnapshot | None, speaker: Speaker, state: State) -> Answer:
+def _stop(where: RepositorySnapshot | None, speaker: Speaker, state: State) -> CommandAnswer:
     """Only the operator overrides the policy. Their stop is always logged, so that ecos cleans up again."""
     meant = _meant(state, where)
     if speaker.repository is not None:
         meant = tuple(one for one in meant if _is_adopted(one, state))
-        if any(listed(_login(one, state), state) for one in meant):
-            return Answer(StopRefused())
+        if any(is_adopted_in_policy(_login(one, state), state) for one in meant):
+            return CommandAnswer(StopRefused())
     facts = tuple(AdoptionStopped(one, speaker.provenance) for one in meant)
-    return Answer(AdoptionEnded(bool(facts), everywhere=where is None), facts)
+    return CommandAnswer(AdoptionEnded(bool(facts), everywhere=where is None), facts)
 
 
 def _meant(state: State, where: RepositorySnapshot | None) -> tuple[InstallationId, ...]:
@@ -69,7 +74,7 @@ def _meant(state: State, where: RepositorySnapshot | None) -> tuple[Installation
 
 
 def _is_adopted(installation: InstallationId, state: State) -> bool:
-    return adopted_by(_login(installation, state), installation, state)
+    return is_adopted_by_owner(_login(installation, state), installation, state)
 
 
 def _login(installation: InstallationId, state: State) -> str:
@@ -77,23 +82,27 @@ def _login(installation: InstallationId, state: State) -> str:
     return account.login if account else ""
 
 
-def _adopted_at(item: IssueId, state: State) -> Iterator[Act]:
+def _adopted_at(item: IssueId, state: State) -> Iterator[UndoableAct]:
     return (
-        Act(item, "adopt", at) for thread, at in ADOPTED_IN.of(state).values() if thread == item
+        UndoableAct(item, "adopt", at)
+        for thread, at in ADOPTED_IN.of(state).values()
+        if thread == item
     )
 
 
-def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
+def _take_back(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     state = situation.known
     return _stop(state.repositories[act.item.repo].snapshot, speaker, state)
 
 
 MEANINGS = (
     CommandHandler(
-        Adopt, _adopt, subject=lambda command: Subject(matter="adoption", undoes=command.stop)
+        Adopt,
+        _adopt,
+        subject=lambda command: CommandSubject(matter="adoption", undoes=command.stop),
     ),
 )
-REVERSAL = Reversal(
+REVERSAL = UndoHandler(
     _adopted_at,
     _take_back,
     needed=Permission.MAINTAIN,

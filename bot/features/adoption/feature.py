@@ -8,14 +8,14 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.adoption import ADOPTION_STOPS
 
 ADOPTION = Feature(
-    rows=ROWS,
-    meanings=MEANINGS,
+    commands=ROWS,
+    command_handlers=MEANINGS,
     folds=FOLDS,
     tables=(ADOPTED, ADOPTED_IN, ADOPTION_STOPS),
-    allowed=(ADOPTED,),
-    wordings=WORDINGS,
-    sentences=SENTENCES,
-    reversals=(REVERSAL,),
-    writes=(WRITE,),
+    adoption_tables=(ADOPTED,),
+    message_renderers=WORDINGS,
+    log_descriptions=SENTENCES,
+    undo_handlers=(REVERSAL,),
+    write_kinds=(WRITE,),
     rules=(left,),
 )

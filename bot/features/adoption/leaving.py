@@ -4,8 +4,8 @@ from bot.github.writes.classify import failure
 from bot.github.writes.marker import digest, marker_of, reply_marker, text_of
 from bot.github.writes.own_comments import Found, Removed, SeenComment, find, remove
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Unreact
 from bot.record.detail import Details
@@ -16,7 +16,7 @@ from bot.vocabulary import Instant
 
 def left(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, ThreadLeft):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     actions: list[Action] = [DeleteReplies(item, inbound.replies)] if inbound.replies else []
     actions += (Unreact(item, *one) for one in inbound.reactions)
@@ -59,10 +59,10 @@ async def settle_replies(task: Task) -> Settlement:
 
 WRITE = WriteKind(
     action=DeleteReplies,
-    target=place("replies"),
+    target=make_item_target("replies"),
     urgency=Urgency.ONCE,
-    late_duplicate=Harm.NONE,
+    late_duplicate=LateWriteHarm.NONE,
     perform=delete_replies,
     settle=settle_replies,
-    describe=lambda action, log: f"delete our replies in {log.item(action.item)}",
+    describe=lambda action, log: f"delete our replies in {log.format_item(action.item)}",
 )

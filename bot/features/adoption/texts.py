@@ -4,7 +4,7 @@ from typing import ClassVar
 
 from bot.features.adoption.facts import Adopted, AdoptionStopped
 from bot.orchestrator.say.audience import MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.kind import kind
 from bot.record.leaving import RepliesKept, ThreadLeft
 from bot.record.message import Message
@@ -52,19 +52,19 @@ WORDINGS = (
 )
 
 
-def _adopted(fact: Adopted, log: LogText) -> str:
-    return f"{who(fact.provenance)} allowed ecos to write by itself in installation {fact.installation}"
+def _adopted(fact: Adopted, log: LogFormatter) -> str:
+    return f"{format_provenance(fact.provenance)} allowed ecos to write by itself in installation {fact.installation}"
 
 
-def _stopped(fact: AdoptionStopped, log: LogText) -> str:
-    return f"{who(fact.provenance)} stopped ecos from writing by itself in installation {fact.installation}"
+def _stopped(fact: AdoptionStopped, log: LogFormatter) -> str:
+    return f"{format_provenance(fact.provenance)} stopped ecos from writing by itself in installation {fact.installation}"
 
 
 SENTENCES = (
     LogDescription(Adopted, _adopted),
     LogDescription(AdoptionStopped, _stopped),
     LogDescription(
-        ThreadLeft, lambda one, log: f"the operator had ecos leave {log.item(one.item)}"
+        ThreadLeft, lambda one, log: f"the operator had ecos leave {log.format_item(one.item)}"
     ),
     LogDescription(
         RepliesKept, lambda one, _: f"replies that a person edited stay: {len(one.replies)}"

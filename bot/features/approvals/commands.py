@@ -6,11 +6,11 @@ from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
+    CommandSubject,
     Speaker,
-    Subject,
-    holder_of,
+    build_claim_holder,
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -58,16 +58,16 @@ def approve(item: IssueId, approval: Approval, state: State) -> TextApproved | A
     return ApprovalRefused() if raced else TextApproved(item, approval)
 
 
-def _approve(command: ApproveText, speaker: Speaker, situation: Situation) -> Answer:
+def _approve(command: ApproveText, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:
-        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="approve-text"))
-    if holder_of(speaker, situation.known).agent:
-        return Answer(ApprovalRefused(by_agent=True))
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="approve-text"))
+    if build_claim_holder(speaker, situation.known).agent:
+        return CommandAnswer(ApprovalRefused(by_agent=True))
     approver = Actor(speaker.provenance.by, speaker.provenance.login)
     outcome = approve(speaker.origin.item, Approval(approver, speaker.at), situation.known)
     if isinstance(outcome, ApprovalRefused):
-        return Answer(outcome)
-    return Answer(ApprovalConfirmed(), (outcome,))
+        return CommandAnswer(outcome)
+    return CommandAnswer(ApprovalConfirmed(), (outcome,))
 
 
 def _confirmed(message: ApprovalConfirmed, audience: Audience) -> str:
@@ -93,7 +93,7 @@ ROW = CommandSpec(
     natural=("/ecos approve text",),
 )
 MEANING = CommandHandler(
-    ApproveText, _approve, subject=lambda _: Subject((None,), (Hindrance.EDITED,))
+    ApproveText, _approve, subject=lambda _: CommandSubject((None,), (Hindrance.EDITED,))
 )
 WORDINGS = (
     MessageRenderer(ApprovalConfirmed, _confirmed),

@@ -1,6 +1,6 @@
 """The facts about approvals and edits, and their sentences in `ecos why`."""
 
-from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.kind import Fact, kind
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.approvals import (
@@ -40,17 +40,17 @@ def _edit(branch: State, fact: TextEdited, index: Index, now: Instant) -> None:
         BOT_EDITS.put(branch, fact.item, (*edits, edit), index)
 
 
-def _approved(fact: TextApproved, log: LogText) -> str:
-    return f"{fact.approval.by.login} approved the text of {log.item(fact.item)} for agents"
+def _approved(fact: TextApproved, log: LogFormatter) -> str:
+    return f"{fact.approval.by.login} approved the text of {log.format_item(fact.item)} for agents"
 
 
-def _edited(fact: TextEdited, log: LogText) -> str:
+def _edited(fact: TextEdited, log: LogFormatter) -> str:
     what = (
         "the text of"
         if fact.comment == DESCRIPTION_PLACEHOLDER_TIME
         else "somebody else's comment at"
     )
-    return f"{fact.by.login} edited {what} {log.item(fact.item)}"
+    return f"{fact.by.login} edited {what} {log.format_item(fact.item)}"
 
 
 FOLDS = (Fold(TextApproved, _approve), Fold(TextEdited, _edit))

@@ -5,12 +5,12 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.approvals import APPROVALS, BOT_EDITS, EDITS
 
 APPROVING = Feature(
-    rows=(commands.ROW,),
-    meanings=(commands.MEANING,),
+    commands=(commands.ROW,),
+    command_handlers=(commands.MEANING,),
     folds=facts.FOLDS,
     tables=(EDITS, APPROVALS, BOT_EDITS),
-    wordings=commands.WORDINGS,
-    sentences=facts.SENTENCES,
+    message_renderers=commands.WORDINGS,
+    log_descriptions=facts.SENTENCES,
     rules=(rules.edited, rules.labelled),
-    needs=(rules.NEEDS,),
+    decision_inputs=(rules.NEEDS,),
 )

@@ -3,8 +3,8 @@
 from bot.features.approvals.commands import approve
 from bot.features.approvals.facts import TextEdited
 from bot.orchestrator.inputs import reply_limit
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten
@@ -29,21 +29,21 @@ def edited(inbound: Inbound, situation: Situation) -> Decision:
     """The fold notes each change of a text by itself. This adds the editor, and edits that no snapshot showed."""
     state = situation.known
     if not isinstance(inbound, (ItemWritten, CommentWritten)) or inbound.imported:
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     editor = inbound.source.sender
-    if editor.id == situation.me or item.id not in state.items:
-        return NOTHING
+    if editor.id == situation.own_user or item.id not in state.items:
+        return EMPTY_DECISION
     if isinstance(inbound, CommentWritten):
         comment = inbound.comment
         if not (inbound.edited and editor.bot and editor.id != comment.author.id):
-            return NOTHING
+            return EMPTY_DECISION
         return Decision((TextEdited(item.id, editor, comment.updated_at, comment.created_at),))
     if inbound.change is not ItemChange.EDITED:
-        return NOTHING
+        return EMPTY_DECISION
     noted = DescriptionEdit(item.updated_at) in EDITS.of(state).get(item.id, ())
     if noted and editor.id == item.author.id and item.id not in APPROVALS.of(state):
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((TextEdited(item.id, editor, item.updated_at),))
 
 
@@ -51,20 +51,22 @@ def labelled(inbound: Inbound, situation: Situation) -> Decision:
     """GitHub names an issue's author as the one who set the labels of its template."""
     state = situation.known
     if (label := _required_label(inbound, state)) is None:
-        return NOTHING
+        return EMPTY_DECISION
     assert isinstance(inbound, ItemWritten)
     item = inbound.item
     approver = inbound.source.sender
 
     def has_rights(person: Actor) -> bool:
-        return not person.bot and situation.right(person.id, item.id.repo).covers(Permission.TRIAGE)
+        return not person.bot and situation.get_permission(person.id, item.id.repo).covers(
+            Permission.TRIAGE
+        )
 
     if (
         item.id not in state.items
         or not has_rights(approver)
         or find_current_approval(item.id, state)
     ):
-        return NOTHING
+        return EMPTY_DECISION
     outcome = approve(item.id, Approval(approver, item.updated_at, label_digest(label)), state)
     if isinstance(outcome, TextApproved):
         return Decision((outcome,))
@@ -72,9 +74,9 @@ def labelled(inbound: Inbound, situation: Situation) -> Decision:
         item.id, DESCRIPTION_PLACEHOLDER_TIME, state
     )
     muted = get_silence_end(item.id, state) > situation.now
-    if needed and not muted and reply_limit.has_room(item.id, situation):
+    if needed and not muted and reply_limit.has_room_for_reply(item.id, situation):
         return Decision((), (Reply(item.id, (outcome,)),))
-    return NOTHING
+    return EMPTY_DECISION
 
 
 def _required_label(inbound: Inbound, state: State) -> str | None:
@@ -94,4 +96,4 @@ def _people(inbound: Inbound, state: State) -> list[Actor]:
     return [account for account in accounts if account.login and not account.bot]
 
 
-NEEDS = Needs(lambda *_: (), people=_people)
+NEEDS = DecisionNeeds(lambda *_: (), people=_people)

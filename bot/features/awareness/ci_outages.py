@@ -106,7 +106,7 @@ def describe_check(signal: Signal, audience: Audience) -> dict[str, object]:
     cause = {"after_merge": is_after_merge} if signal.rule is Concern.RERUN else {}
     return {
         **cause,
-        "repository": audience.repository(pull.repo),
+        "repository": audience.render_repo_name(pull.repo),
         "check": shortened((name or "").strip(), LONGEST_NAME),
         "address": Markdown(f"{audience.pages}/{repository}/{page}"),
     }

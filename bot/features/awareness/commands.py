@@ -13,13 +13,13 @@ from bot.features.awareness.signal import QUIET, Concern
 from bot.features.awareness.texts import DigestConfirmed, SilenceConfirmed, SilencesShown
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
+    CommandSubject,
     Speaker,
-    Subject,
-    item_meant,
-    other_repository,
-    right_in,
+    find_other_repository,
+    get_speaker_right,
+    resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.inbound import RepositorySnapshot
@@ -136,53 +136,55 @@ Acting = Silence | Unsilence | Digest
 
 def _target(command: Acting, speaker: Speaker, situation: Situation) -> IssueId | MistakeNoted:
     """The item that is meant, if the speaker has the command's right in its repository."""
-    meant = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+    meant = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
     row = row_of(command)
     if isinstance(meant, MistakeNoted):
         return meant
-    if right_in(meant.repo, speaker, situation).covers(row.permission):
+    if get_speaker_right(meant.repo, speaker, situation).covers(row.permission):
         return meant
     needed = row.permission.name.lower()
     return MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, row.name, needed)
 
 
-def _silence(command: Silence, speaker: Speaker, situation: Situation) -> Answer:
+def _silence(command: Silence, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if isinstance(at := _target(command, speaker, situation), MistakeNoted):
-        return Answer(at)
+        return CommandAnswer(at)
     until = FOREVER if command.duration is None else Instant(speaker.at + command.duration)
     fact = RuleSilenced(at, command.rule, until, speaker.provenance)
-    return Answer(SilenceConfirmed(at, command.rule, until), (fact,))
+    return CommandAnswer(SilenceConfirmed(at, command.rule, until), (fact,))
 
 
-def _unsilence(command: Unsilence, speaker: Speaker, situation: Situation) -> Answer:
+def _unsilence(command: Unsilence, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if isinstance(at := _target(command, speaker, situation), MistakeNoted):
-        return Answer(at)
+        return CommandAnswer(at)
     quiet = QUIET.of(situation.known).get(at, ())
     news = any(one.rule is command.rule and one.until > situation.now for one in quiet)
     facts = (RuleSilenced(at, command.rule, None, speaker.provenance),) if news else ()
-    return Answer(SilenceConfirmed(at, command.rule, None, news), facts)
+    return CommandAnswer(SilenceConfirmed(at, command.rule, None, news), facts)
 
 
-def _digest(command: Digest, speaker: Speaker, situation: Situation) -> Answer:
+def _digest(command: Digest, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if isinstance(at := _target(command, speaker, situation), MistakeNoted):
-        return Answer(at)
+        return CommandAnswer(at)
     due = None if command.stop else next_digest(situation.now)
-    return Answer(DigestConfirmed(at, due), (DigestPlanned(at, due),))
+    return CommandAnswer(DigestConfirmed(at, due), (DigestPlanned(at, due),))
 
 
 def _elsewhere(command: Acting, where: RepositorySnapshot | None, state: State) -> Iterable[RepoId]:
-    return other_repository(command.target, where, state)
+    return find_other_repository(command.target, where, state)
 
 
-def _describe_subject(command: Silence | Unsilence | Digest) -> Subject:
+def _describe_subject(command: Silence | Unsilence | Digest) -> CommandSubject:
     items = (command.target,)
     match command:
         case Silence():
-            return Subject(items, matter=f"silence {command.rule.value}", lasts=command.duration)
+            return CommandSubject(
+                items, matter=f"silence {command.rule.value}", lasts=command.duration
+            )
         case Unsilence():
-            return Subject(items, matter=f"silence {command.rule.value}", undoes=True)
+            return CommandSubject(items, matter=f"silence {command.rule.value}", undoes=True)
         case Digest():
-            return Subject(items, matter="digest", undoes=command.stop)
+            return CommandSubject(items, matter="digest", undoes=command.stop)
 
 
 MEANINGS = (
@@ -192,6 +194,6 @@ MEANINGS = (
     CommandHandler(
         Unsilence, _unsilence, elsewhere=_elsewhere, in_order=True, subject=_describe_subject
     ),
-    CommandHandler(Silenced, lambda command, speaker, situation: Answer(SilencesShown())),
+    CommandHandler(Silenced, lambda command, speaker, situation: CommandAnswer(SilencesShown())),
     CommandHandler(Digest, _digest, elsewhere=_elsewhere, subject=_describe_subject),
 )

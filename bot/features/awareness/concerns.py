@@ -7,7 +7,7 @@ from itertools import pairwise
 
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.signal import Concern, Signal
-from bot.orchestrator.say.audience import other_end
+from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.record.snapshots import DEFAULT_PRIORITY, ItemSnapshot
 from bot.state.cycles import find_cycle_through_link, find_strongly_connected_components
@@ -132,10 +132,10 @@ def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
 
 
 def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
-    if work.audience.open(parent):
+    if work.audience.is_open(parent):
         return None
     links = work.model.find_parts(parent)
-    if not (parts := sorted(filter(work.audience.open, links))):
+    if not (parts := sorted(filter(work.audience.is_open, links))):
         return None
     linked = min(work.state.links[links[one]].began_at for one in parts)
     since = max(work.since(parent), linked)
@@ -276,7 +276,7 @@ def scope(master: IssueId, work: OpenWork) -> Signal | None:
     start = work.now - SCOPE_DAYS * DAY
     joined = dict.fromkeys(work.of_master(master), FOREVER)
     for link in work.state.links_of.get(master, ()):
-        if (one := other_end(link, master)) in joined and work.state.links[link].is_confirmed:
+        if (one := get_other_end(link, master)) in joined and work.state.links[link].is_confirmed:
             joined[one] = min(joined[one], work.state.links[link].began_at)
     added = sorted((at, one) for one, at in joined.items() if at > start)
     before = len(joined) - len(added)
@@ -285,7 +285,9 @@ def scope(master: IssueId, work: OpenWork) -> Signal | None:
     since = None
     if len(added) < enough or not before:
         return None
-    ends = (max(work.since(one), at) for one, at in joined.items() if not work.audience.open(one))
+    ends = (
+        max(work.since(one), at) for one, at in joined.items() if not work.audience.is_open(one)
+    )
     closed = [at for at in ends if at > start]
     for at, change in sorted([(at, 1) for at, _ in added] + [(at, -1) for at in closed]):
         growth += change

@@ -8,10 +8,10 @@ from bot.features.awareness.ranking import NAMED, brief, signals
 from bot.features.awareness.signal import Line
 from bot.features.awareness.texts import DigestShown
 from bot.frozen import replace
-from bot.orchestrator.inputs.adoption import adopted
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.adoption import is_adopted
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
@@ -35,14 +35,14 @@ def next_digest(after: int) -> Instant:
 
 def digested(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, DigestDue):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     state = situation.known
     now = situation.now
     if DIGEST_DUE_TIMES.of(state).get(item) != inbound.due:
-        return NOTHING
+        return EMPTY_DECISION
     planned = DigestPlanned(item, next_digest(max(now, inbound.due) + DAY))
-    may_write = adopted(item.repo, state) and get_silence_end(item, state) <= now
+    may_write = is_adopted(item.repo, state) and get_silence_end(item, state) <= now
     lines = tuple(  # a repository may have been hidden since they were computed
         line
         for line in inbound.lines
@@ -67,22 +67,26 @@ def _lines(audience: Audience) -> tuple[Line, ...]:
 class DigestWriter(FeatureWorker):
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(DIGEST_DUE_TIMES.of)
+        changed = context.watch_state(DIGEST_DUE_TIMES.of)
         while True:
             waiting = {one.item for one in context.inbounds.values() if isinstance(one, DigestDue)}
             digests = DIGEST_DUE_TIMES.of(context.state).items()
             planned = [(due, item) for item, due in digests if item not in waiting]
-            at = Instant(max(min(planned)[0], context.since + CATCHING_UP)) if planned else None
+            at = (
+                Instant(max(min(planned)[0], context.active_since + CATCHING_UP))
+                if planned
+                else None
+            )
             if at is None or at > context.now:
                 await changed.wait(at)
             elif ready := [
                 (due, item)
                 for due, item in planned
-                if due <= context.now and context.has_read(due, item.repo)
+                if due <= context.now and context.has_polled_until(due, item.repo)
             ]:
                 await self._propose(*min(ready))
             else:
-                await changed.wait(context.next_poll())
+                await changed.wait(context.compute_next_poll_time())
 
     async def _propose(self, due: Instant, item: IssueId) -> None:
         """The rules run in a thread. They read no texts."""
@@ -91,9 +95,9 @@ class DigestWriter(FeatureWorker):
         where = state.repositories[item.repo].snapshot
         readers = Audience(state, lambda _: None, context.pages, where, context.now)
         try:
-            lines = await context.in_thread(partial(_lines, readers))
+            lines = await context.run_in_thread(partial(_lines, readers))
         except Exception as error:  # noqa: BLE001 whatever it is, the other digests go on
-            park(context, error, "making a digest", item)
+            park_failed_work(context, error, "making a digest", item)
             lines = ()
         cause = f"digest:{item.repo}/{item.number}@{state.applied}"
         await context.propose(Received(DigestDue(item, due, lines)), cause)

@@ -10,12 +10,12 @@ from bot.state.feature_tables.activity import IDLE_PERIODS
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 
 AWARENESS = Feature(
-    rows=ROWS,
-    meanings=MEANINGS,
+    commands=ROWS,
+    command_handlers=MEANINGS,
     folds=FOLDS,
     tables=(QUIET, DIGEST_DUE_TIMES, IDLE_PERIODS),
-    wordings=WORDINGS,
-    sentences=SENTENCES,
+    message_renderers=WORDINGS,
+    log_descriptions=SENTENCES,
     rules=(digested,),
-    works=(DigestWriter,),
+    workers=(DigestWriter,),
 )

@@ -142,7 +142,7 @@ def describe(
         limit = None if budget.pause else budget.spent_limit
         text = say.paused(profile=entry.name, limit=(limit or "").replace("_", "-"))
     else:
-        item = audience.name(entry.item) + audience.title(entry.item)
+        item = audience.render_item_link(entry.item) + audience.render_title(entry.item)
         repository = state.repositories[entry.item.repo].snapshot.name
         pages = f"{audience.pages}/{repository}"
         number = entry.item.number
@@ -154,7 +154,7 @@ def describe(
             address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
             text = say.proposal(item=item, draft=entry.name, address=address)
         else:
-            text = say.stopped(item=item, name=str(audience.short(entry.item)))
+            text = say.stopped(item=item, name=str(audience.render_short_name(entry.item)))
     return str(say.with_more(text=text, more=more))
 
 
@@ -163,7 +163,7 @@ def _describe_review(
 ) -> Markdown:
     """Say that ``pull`` waits for a review, or what has become of the request to merge it."""
     say = TEXTS[language]
-    item = audience.name(pull) + audience.title(pull)
+    item = audience.render_item_link(pull) + audience.render_title(pull)
     merge = find_merge_request(pull, audience.state)
     if merge is None:
         approved = bool(get_repair_state(pull, audience.state).approvers)
@@ -195,7 +195,7 @@ def find_proposals(
         if (audience.now or state.recorded_at) >= max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
             continue  # it is closed once ecos has caught up
         shown = draft.comment and draft.body and audience.words(draft.body)
-        readable = all(audience.readable(cited.item) for cited in draft.cites)
+        readable = all(audience.can_see_item(cited.item) for cited in draft.cites)
         if shown and readable and not is_outdated(draft, state, audience.words):
             yield name, draft
 

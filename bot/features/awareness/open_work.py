@@ -46,7 +46,7 @@ class OpenWork:
         self.state = audience.state
         self.model = audience.work
         self.now = audience.now or self.state.recorded_at
-        self.seen = {repo for repo in self.state.repositories if audience.may_name(repo)}
+        self.seen = {repo for repo in self.state.repositories if audience.can_name_repo(repo)}
         self.watched = {
             repo
             for repo, known in self.state.repositories.items()

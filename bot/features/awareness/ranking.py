@@ -61,17 +61,17 @@ def signals(audience: Audience, habits: Habits | None = None) -> list[Signal]:
 
 def signals_of(master: IssueId, audience: Audience, habits: Habits | None = None) -> list[Signal]:
     """The signals about ``master`` and its work."""
-    if not audience.readable(master) or master not in audience.state.items:
+    if not audience.can_see_item(master) or master not in audience.state.items:
         return []
     work = OpenWork(audience, habits)
-    items = work.under([master]) if audience.open(master) else set()
+    items = work.under([master]) if audience.is_open(master) else set()
     return _ranked(_found(items, items, {master, *_closed_parts(items, work)}, work), work)
 
 
 def waiting_for_people(items: Iterable[IssueId], audience: Audience) -> list[Signal]:
     """Find the signals of the rules in ``NEEDS`` about ``items``, whichever plan they belong to."""
     work = OpenWork(audience)
-    return _ranked(_find_needs({*filter(audience.open, items)}, work), work)
+    return _ranked(_find_needs({*filter(audience.is_open, items)}, work), work)
 
 
 def _find_needs(items: set[IssueId], work: OpenWork) -> Iterator[Signal | None]:
@@ -121,7 +121,7 @@ def _ranked(found: Iterable[Signal | None], work: OpenWork) -> list[Signal]:
 def silenced(audience: Audience) -> list[tuple[IssueId, Quiet]]:
     table = QUIET.of(audience.state)
     now = audience.now or audience.state.recorded_at
-    items = sorted(filter(audience.readable, table))
+    items = sorted(filter(audience.can_see_item, table))
     return [(item, one) for item in items for one in table[item] if one.until > now]
 
 
@@ -165,7 +165,7 @@ def choose_lines(rules: Sequence[str], unlimited: Collection[str] = ()) -> list[
 
 def critical_path(master: IssueId, audience: Audience) -> tuple[IssueId, ...]:
     """The longest dependency chain of open work, earliest item first; empty if nothing waits."""
-    return OpenWork(audience).critical_path(master) if audience.readable(master) else ()
+    return OpenWork(audience).critical_path(master) if audience.can_see_item(master) else ()
 
 
 def sentence(
@@ -176,7 +176,7 @@ def sentence(
     evidence = signal.evidence
     values: dict[str, object] = dict(zip(FIGURES[signal.rule], signal.figures, strict=True))
     if signal.rule is Concern.CRITICAL_PATH:
-        values["master"] = audience.name(evidence[0])
+        values["master"] = audience.render_item_link(evidence[0])
         evidence = evidence[1:]
     if signal.rule is Concern.UNAPPROVED:
         label = audience.state.policy.agent_rules.label
@@ -187,7 +187,7 @@ def sentence(
         attempts = run.attempts if run else ()
         last = next((past for past in attempts if past.ended == signal.since), None)
         values |= {"profile": last.profile if last else "", "ending": last.ending if last else ""}
-        values["name"] = str(audience.short(shown_by))
+        values["name"] = str(audience.render_short_name(shown_by))
     if signal.rule in ci_outages.RULES:
         values |= ci_outages.describe_check(signal, audience)
     if signal.rule in _ASKED:
@@ -196,14 +196,14 @@ def sentence(
         values["asker"] = str(question.by) if question else ""
         values["words"] = Markdown(quoted(words) if words else "")
     elif signal.rule not in _WITHOUT_NAMES:
-        names = Markdown(", ").join(map(audience.name, evidence[:NAMED]))
+        names = Markdown(", ").join(map(audience.render_item_link, evidence[:NAMED]))
         rest = signal.figures[0] - NAMED if len(evidence) >= NAMED else 0
         values["names"] = say.some(names=names, rest=rest)
-    item = audience.name(signal.item) + audience.title(signal.item)
+    item = audience.render_item_link(signal.item) + audience.render_title(signal.item)
     text = getattr(say, signal.rule.name.lower())(item=item, **values)
     return str(say.with_more(text=text, more=more))
 
 
 def silencing(signal: Signal, audience: Audience) -> str:
     """The command that silences ``signal`` for two weeks."""
-    return f"/ecos silence {signal.rule} {audience.short(signal.item)} for 14d"
+    return f"/ecos silence {signal.rule} {audience.render_short_name(signal.item)} for 14d"

@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 
 from bot.features.awareness.open_work import OpenWork
-from bot.orchestrator.say.plan_order import order_of
+from bot.orchestrator.say.plan_order import compute_merge_order
 from bot.state.feature_tables.merges import find_merge_request
 from bot.state.feature_tables.repairs import (
     is_agent_pull,
@@ -29,7 +29,7 @@ def find_reviews(items: Iterable[IssueId], work: OpenWork) -> list[IssueId]:
     pulls = {item for item in items if _awaits_review(item, work)}
     if len(pulls) < 2:
         return [*pulls]
-    planned = work.under(filter(work.audience.open, work.masters))
+    planned = work.under(filter(work.audience.is_open, work.masters))
 
     def rank(pull: IssueId) -> tuple[object, ...]:
         known = state.items[pull]
@@ -38,7 +38,7 @@ def find_reviews(items: Iterable[IssueId], work: OpenWork) -> list[IssueId]:
         return not is_agent_pull(pull, state), unplanned, known.author.bot, -known.created_at, pull
 
     ranked = sorted(pulls, key=rank)
-    order = order_of(ranked[:ORDERED], work.audience, rank)
+    order = compute_merge_order(ranked[:ORDERED], work.audience, rank)
     ordered = [step.item for step in (*order.free, *order.stopped) if step.item in pulls]
     return [*dict.fromkeys(ordered + ranked)]
 

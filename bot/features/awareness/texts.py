@@ -3,10 +3,15 @@
 from bot.features.awareness.facts import DigestDue, DigestPlanned, RuleSilenced
 from bot.features.awareness.ranking import sentence, silenced, silencing
 from bot.features.awareness.signal import Concern, Line
-from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
-from bot.orchestrator.say.wording import day, end_of, listed, minute
+from bot.orchestrator.say.log_text import (
+    LogDescription,
+    LogFormatter,
+    format_provenance,
+    format_timestamp,
+)
+from bot.orchestrator.say.wording import format_day, format_end_time, format_minute, truncate_list
 from bot.record.fact import IdleObserved
 from bot.record.kind import kind
 from bot.record.message import Message
@@ -45,37 +50,42 @@ class DigestShown(Message):
 
 def _silence(message: SilenceConfirmed, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    name = audience.name(message.item)
+    name = audience.render_item_link(message.item)
     if message.until is None:
         return say.unsilenced(rule=message.rule, name=name, news=message.news)
     return say.silence_confirmed(
         rule=message.rule,
         name=name,
         master=message.item in find_master_issues(audience.state),
-        until=end_of(message.until),
-        undo=f"/ecos unsilence {message.rule} {audience.short(message.item)}",
+        until=format_end_time(message.until),
+        undo=f"/ecos unsilence {message.rule} {audience.render_short_name(message.item)}",
     )
 
 
 def _silences(message: SilencesShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = [
-        say.silence_row(rule=one.rule, name=audience.name(item), until=end_of(one.until), by=one.by)
+        say.silence_row(
+            rule=one.rule,
+            name=audience.render_item_link(item),
+            until=format_end_time(one.until),
+            by=one.by,
+        )
         for item, one in silenced(audience)
     ]
-    return "\n".join(listed(rows, audience)) or say.no_silences()
+    return "\n".join(truncate_list(rows, audience)) or say.no_silences()
 
 
 def _confirmed(message: DigestConfirmed, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    name = audience.name(message.item)
+    name = audience.render_item_link(message.item)
     if message.due is None:
         return say.digest_stopped(name=name)
     return say.digest_confirmed(
         name=name,
-        due=minute(message.due),
-        adopted=adopted(message.item.repo, audience.state),
-        closed=not audience.open(message.item),
+        due=format_minute(message.due),
+        adopted=is_adopted(message.item.repo, audience.state),
+        closed=not audience.is_open(message.item),
     )
 
 
@@ -85,7 +95,7 @@ def _digest(message: DigestShown, audience: Audience) -> str:
         say.digest_row(
             text=Markdown(sentence(one.signal, audience, one.more)),
             rule=one.signal.rule,
-            since=day(one.signal.since),
+            since=format_day(one.signal.since),
         )
         for one in message.lines
     ]
@@ -100,22 +110,29 @@ WORDINGS = (
 )
 
 
-def _silenced(fact: RuleSilenced, log: LogText) -> str:
+def _silenced(fact: RuleSilenced, log: LogFormatter) -> str:
     verb = "unsilenced" if fact.until is None else "silenced"
-    end = f" until {when(fact.until)}" if fact.until and fact.until != FOREVER else ""
-    return f"{who(fact.provenance)} {verb} the rule {fact.rule} at {log.item(fact.item)}{end}"
+    end = f" until {format_timestamp(fact.until)}" if fact.until and fact.until != FOREVER else ""
+    return f"{format_provenance(fact.provenance)} {verb} the rule {fact.rule} at {log.format_item(fact.item)}{end}"
 
 
-def _planned(fact: DigestPlanned, log: LogText) -> str:
-    what = "no more digests" if fact.due is None else f"its next digest at {when(fact.due)}"
-    return f"{log.item(fact.item)} gets {what}"
+def _planned(fact: DigestPlanned, log: LogFormatter) -> str:
+    what = (
+        "no more digests"
+        if fact.due is None
+        else f"its next digest at {format_timestamp(fact.due)}"
+    )
+    return f"{log.format_item(fact.item)} gets {what}"
 
 
 SENTENCES = (
     LogDescription(
-        IdleObserved, lambda one, log: f"a bot's update of {log.item(one.item)} is no progress"
+        IdleObserved,
+        lambda one, log: f"a bot's update of {log.format_item(one.item)} is no progress",
     ),
     LogDescription(RuleSilenced, _silenced),
     LogDescription(DigestPlanned, _planned),
-    LogDescription(DigestDue, lambda due, log: f"the weekly digest in {log.item(due.item)} is due"),
+    LogDescription(
+        DigestDue, lambda due, log: f"the weekly digest in {log.format_item(due.item)} is due"
+    ),
 )

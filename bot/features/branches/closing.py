@@ -11,12 +11,17 @@ from bot.features.branches.tracking import carried_by
 from bot.github import reader
 from bot.github.writes.planned import closing_call, send_again, send_planned, unplanned
 from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs import adoption, name_lookup, needs, reply_limit
-from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.incoming_text import is_imported
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
-from bot.orchestrator.inputs.situation import SILENT, Situation, TextRequest
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+)
+from bot.orchestrator.inputs.situation import EMPTY_PARSED_TEXT, Situation, TextRequest
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.action import Action, Reply
 from bot.record.detail import Detail
@@ -69,7 +74,7 @@ class ClosedByMerge(Message):
     pull: IssueId | None
 
 
-def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
+def due(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
     if is_imported(inbound):
         return
     state = changes.after
@@ -77,13 +82,13 @@ def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Ac
     pulls |= dict(_stated_closings(inbound, situation, state))
     for issue, pull in pulls.items():
         at = state.since.get(pull, situation.now)
-        if not _is_unchanged(issue, at, state) or not adoption.adopted(issue.repo, state):
+        if not _is_unchanged(issue, at, state) or not adoption.is_adopted(issue.repo, state):
             continue
         yield CloseMerged(issue, at)
         speaks = get_silence_end(issue, state) <= situation.now and not _by_github(
             pull, issue, state
         )
-        if speaks and reply_limit.has_room(issue, situation):
+        if speaks and reply_limit.has_room_for_reply(issue, situation):
             named = pull if may_readers_know(state, pull.repo, issue.repo) else None
             yield Reply(issue, (ClosedByMerge(named),))
 
@@ -105,7 +110,7 @@ def _stated_closings(
                 yield issue, inbound.item.id
 
 
-def _promised(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
+def _promised(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
     """The pull requests named in ``done`` that are newly named or newly on the default branch, with their issues."""
     before = changes.before
     after = changes.after
@@ -125,7 +130,7 @@ def _promised(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
             yield link.target, link.source
 
 
-def _list_joined(changes: Changes) -> Iterator[tuple[IssueId, IssueId]]:
+def _list_joined(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
     """List the issues whose commit is newly on the default branch, if their pull request's description lacks them."""
     before = changes.before
     after = changes.after
@@ -165,7 +170,7 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
         )
 
 
-async def _ask(asked: Asked, asking: Asking) -> Answers:
+async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     merge = asked.inbound
     state = asked.state
     if not isinstance(merge, ItemWritten) or merge.change is not ItemChange.CLOSED:
@@ -182,7 +187,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     by = merge.merged_by or merge.source.sender
     repos = sorted({one.repo for one in issues})
     calls = tuple(reader.permission_call(*homes[repo], by.login) for repo in repos)
-    outcomes = await needs.ask(asking, calls, asked.own)
+    outcomes = await needs.ask_github(asking, calls, asked.own)
     rights = {
         repo: reader.read_permission(one, by.id) for repo, one in zip(repos, outcomes, strict=True)
     }
@@ -193,7 +198,9 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
 
 
-async def _left_by_github(merge: ItemWritten, asked: Asked, asking: Asking) -> list[IssueId]:
+async def _left_by_github(
+    merge: ItemWritten, asked: GatherRequest, asking: GatherSources
+) -> list[IssueId]:
     """The items that the description closes only in words which GitHub does not know.
 
     It is the description of the merge's own webhook: the state may know a later one already.
@@ -203,14 +210,14 @@ async def _left_by_github(merge: ItemWritten, asked: Asked, asking: Asking) -> l
     where = merge.source.repository
     if body is None:
         return []
-    grammar = name_lookup.grammar_of(state, asked.app, where)
+    grammar = name_lookup.get_thread_grammar(state, asked.app, where)
     mute = (body,) if is_unregistered_bot(merge.item.author, merge.item.id.repo, state) else ()
     look = TextRequest((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
-    reading = (await asking.look(look)).readings.get(body, SILENT)
+    reading = (await asking.read_texts(look)).readings.get(body, EMPTY_PARSED_TEXT)
     named = set[IssueId]()
     known = set[IssueId]()
     for claim in in_pull_request(reading.claims):
-        if claim.closes and (found := name_lookup.look_up(claim.mention, where, state)):
+        if claim.closes and (found := name_lookup.look_up_mention(claim.mention, where, state)):
             (known if claim.known_to_github else named).add(found[1])
     return sorted(named - known)
 
@@ -224,18 +231,18 @@ def _worded(task: Task, action: CloseMerged, audience: Audience) -> Task:
 WORDING = MessageRenderer(
     ClosedByMerge,
     lambda message, audience: TEXTS[audience.language].closed(
-        name=audience.name(message.pull) if message.pull else ""
+        name=audience.render_item_link(message.pull) if message.pull else ""
     ),
 )
-NEEDS = Needs(_keys, ask=_ask)
+NEEDS = DecisionNeeds(_keys, ask=_ask)
 WRITE = WriteKind(
     action=CloseMerged,
-    target=place("state"),
+    target=make_item_target("state"),
     urgency=Urgency.GATE,
-    late_duplicate=Harm.NONE,
+    late_duplicate=LateWriteHarm.NONE,
     perform=send_planned,
     settle=send_again,
-    describe=lambda action, log: f"close {log.item(action.item)}",
+    describe=lambda action, log: f"close {log.format_item(action.item)}",
     worded=_worded,
     idle=lambda task, _: unplanned(task),
 )

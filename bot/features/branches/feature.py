@@ -8,11 +8,11 @@ from bot.state.feature_tables.branches import BRANCHES
 MERGES = Feature(
     folds=(tracking.FOLD, inference.FOLD),
     tables=(BRANCHES,),
-    wordings=(closing.WORDING,),
-    sentences=(tracking.SENTENCE, inference.SENTENCE),
-    writes=(closing.WRITE,),
+    message_renderers=(closing.WORDING,),
+    log_descriptions=(tracking.SENTENCE, inference.SENTENCE),
+    write_kinds=(closing.WRITE,),
     rules=(tracking.observed, inference.infer_links),
-    needs=(tracking.NEEDS, closing.NEEDS),
-    last_rules=(closing.due,),
+    decision_inputs=(tracking.NEEDS, closing.NEEDS),
+    final_rules=(closing.due,),
     follow_ups=(FollowUp(tracking.unknown),),
 )

@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from operator import attrgetter
 
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.pull_clues import PullClues
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
-from bot.orchestrator.say.audience import other_end
-from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.orchestrator.say.audience import get_other_end
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.inbound import Inbound, ItemSnapshot
 from bot.record.link import Clue, Inference, Link, LinksInferred, Origin, Provenance
 from bot.record.text import Span
@@ -23,7 +23,7 @@ from bot.vocabulary import IssueId, ItemKind, Permission, Relation
 def infer_links(inbound: Inbound, situation: Situation) -> Decision:
     """Record the inferred links of each pull request for which they changed."""
     facts = tuple(filter(None, (_infer_for_pull(clues, situation) for clues in situation.pulls)))
-    return Decision(facts) if facts else NOTHING
+    return Decision(facts) if facts else EMPTY_DECISION
 
 
 def _infer_for_pull(clues: PullClues, situation: Situation) -> LinksInferred | None:
@@ -33,7 +33,7 @@ def _infer_for_pull(clues: PullClues, situation: Situation) -> LinksInferred | N
         return None  # The title was erased, or a newer one is about to arrive.
     earlier = [*graph.find_inferred_proofs(state, pull.id)]
     earlier_rights = {proof.provenance.right for _, proof in earlier}
-    current_right = situation.right(pull.author.id, pull.id.repo)
+    current_right = situation.get_permission(pull.author.id, pull.id.repo)
     right = max((current_right, *earlier_rights), key=attrgetter("value"))
     inferences: tuple[Inference, ...] = ()
     if right.covers(Permission.TRIAGE) or right is Permission.UNKNOWN:
@@ -49,7 +49,7 @@ def _infer_for_pull(clues: PullClues, situation: Situation) -> LinksInferred | N
 def _infer_from_title(pull: ItemSnapshot, clues: PullClues, state: State) -> Iterator[Inference]:
     home = state.repositories[pull.id.repo].snapshot
     for mention in clues.titles[pull.title]:
-        if found := name_lookup.look_up(mention, home, state):
+        if found := name_lookup.look_up_mention(mention, home, state):
             link = Link(pull.id, Relation.IMPLEMENTS, found[1])
             yield Inference(link, Span(pull.title, mention.start, mention.end), Clue.TITLE)
 
@@ -75,18 +75,18 @@ def _may_infer(link: Link, state: State) -> bool:
     return all(
         evidence.link.relation is Relation.RELATES
         for evidence in (description.evidence if description else ())
-        if other_end(evidence.link, link.source) == target.id
+        if get_other_end(evidence.link, link.source) == target.id
     )
 
 
-def _describe(fact: LinksInferred, log: LogText) -> str:
+def _describe(fact: LinksInferred, log: LogFormatter) -> str:
     if not fact.inferences:
-        return f"the title and the branch of {log.item(fact.pull)} no longer imply a link"
+        return f"the title and the branch of {log.format_item(fact.pull)} no longer imply a link"
     links = "; ".join(
-        f"{log.link(inference.link)}, by its {inference.clue}, with {log.words(inference.words)}"
+        f"{log.format_link(inference.link)}, by its {inference.clue}, with {log.quote_span(inference.words)}"
         for inference in fact.inferences
     )
-    return f"the pull request of {who(fact.provenance)} implies {links}"
+    return f"the pull request of {format_provenance(fact.provenance)} implies {links}"
 
 
 FOLD = Fold(

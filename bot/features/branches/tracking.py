@@ -11,11 +11,17 @@ from bot.github.objects import Pull
 from bot.github.port import Call, Outcome
 from bot.github.pulls import Send, branches_of
 from bot.github.reader import if_present
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+    ask_github,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemChange, ItemWritten, LookDue
 from bot.record.kind import kind
@@ -54,7 +60,7 @@ def observed(inbound: Inbound, situation: Situation) -> Decision:
     facts = tuple(
         BranchesObserved(item, one) for item, one in kept.items() if one != rows.get(item)
     )
-    return Decision(facts) if facts else NOTHING
+    return Decision(facts) if facts else EMPTY_DECISION
 
 
 def _kept(item: IssueId, branches: Branches, state: State) -> Branches | None:
@@ -137,11 +143,11 @@ def unknown(item: IssueId, audience: Audience) -> LookDue | None:
     return LookDue(item) if needed else None
 
 
-async def _ask(asked: Asked, asking: Asking) -> Answers:
+async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """A list of issues does not say into which branch a pull request was merged."""
 
     async def send(call: Call) -> Outcome:
-        return (await ask(asking, (call,), asked.own))[0]
+        return (await ask_github(asking, (call,), asked.own))[0]
 
     due = asked.inbound.item if isinstance(asked.inbound, LookDue) else None
     pulls = [
@@ -161,7 +167,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     return tuple(found), ()
 
 
-async def _as_it_is(written: ItemWritten, asked: Asked, send: Send) -> list[Detail]:
+async def _as_it_is(written: ItemWritten, asked: GatherRequest, send: Send) -> list[Detail]:
     home = written.source.repository
     item = written.item.id
     if home is None or asked.own is None:
@@ -181,8 +187,8 @@ def _fold(branch: State, fact: BranchesObserved, index: Index, now: Instant) -> 
         BRANCHES.put(branch, fact.item, fact.branches, index)
 
 
-def _sentence(fact: BranchesObserved, log: LogText) -> str:
-    name = log.item(fact.item)
+def _sentence(fact: BranchesObserved, log: LogFormatter) -> str:
+    name = log.format_item(fact.item)
     branches = fact.branches
     if branches is None:
         return f"{name} waits on no branch any more"
@@ -192,4 +198,6 @@ def _sentence(fact: BranchesObserved, log: LogText) -> str:
 
 FOLD = Fold(BranchesObserved, _fold)
 SENTENCE = LogDescription(BranchesObserved, _sentence)
-NEEDS = Needs(lambda inbound, state: map(make_item_key, carried_by(inbound, state)), ask=_ask)
+NEEDS = DecisionNeeds(
+    lambda inbound, state: map(make_item_key, carried_by(inbound, state)), ask=_ask
+)

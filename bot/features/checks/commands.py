@@ -9,10 +9,15 @@ from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.features.checks.facts import DependenciesWaived, WaiverWithdrawn
 from bot.features.checks.messages import NotAPull, UnwaiveConfirmed, WaiveConfirmed
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, Subject
+from bot.orchestrator.inputs.command_answer import (
+    CommandAnswer,
+    CommandHandler,
+    CommandSubject,
+    Speaker,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.findings import needs
+from bot.orchestrator.say.findings import list_dependencies
 from bot.record.link import Provenance
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.record.observed import Hindrance
@@ -72,7 +77,7 @@ def waived(
     """The fact that ``by`` waives all that the check of ``item`` shows."""
     pull = known.items.get(item)
     home = known.repositories[item.repo].snapshot
-    found = needs(item, Audience(known, lambda _: None, "", home))
+    found = list_dependencies(item, Audience(known, lambda _: None, "", home))
     targets = tuple(one.item for one in found)
     body = pull.body if pull else None
     # a webhook may arrive later than the command, and GitHub's times are whole seconds
@@ -91,37 +96,39 @@ def withdrawn(item: IssueId, by: Provenance, known: State) -> tuple[WaiverWithdr
     return (WaiverWithdrawn(item, by),) if item in WAIVERS.of(known) else ()
 
 
-def _waive(command: Waive, speaker: Speaker, situation: Situation) -> Answer:
+def _waive(command: Waive, speaker: Speaker, situation: Situation) -> CommandAnswer:
     item = _pull(speaker, situation)
     if not isinstance(item, IssueId):
         return item
     why = command.reason
     reason = Span(speaker.text, why.start, min(why.end, why.start + QUOTE_LIMIT)) if why else None
     fact = waived(item, speaker.provenance, speaker.at, situation.known, reason)
-    return Answer(WaiveConfirmed(len(fact.targets)), (fact,))
+    return CommandAnswer(WaiveConfirmed(len(fact.targets)), (fact,))
 
 
-def _unwaive(command: Unwaive, speaker: Speaker, situation: Situation) -> Answer:
+def _unwaive(command: Unwaive, speaker: Speaker, situation: Situation) -> CommandAnswer:
     item = _pull(speaker, situation)
     if not isinstance(item, IssueId):
         return item
     facts = withdrawn(item, speaker.provenance, situation.known)
-    return Answer(UnwaiveConfirmed(bool(facts)), facts)
+    return CommandAnswer(UnwaiveConfirmed(bool(facts)), facts)
 
 
-def _pull(speaker: Speaker, situation: Situation) -> IssueId | Answer:
+def _pull(speaker: Speaker, situation: Situation) -> IssueId | CommandAnswer:
     """The pull request in whose thread the command is, or what to answer elsewhere."""
     if speaker.origin is None:
-        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="waive"))
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="waive"))
     item = speaker.origin.item
     known = situation.known.items.get(item)
     if known is None or known.kind is not ItemKind.PULL_REQUEST:
-        return Answer(NotAPull(), failed=True)
+        return CommandAnswer(NotAPull(), failed=True)
     return item
 
 
-_WAIVING = Subject((None,), (Hindrance.CLOSED, Hindrance.EDITED, Hindrance.PUSHED), matter="waiver")
-_UNWAIVING = Subject((None,), matter="waiver", undoes=True)
+_WAIVING = CommandSubject(
+    (None,), (Hindrance.CLOSED, Hindrance.EDITED, Hindrance.PUSHED), matter="waiver"
+)
+_UNWAIVING = CommandSubject((None,), matter="waiver", undoes=True)
 MEANINGS = (
     CommandHandler(
         Waive,

@@ -10,7 +10,7 @@ from bot.features.checks.plan import PLAN, PLAN_MEANING, PLAN_WORDING
 from bot.features.checks.reruns import NEEDS, asked
 from bot.features.checks.wanted import check, due, idle, outdated, preview, rested, shown, worded
 from bot.github.writes.check_run import settle_check_run
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.rules.command_table import LinkGuard
 from bot.orchestrator.sync.follow_up import FollowUp
@@ -19,23 +19,23 @@ from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.kept import MaintainedAspect
 
 CHECKS = Feature(
-    rows=(*ROWS, PLAN),
-    meanings=(*MEANINGS, PLAN_MEANING),
+    commands=(*ROWS, PLAN),
+    command_handlers=(*MEANINGS, PLAN_MEANING),
     link_guards=(LinkGuard(link_guards.guarded, link_guards.keys_for, link_guards.places_for),),
     folds=FOLDS,
     tables=(WAIVERS, QUEUED),
-    wordings=(*WORDINGS, PLAN_WORDING, link_guards.WORDING, regrouping.WORDING),
-    sentences=SENTENCES,
-    writes=tuple(
+    message_renderers=(*WORDINGS, PLAN_WORDING, link_guards.WORDING, regrouping.WORDING),
+    log_descriptions=SENTENCES,
+    write_kinds=tuple(
         WriteKind(
             action=Refresh,
             aspect=aspect,
-            target=place(aspect),
+            target=make_item_target(aspect),
             urgency=Urgency.GATE,
-            late_duplicate=Harm.STALE,
+            late_duplicate=LateWriteHarm.STALE,
             perform=check,
             settle=settle_check_run,
-            describe=lambda action, log: f"update the check of {log.item(action.item)}",
+            describe=lambda action, log: f"update the check of {log.format_item(action.item)}",
             worded=worded,
             shown=shown,
             idle=idle,
@@ -43,15 +43,15 @@ CHECKS = Feature(
         )
         for aspect in (CHECK, QUEUE_CHECK)
     ),
-    kept=tuple(
+    maintained_aspects=tuple(
         MaintainedAspect(aspect, lambda done: done.text is not None)
         for aspect in (CHECK, QUEUE_CHECK)
     ),
     rules=(asked,),
-    needs=(NEEDS,),
-    works=(FurtherChecks,),
+    decision_inputs=(NEEDS,),
+    workers=(FurtherChecks,),
     follow_ups=(FollowUp(outdated, CHECK), FollowUp(unlinked)),
-    last_rules=(due,),
-    previews=(preview,),
-    events=EVENTS,
+    final_rules=(due,),
+    adoption_previews=(preview,),
+    event_sources=EVENTS,
 )

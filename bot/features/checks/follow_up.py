@@ -8,10 +8,14 @@ from collections.abc import Iterator
 from functools import partial
 
 from bot.features.checks.facts import CHECK, CheckWanted, CycleShown
-from bot.orchestrator.inputs.texts_to_reread import text_at
+from bot.orchestrator.inputs.texts_to_reread import build_reread_at_origin
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.unresolved import Cause, texts_of, unresolved
+from bot.orchestrator.say.unresolved import (
+    UnresolvedCause,
+    find_dependency_texts,
+    find_unresolved_dependencies,
+)
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Refresh
 from bot.record.inbound import Inbound, LookDue, SweepDue, TextDue
@@ -30,7 +34,7 @@ PREFIX = "check"
 class FurtherChecks(FeatureWorker):
     """Proposes what is to be decided next."""
 
-    def decided(self, decided: Decided) -> None:
+    def on_decision(self, decided: Decided) -> None:
         if not (decided.facts or decided.actions) or decided.cause.startswith(f"{PREFIX}:"):
             return
         context = self._context
@@ -61,10 +65,10 @@ def _asked_again(item: IssueId, state: State) -> Iterator[Inbound]:
     """For a re-run: read the texts of ``item`` again, and fetch the dependencies that may send no webhook."""
     work = build_work_for_readers(state, item.repo)
     origins = {
-        *texts_of(item, state),
+        *find_dependency_texts(item, state),
         *(found.origin for found in work.list_unresolved_merge_references(item)),
     }
-    yield from filter(None, (text_at(origin, state) for origin in sorted(origins)))
+    yield from filter(None, (build_reread_at_origin(origin, state) for origin in sorted(origins)))
     needed = {one.item for one, _ in work.find_merge_dependencies(item)}
     yield from (
         LookDue(one)
@@ -84,8 +88,14 @@ def unlinked(item: IssueId, audience: Audience) -> TextDue | None:
         or (statement and statement.waits)
     ):
         return None
-    causes = {one.cause for one in unresolved(item, audience) if one.origin == origin}
-    return text_at(origin, state) if causes & {Cause.LATE, Cause.FOREIGN} else None
+    causes = {
+        one.cause for one in find_unresolved_dependencies(item, audience) if one.origin == origin
+    }
+    return (
+        build_reread_at_origin(origin, state)
+        if causes & {UnresolvedCause.LATE, UnresolvedCause.FOREIGN}
+        else None
+    )
 
 
 def _stacked(repos: set[RepoId], state: State) -> Iterator[IssueId]:

@@ -9,10 +9,10 @@ from typing import ClassVar
 
 from bot.features.checks.regrouping import GateKept, collect_holds, find_items_below
 from bot.features.checks.verdict import TEXTS
-from bot.orchestrator.inputs.command_answer import Answer, Speaker, right_in
+from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker, get_speaker_right
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.wording import sentence
+from bot.orchestrator.say.wording import render_link_sentence
 from bot.record.kind import kind
 from bot.record.link import Link, LinkDeclined
 from bot.record.message import Message
@@ -137,8 +137,8 @@ def places_for(
 
 
 def guarded(
-    answer: Answer, regrouped: Sequence[IssueId], speaker: Speaker, situation: Situation
-) -> Answer:
+    answer: CommandAnswer, regrouped: Sequence[IssueId], speaker: Speaker, situation: Situation
+) -> CommandAnswer:
     """Return ``answer``, or a refusal if it takes a dependency from a gate that the speaker may not waive."""
     here = speaker.repository
     if here is None or not answer.facts:
@@ -146,21 +146,21 @@ def guarded(
     known = situation.known
     for link in (fact.link for fact in answer.facts if isinstance(fact, LinkDeclined)):
         for pull in held(link, here.id, known):
-            if not right_in(pull.repo, speaker, situation).covers(WAIVING):
-                return Answer(DependencyKept(link, pull))
+            if not get_speaker_right(pull.repo, speaker, situation).covers(WAIVING):
+                return CommandAnswer(DependencyKept(link, pull))
     for pull in _find_held_below(regrouped, here.id, known):
-        if not right_in(pull.repo, speaker, situation).covers(WAIVING):
-            after = situation.after(answer.facts).known
+        if not get_speaker_right(pull.repo, speaker, situation).covers(WAIVING):
+            after = situation.with_facts_applied(answer.facts).known
             if collect_holds(pull, known) - collect_holds(pull, after):
-                return Answer(GateKept(pull))
+                return CommandAnswer(GateKept(pull))
     return answer
 
 
 def _kept(message: DependencyKept, audience: Audience) -> str:
     return TEXTS[audience.language].dependency_kept(
-        ends=sentence(message.link, audience),
-        pull=audience.name(message.pull),
-        repository=audience.repository(message.pull.repo),
+        ends=render_link_sentence(message.link, audience),
+        pull=audience.render_item_link(message.pull),
+        repository=audience.render_repo_name(message.pull.repo),
         needed=WAIVING.name.lower(),
     )
 

@@ -10,7 +10,7 @@ from bot.features.checks.facts import (
 )
 from bot.features.checks.verdict import TEXTS
 from bot.orchestrator.say.audience import MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.kind import kind
 from bot.record.message import Message
 
@@ -47,25 +47,27 @@ WORDINGS = (
 )
 
 
-def _waived(fact: DependenciesWaived, log: LogText) -> str:
-    why = f", {log.words(fact.reason)}" if fact.reason else ""
-    names = ", ".join(map(log.item, fact.targets))
-    return f"{who(fact.provenance)} lets {log.item(fact.item)} merge before {names}{why}"
+def _waived(fact: DependenciesWaived, log: LogFormatter) -> str:
+    why = f", {log.quote_span(fact.reason)}" if fact.reason else ""
+    names = ", ".join(map(log.format_item, fact.targets))
+    return f"{format_provenance(fact.provenance)} lets {log.format_item(fact.item)} merge before {names}{why}"
 
 
-def _queued(fact: QueueChanged, log: LogText) -> str:
+def _queued(fact: QueueChanged, log: LogFormatter) -> str:
     verb = "tries out" if fact.present else "no longer tries out"
-    return f"the merge queue {verb} {log.item(fact.item)} as {fact.commit[:7]}"
+    return f"the merge queue {verb} {log.format_item(fact.item)} as {fact.commit[:7]}"
 
 
 SENTENCES = (
     LogDescription(DependenciesWaived, _waived),
     LogDescription(
         WaiverWithdrawn,
-        lambda fact, log: f"{who(fact.provenance)} lets {log.item(fact.item)} wait again",
+        lambda fact, log: (
+            f"{format_provenance(fact.provenance)} lets {log.format_item(fact.item)} wait again"
+        ),
     ),
     LogDescription(
-        CheckWanted, lambda fact, log: f"the check of {log.item(fact.item)} is written again"
+        CheckWanted, lambda fact, log: f"the check of {log.format_item(fact.item)} is written again"
     ),
     LogDescription(QueueChanged, _queued),
     LogDescription(ResultShown, lambda ended, log: f"with the result {ended.conclusion}"),

@@ -6,11 +6,16 @@ from bot.commands.command import Command
 from bot.commands.row import CommandSpec, Group
 from bot.features.checks.verdict import NAMES, TEXTS, find_head, state_words
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, item_meant
+from bot.orchestrator.inputs.command_answer import (
+    CommandAnswer,
+    CommandHandler,
+    Speaker,
+    resolve_command_item,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.plan_order import Step, is_pull, merge_order
-from bot.orchestrator.say.wording import listed
+from bot.orchestrator.say.plan_order import MergeStep, compute_merge_order_around, is_pull
+from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeNoted
 from bot.state.cycles import ItemPath
@@ -47,9 +52,9 @@ PLAN = CommandSpec(
 )
 
 
-def _plan(command: Plan, speaker: Speaker, situation: Situation) -> Answer:
-    found = item_meant(command.target, Slot.TARGET, command, speaker, situation)
-    return Answer(found if isinstance(found, MistakeNoted) else PlanShown(found))
+def _plan(command: Plan, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    found = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    return CommandAnswer(found if isinstance(found, MistakeNoted) else PlanShown(found))
 
 
 PLAN_MEANING = CommandHandler(Plan, _plan)
@@ -57,17 +62,17 @@ PLAN_MEANING = CommandHandler(Plan, _plan)
 
 def _shown(message: PlanShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    found = merge_order(message.item, audience)
-    name = audience.name(message.item)
+    found = compute_merge_order_around(message.item, audience)
+    name = audience.render_item_link(message.item)
     if not (found.free or found.stopped):
         return str(say.plan_empty(name=name))
     free = [f"{nth}. {_step(step, audience, free=True)}" for nth, step in enumerate(found.free, 1)]
     stopped = [f"- {_step(step, audience)}" for step in found.stopped]
     parts = (
         say.plan_head(name=name) if free else "",
-        "\n".join(listed(free, audience)),
+        "\n".join(truncate_list(free, audience)),
         say.plan_stops(name=name, any=bool(free)) if stopped else "",
-        "\n".join(listed(stopped, audience)),
+        "\n".join(truncate_list(stopped, audience)),
         *(say.circle(names=_path(path, audience)) for path in found.circles),
         *(_half(path, audience) for path in found.halves),
         say.plan_foot() if audience.where is None else "",
@@ -75,11 +80,11 @@ def _shown(message: PlanShown, audience: Audience) -> str:
     return "\n\n".join(str(part) for part in parts if part)
 
 
-def _step(step: Step, audience: Audience, *, free: bool = False) -> str:
+def _step(step: MergeStep, audience: Audience, *, free: bool = False) -> str:
     say = TEXTS[audience.language]
     waits = (
         say.plan_wait(
-            name=audience.name(one.item),
+            name=audience.render_item_link(one.item),
             pull=is_pull(one.item, audience),
             state=state_words(one, audience),
             free=free,
@@ -88,8 +93,8 @@ def _step(step: Step, audience: Audience, *, free: bool = False) -> str:
     )
     return str(
         say.plan_row(
-            name=audience.name(step.item),
-            title=audience.title(step.item),
+            name=audience.render_item_link(step.item),
+            title=audience.render_title(step.item),
             commit=find_head(step.item, audience.state)[:SHORT],
             waits=Markdown(", ").join(waits),
             more=max(0, len(step.waits) - NAMES),
@@ -100,13 +105,13 @@ def _step(step: Step, audience: Audience, *, free: bool = False) -> str:
 
 def _path(path: ItemPath, audience: Audience) -> Markdown:
     more = [Markdown("…")] if len(path) > NAMES else []
-    return Markdown(" → ").join([*map(audience.name, path[:NAMES]), *more])
+    return Markdown(" → ").join([*map(audience.render_item_link, path[:NAMES]), *more])
 
 
 def _half(path: ItemPath, audience: Audience) -> Markdown:
     """The open rest of a partly merged cycle, in merge order: each item needs the next one on the path."""
-    left = [one for one in reversed(path) if audience.open(one)]
-    names = Markdown(", ").join(map(audience.name, left[:NAMES]))
+    left = [one for one in reversed(path) if audience.is_open(one)]
+    names = Markdown(", ").join(map(audience.render_item_link, left[:NAMES]))
     return TEXTS[audience.language].plan_half(
         names=_path(path, audience), left=names, more=max(0, len(left) - NAMES)
     )

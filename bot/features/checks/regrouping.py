@@ -62,7 +62,8 @@ def collect_holds(pull: IssueId, state: State) -> set[object]:
 
 def _render_refusal(message: GateKept, audience: Audience) -> str:
     return TEXTS[audience.language].gate_kept(
-        pull=audience.name(message.pull), repository=audience.repository(message.pull.repo)
+        pull=audience.render_item_link(message.pull),
+        repository=audience.render_repo_name(message.pull.repo),
     )
 
 

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from bot.features.checks.commands import RIGHT, reads, waived, withdrawn
 from bot.features.checks.facts import QUEUED, CheckWanted, QueueChanged
 from bot.features.checks.verdict import UNWAIVE, WAIVE
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.incoming_text import lane_of
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.incoming_text import get_ordering_item
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.fact import Fact
@@ -70,7 +70,7 @@ def asked(inbound: Inbound, situation: Situation) -> Decision:
             pulls = _pulls(inbound, source.repository.id, situation.known)
             return _pressed(inbound, pulls, situation)
         case _:
-            return NOTHING
+            return EMPTY_DECISION
 
 
 def _pressed(inbound: CheckAsked, pulls: list[IssueId], situation: Situation) -> Decision:
@@ -78,7 +78,7 @@ def _pressed(inbound: CheckAsked, pulls: list[IssueId], situation: Situation) ->
     facts: list[Fact] = []
     refused = []
     for item in pulls:
-        right = situation.right(sender.id, item.repo)
+        right = situation.get_permission(sender.id, item.repo)
         by = Provenance(sender.id, sender.login, right)
         if inbound.button in (WAIVE, UNWAIVE) and not right.covers(RIGHT):
             refused.append(item)
@@ -111,7 +111,7 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
             yield from map(keys.make_item_key, on_commit(written.id.repo, head, state))
         case _:
             pass
-    lane = lane_of(inbound)
+    lane = get_ordering_item(inbound)
     if lane is None or not (
         lane in state.links_of or lane in state.heads or lane in QUEUED.of(state)
     ):
@@ -134,4 +134,4 @@ def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
         yield inbound.source.sender
 
 
-NEEDS = Needs(_keys, _people)
+NEEDS = DecisionNeeds(_keys, _people)

@@ -6,7 +6,7 @@ from bot.features.checks.verdict import find_head, state_words
 from bot.features.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import Dependency
-from bot.orchestrator.say.plan_order import Step, merge_order
+from bot.orchestrator.say.plan_order import MergeStep, compute_merge_order_around
 from bot.record.snapshots import RunSnapshot
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.branches import BRANCHES
@@ -31,7 +31,7 @@ Json = dict[str, Any]
 
 def describe_review(plan: IssueId, audience: Audience, language: Language) -> Json:
     """Describe the open pull requests of ``plan`` in merge order, and the work that none of them brings."""
-    order = merge_order(plan, audience)
+    order = compute_merge_order_around(plan, audience)
     pulls = [_describe_pull(step, audience, language, is_stopped=False) for step in order.free]
     pulls += [_describe_pull(step, audience, language, is_stopped=True) for step in order.stopped]
     brought = {step.item for step in (*order.free, *order.stopped)}
@@ -43,7 +43,7 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
         if work.is_open(item) and item not in brought and not work.find_open_work(item)
     ]
     return {
-        "item": audience.describe(plan),
+        "item": audience.describe_as_json(plan),
         "done": compute_progress(plan, work).done,
         "total": compute_progress(plan, work).total,
         "pull_requests": pulls,
@@ -51,12 +51,14 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
         "lines_without_issue": [
             words
             for whole, tasks in list_open_tasks(plan, work).items()
-            for words in audience.tasks(whole, tasks)
+            for words in audience.get_entry_texts(whole, tasks)
         ],
     }
 
 
-def _describe_pull(step: Step, audience: Audience, language: Language, *, is_stopped: bool) -> Json:
+def _describe_pull(
+    step: MergeStep, audience: Audience, language: Language, *, is_stopped: bool
+) -> Json:
     """``is_stopped``: merging the pull requests before it is not enough."""
     pull = step.item
     state = audience.state
@@ -66,7 +68,7 @@ def _describe_pull(step: Step, audience: Audience, language: Language, *, is_sto
     delivered = _list_delivered_commits(pull, state)
     is_tested = any(head in commits for commits in delivered)
     return {
-        "item": audience.describe(pull),
+        "item": audience.describe_as_json(pull),
         "by": get_repair_state(pull, state).maker or f"@{state.items[pull].author.login}",
         "head": head or None,
         "has_untested_commits": bool(head and delivered) and not is_tested,
@@ -119,8 +121,10 @@ def _describe_failure(run: RunSnapshot, pull: IssueId, audience: Audience) -> Js
 def _describe_wait(wait: Dependency, audience: Audience) -> Json:
     closers = sorted(audience.work.get_neighbours(wait.item).closed_by)
     return {
-        "item": audience.describe(wait.item),
-        "closed_by": [audience.describe(pull)["name"] for pull in closers if audience.open(pull)],
+        "item": audience.describe_as_json(wait.item),
+        "closed_by": [
+            audience.describe_as_json(pull)["name"] for pull in closers if audience.is_open(pull)
+        ],
         "state": state_words(wait, audience) or "unknown",
     }
 
@@ -131,15 +135,17 @@ def _list_issues(pull: IssueId, audience: Audience) -> list[IssueId]:
     return [
         issue
         for issue in sorted({*near.closes, *near.implements})
-        if audience.readable(issue) and issue in audience.state.items
+        if audience.can_see_item(issue) and issue in audience.state.items
     ]
 
 
 def _describe_issue(issue: IssueId, pull: IssueId, audience: Audience) -> Json:
     deliveries = RUNNER_DELIVERIES.of(audience.state).get(issue, ())
     return {
-        "item": audience.describe(issue),
-        "criteria": audience.tasks(issue, compute_progress(issue, audience.work).criteria),
+        "item": audience.describe_as_json(issue),
+        "criteria": audience.get_entry_texts(
+            issue, compute_progress(issue, audience.work).criteria
+        ),
         "deliveries": [
             _describe_delivery(delivery, audience)
             for delivery in deliveries
@@ -160,11 +166,13 @@ def _describe_delivery(delivery: Delivery, audience: Audience) -> Json:
 
 def _describe_missing(issue: IssueId, audience: Audience, language: Language) -> Json:
     standing = audience.work.explain_status(issue)
-    reasons = (render_reason(reason, audience.short, language) for reason in standing.reasons)
+    reasons = (
+        render_reason(reason, audience.render_short_name, language) for reason in standing.reasons
+    )
     run = AGENT_RUNS.of(audience.state).get(issue)
     is_unread = bool(run and run.pull and run.pull not in audience.state.items)
     return {
-        "item": audience.describe(issue),
+        "item": audience.describe_as_json(issue),
         "status": standing.status.value,
         "reasons": [without_markup(reason) for reason in reasons],
         "has_unread_pull": is_unread and standing.status in TAKEN_STATUSES,

@@ -7,10 +7,10 @@ from bot.features.checks.facts import CHECK
 from bot.github.writes.check_run import DEPENDENCIES, Annotation, Button, CheckRun, Conclusion
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.findings import Dependency, Findings
-from bot.orchestrator.say.name_suggestion import nearest
-from bot.orchestrator.say.unresolved import Cause, Unresolved
-from bot.orchestrator.say.wording import minute
+from bot.orchestrator.say.findings import Dependency, DependencyFindings
+from bot.orchestrator.say.name_suggestion import suggest_reference
+from bot.orchestrator.say.unresolved import UnresolvedCause, UnresolvedDependency
+from bot.orchestrator.say.wording import format_minute
 from bot.record.detail import CheckKept
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.branches import is_on_side_branch
@@ -40,20 +40,20 @@ Row = TypeVar("Row")
 
 
 def report(
-    found: Sequence[Findings], commit: str, level: CheckLevel, audience: Audience
+    found: Sequence[DependencyFindings], commit: str, level: CheckLevel, audience: Audience
 ) -> CheckRun:
     """One check for all pull requests that merge with ``commit``: it passes if each of them may merge."""
     say = TEXTS[audience.language]
     parts = [_about(one, audience) for one in found]
     if len(found) > 1:
         parts = [
-            f"{say.pull(name=audience.name(one.item))}\n\n{part}"
+            f"{say.pull(name=audience.render_item_link(one.item))}\n\n{part}"
             for one, part in zip(found, parts, strict=True)
         ]
     run = CheckRun(
         name=DEPENDENCIES,
         commit=commit,
-        conclusion=_conclusion(all(one.free for one in found), level),
+        conclusion=_conclusion(all(one.can_merge for one in found), level),
         title=_title(found, audience),
         summary="\n\n".join((*parts, *_note(found, level, say))),
         annotations=tuple(
@@ -64,24 +64,24 @@ def report(
         ),
         buttons=tuple(_buttons(found, say)),
     )
-    return _as_status(run, found, audience) if audience.reads_statuses else run
+    return _as_status(run, found, audience) if audience.uses_commit_statuses else run
 
 
-def _as_status(run: CheckRun, found: Sequence[Findings], audience: Audience) -> CheckRun:
+def _as_status(run: CheckRun, found: Sequence[DependencyFindings], audience: Audience) -> CheckRun:
     """One line says why. Its address is that of the first open dependency, or else of the text to correct."""
-    waiting = next((pull for pull in found if not pull.free), found[0])
+    waiting = next((pull for pull in found if not pull.can_merge), found[0])
     item = waiting.item
     why = ""
     if waiting.open:
         item = waiting.open[0].item
         if waiting.circle is not None:
-            why = " → ".join(map(audience.short, waiting.circle[:NAMES]))
+            why = " → ".join(map(audience.render_short_name, waiting.circle[:NAMES]))
     elif waiting.misread:
         item = waiting.misread[0].origin.item
         why = _reason(waiting.misread[0], audience).replace("`", '"')
     description = TEXTS[audience.language].status(
         title=Markdown(run.title),
-        advice=not waiting.free and run.conclusion is not Conclusion.FAILURE,
+        advice=not waiting.can_merge and run.conclusion is not Conclusion.FAILURE,
         cycle=bool(waiting.open),
         why=Markdown(why),
     )
@@ -89,9 +89,9 @@ def _as_status(run: CheckRun, found: Sequence[Findings], audience: Audience) -> 
     return run.as_status(str(description), f"{audience.pages}/{name}/issues/{item.number}")
 
 
-def _note(found: Sequence[Findings], level: CheckLevel, say: Macros) -> Iterator[str]:
+def _note(found: Sequence[DependencyFindings], level: CheckLevel, say: Macros) -> Iterator[str]:
     """A note that explains the level, if a dependency is open."""
-    if not all(one.free for one in found):
+    if not all(one.can_merge for one in found):
         yield f"<sub>{say.level_note(level=level.value)}</sub>"
 
 
@@ -103,27 +103,31 @@ def _conclusion(free: bool, level: CheckLevel) -> Conclusion:
     return Conclusion.FAILURE if level is CheckLevel.GATE else Conclusion.NEUTRAL
 
 
-def _title(found: Sequence[Findings], audience: Audience) -> str:
+def _title(found: Sequence[DependencyFindings], audience: Audience) -> str:
     """The title of the check. GitHub shows it as plain text, beside the name."""
     say = TEXTS[audience.language]
     open_ = [one.item for each in found for one in each.open]
     if open_:
         choice = all(one.either for each in found for one in each.open)
-        return str(say.waits(name=audience.short(open_[0]), more=len(open_) - 1, choice=choice))
+        return str(
+            say.waits(name=audience.render_short_name(open_[0]), more=len(open_) - 1, choice=choice)
+        )
     misread = sum(len(one.misread) for one in found)
     if misread:
         return str(say.misread(count=misread))
-    excused = next((one.waiver for one in found if one.excused), None)
+    excused = next((one.waiver for one in found if one.relies_on_waiver), None)
     if excused is not None:
         return str(say.excused(login=excused.by.login))
     free = say.free(any=any(one.done for one in found))
     left = [issue for one in found for issue, _ in one.left_open]
     return str(
-        say.warns(free=free, name=audience.short(left[0]), more=len(left) - 1) if left else free
+        say.warns(free=free, name=audience.render_short_name(left[0]), more=len(left) - 1)
+        if left
+        else free
     )
 
 
-def _about(one: Findings, audience: Audience) -> str:
+def _about(one: DependencyFindings, audience: Audience) -> str:
     say = TEXTS[audience.language]
     parts = (
         _list(say.open_head(), one.open, lambda row: _dependency(row, audience), say),
@@ -140,7 +144,7 @@ def _about(one: Findings, audience: Audience) -> str:
             lambda row: _left_open(*row, one.item, audience),
             say,
         ),
-        say.closed(names=Markdown(", ").join(map(audience.name, one.closed[:ROWS])))
+        say.closed(names=Markdown(", ").join(map(audience.render_item_link, one.closed[:ROWS])))
         if one.closed
         else "",
         _needed_by(one, audience),
@@ -158,11 +162,11 @@ def _list(head: str, rows: Sequence[Row], text: Callable[[Row], str], say: Macro
 def _dependency(one: Dependency, audience: Audience) -> str:
     words = audience.words(one.proof.words.text) if one.proof else None
     quote = words[one.proof.words.start : one.proof.words.end] if words and one.proof else ""
-    closes = audience.name(one.closes) if one.closes else ""
-    title = shortened((audience.title_words(one.item) or "").strip(), TITLE)
+    closes = audience.render_item_link(one.closes) if one.closes else ""
+    title = shortened((audience.get_title_text(one.item) or "").strip(), TITLE)
     return str(
         TEXTS[audience.language].dependency(
-            name=audience.name(one.item),
+            name=audience.render_item_link(one.item),
             title=title,
             state=state_words(one, audience),
             said=Markdown(quoted(quote)) if quote else "",
@@ -190,17 +194,17 @@ def state_words(one: Dependency, audience: Audience) -> str:
     return one.state.value if one.state else ""
 
 
-def _cycle(one: Findings, audience: Audience) -> str:
+def _cycle(one: DependencyFindings, audience: Audience) -> str:
     if one.circle is None:
         return ""
-    names = Markdown(" → ").join(audience.name(item) for item in one.circle[:NAMES])
+    names = Markdown(" → ").join(audience.render_item_link(item) for item in one.circle[:NAMES])
     return str(TEXTS[audience.language].circle(names=names))
 
 
-def _waiver(one: Findings, audience: Audience) -> str:
+def _waiver(one: DependencyFindings, audience: Audience) -> str:
     """Who waived what is still open, and why."""
     waiver = one.waiver
-    if waiver is None or not one.excused:
+    if waiver is None or not one.relies_on_waiver:
         return ""
     words = audience.words(waiver.reason.text) if waiver.reason else None
     reason = words[waiver.reason.start : waiver.reason.end] if words and waiver.reason else ""
@@ -208,16 +212,16 @@ def _waiver(one: Findings, audience: Audience) -> str:
         TEXTS[audience.language].waiver(
             login=waiver.by.login,
             right=waiver.by.right.name.lower(),
-            at=minute(waiver.at),
+            at=format_minute(waiver.at),
             reason=Markdown(quoted(reason)) if reason else "",
         )
     )
 
 
-def _needed_by(one: Findings, audience: Audience) -> str:
+def _needed_by(one: DependencyFindings, audience: Audience) -> str:
     if not one.needed_by:
         return ""
-    names = Markdown(", ").join(map(audience.name, one.needed_by[:NAMES]))
+    names = Markdown(", ").join(map(audience.render_item_link, one.needed_by[:NAMES]))
     more = max(0, len(one.needed_by) - NAMES)
     return str(TEXTS[audience.language].needed(names=names, more=more))
 
@@ -226,19 +230,21 @@ def _guess(link: Link, proof: Proof, audience: Audience) -> str:
     words = audience.words(proof.words.text) or ""
     return str(
         TEXTS[audience.language].guess(
-            name=audience.name(link.target),
+            name=audience.render_item_link(link.target),
             said=Markdown(quoted(words[proof.words.start : proof.words.end])),
-            command=f"/ecos confirm {audience.short(link.target)} as depends-on",
+            command=f"/ecos confirm {audience.render_short_name(link.target)} as depends-on",
         )
     )
 
 
-def _based_on(one: Findings, audience: Audience) -> str:
+def _based_on(one: DependencyFindings, audience: Audience) -> str:
     if not one.based_on:
         return ""
-    command = f"/ecos link {audience.short(one.based_on[0])} as depends-on"
+    command = f"/ecos link {audience.render_short_name(one.based_on[0])} as depends-on"
     return str(
-        TEXTS[audience.language].based_on(name=audience.name(one.based_on[0]), command=command)
+        TEXTS[audience.language].based_on(
+            name=audience.render_item_link(one.based_on[0]), command=command
+        )
     )
 
 
@@ -246,28 +252,28 @@ def _left_open(issue: IssueId, why: Closer, pull: IssueId, audience: Audience) -
     home = audience.state.repositories[issue.repo].snapshot
     return str(
         TEXTS[audience.language].left_open(
-            name=audience.name(issue),
+            name=audience.render_item_link(issue),
             why=why.value,
             words=f"Closes {'' if issue.repo == pull.repo else home.name}#{issue.number}",
         )
     )
 
 
-def _unread(note: Unresolved, pull: IssueId, audience: Audience) -> str:
+def _unread(note: UnresolvedDependency, pull: IssueId, audience: Audience) -> str:
     statement = audience.state.statements.get(note.origin) if note.origin.comment else None
     return str(
         TEXTS[audience.language].unread_row(
-            name=audience.name(note.origin.item) if note.origin.item != pull else "",
-            line=note.line if note.cause is not Cause.LOST else 0,
+            name=audience.render_item_link(note.origin.item) if note.origin.item != pull else "",
+            line=note.line if note.cause is not UnresolvedCause.LOST else 0,
             login=statement.provenance.login if statement else "",
             why=Markdown(_reason(note, audience)),
         )
     )
 
 
-def _reason(note: Unresolved, audience: Audience) -> str:
+def _reason(note: UnresolvedDependency, audience: Audience) -> str:
     plain = note.words.strip("`")
-    meant = note.meant or nearest(note.words, audience) or ""
+    meant = note.meant or suggest_reference(note.words, audience) or ""
     return str(
         TEXTS[audience.language].unread(
             said=Markdown(quoted(plain)), meant=meant, cause=note.cause.value, code=meant == plain
@@ -275,15 +281,15 @@ def _reason(note: Unresolved, audience: Audience) -> str:
     )
 
 
-def _annotation(note: Unresolved, audience: Audience) -> Annotation:
+def _annotation(note: UnresolvedDependency, audience: Audience) -> Annotation:
     """The annotation for ``note``. GitHub shows it as plain text."""
     title = TEXTS[audience.language].unread_title(line=note.line)
     return Annotation(DESCRIPTION, note.line, str(title), _reason(note, audience).replace("`", '"'))
 
 
-def _buttons(found: Sequence[Findings], say: Macros) -> Iterator[Button]:
+def _buttons(found: Sequence[DependencyFindings], say: Macros) -> Iterator[Button]:
     yield Button(AGAIN, str(say.button_again()), str(say.about_again()))
-    if not all(one.free for one in found):
+    if not all(one.can_merge for one in found):
         yield Button(WAIVE, str(say.button_waive()), str(say.about_waive()))
-    if any(one.excused for one in found):
+    if any(one.relies_on_waiver for one in found):
         yield Button(UNWAIVE, str(say.button_unwaive()), str(say.about_unwaive()))

@@ -14,14 +14,14 @@ from bot.github.writes.classify import Success, ask, failure
 from bot.github.writes.own_comments import repository_path
 from bot.github.writes.task import Performed, Result, Task
 from bot.orchestrator.inputs import adoption
-from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.inputs.visibility import ends
+from bot.orchestrator.inputs.visibility import get_link_repos
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.findings import findings
-from bot.orchestrator.say.proposal import Reach
+from bot.orchestrator.say.findings import collect_dependency_findings
+from bot.orchestrator.say.proposal import AdoptionScope
 from bot.orchestrator.sync.import_pages import BODIES
 from bot.record.action import Action, Refresh
 from bot.record.detail import CheckKept, Details
@@ -57,27 +57,27 @@ def wanted(action: Refresh, audience: Audience) -> CheckRun | None:
     state = audience.state
     item = action.item
     known = state.items.get(item)
-    if known is None or not known.is_open_pull or not adoption.adopted(item.repo, state):
+    if known is None or not known.is_open_pull or not adoption.is_adopted(item.repo, state):
         return None
     commit = _commit(action, state)
     if commit is None:
         return None
     pulls = _merging(action, commit, state)
     merged = pulls if action.aspect == QUEUE_CHECK else ()
-    found = [findings(one, audience, merged) for one in pulls]
+    found = [collect_dependency_findings(one, audience, merged) for one in pulls]
     level = get_check_level(state, item.repo)
     own = state.own.get((item, action.aspect))
     kept = own.details.get(CheckKept) if own else None
     written = kept is not None and kept.commit == commit
     required = level is CheckLevel.GATE or action.aspect == QUEUE_CHECK
-    if not (required or written) and all(one.silent for one in found):
+    if not (required or written) and all(one.is_empty for one in found):
         return None
     run = report(found, commit, level, audience)
-    hidden = tuple(repo for repo in (own.names if own else ()) if not audience.may_name(repo))
+    hidden = tuple(repo for repo in (own.names if own else ()) if not audience.can_name_repo(repo))
     news = {*hidden}.difference(kept.hidden if kept else ())
     cleared = str(TEXTS[audience.language].cleared()) if news else ""
     circle = next((one.circle for one in found if one.circle), ())
-    result = ResultShown(run.conclusion, not all(one.free for one in found))
+    result = ResultShown(run.conclusion, not all(one.can_merge for one in found))
     return replace(
         run,
         known=kept,
@@ -147,7 +147,7 @@ def _head(body: object) -> str:
     return parse(body, OpenPull, "a pull request").head.sha
 
 
-def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
+def due(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Every pull request whose check may say something else now."""
     after = changes.after
     changed = {*_changed(inbound, changes)}
@@ -167,7 +167,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
                 yield Refresh(item, QUEUE_CHECK)
 
 
-def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
+def _changed(inbound: Inbound, changed: DecisionChanges) -> Iterator[IssueId]:
     before = changed.before
     after = changed.after
     yield from changed.again
@@ -190,15 +190,17 @@ def _changed(inbound: Inbound, changed: Changes) -> Iterator[IssueId]:
         if aspect in (CHECK, QUEUE_CHECK):
             yield item
     for moved in changed.moved:
-        if changed.shows(moved, moved.item):
+        if changed.is_visible_at(moved, moved.item):
             yield moved.item
         if moved.waits:
             yield from (moved.item, *closing(moved.item, after))
         if not moved.face:
             continue  # Neither its title nor its state has changed.
-        for link in changed.waits_at(moved.item):
+        for link in changed.list_dependency_links(moved.item):
             for one in (link.source, *closing(link.source, after)):
-                seen = changed.readers.know(ends(link), one.repo) and changed.shows(moved, one)
+                seen = changed.readers.can_see_all(
+                    get_link_repos(link), one.repo
+                ) and changed.is_visible_at(moved, one)
                 if link.target == moved.item and seen:
                     yield one
     if isinstance(inbound, (RepositoryChanged, InstallationChanged, ItemTransferred)):
@@ -231,7 +233,7 @@ def shown(action: Refresh, audience: Audience) -> str:
     return f"({run.conclusion.value}: {run.title})\n{run.summary}" if run else "(no check)"
 
 
-def preview(reach: Reach) -> Markdown | None:
+def preview(reach: AdoptionScope) -> Markdown | None:
     """The number of pull requests that would get a check."""
     audience = reach.audience
     items = {

@@ -2,7 +2,7 @@
 
 from bot.features.ci.rerun import RerunDue
 from bot.features.ci.results import ResultsDue, RunsOutdated
-from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.state.feature_tables.runs import Blame, RunObserved, blame_failure
 
 _FAILURES = {
@@ -16,10 +16,12 @@ _FAILURES = {
 }
 
 
-def _describe_run(fact: RunObserved, log: LogText) -> str:
+def _describe_run(fact: RunObserved, log: LogFormatter) -> str:
     run = fact.run
-    where = log.item(fact.item) if fact.item.number else log.repository(fact.item.repo)
-    name = f" {log.text(run.name)}" if run.name else ""
+    where = (
+        log.format_item(fact.item) if fact.item.number else log.format_repository(fact.item.repo)
+    )
+    name = f" {log.quote_text(run.name)}" if run.name else ""
     end = _FAILURES[blame_failure(run)] if run.failed else "passed"
     return f"{run.kind}{name} {end} on {run.commit[:7]}, its newest run for {where}"
 
@@ -28,13 +30,16 @@ DESCRIPTIONS = (
     LogDescription(RunObserved, _describe_run),
     LogDescription(
         RunsOutdated,
-        lambda fact, log: f"earlier workflow runs for {log.item(fact.item)} no longer count",
+        lambda fact, log: f"earlier workflow runs for {log.format_item(fact.item)} no longer count",
     ),
     LogDescription(
-        ResultsDue, lambda due, log: f"there are newer results of CI for {log.item(due.item)}"
+        ResultsDue,
+        lambda due, log: f"there are newer results of CI for {log.format_item(due.item)}",
     ),
     LogDescription(
         RerunDue,
-        lambda due, log: f"the workflow run {due.run} of {log.item(due.item)} is to start again",
+        lambda due, log: (
+            f"the workflow run {due.run} of {log.format_item(due.item)} is to start again"
+        ),
     ),
 )

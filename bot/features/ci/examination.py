@@ -13,7 +13,7 @@ from bot.github import ci, reader
 from bot.github.changes import ChangeList, PushedRepository
 from bot.github.objects import instant
 from bot.github.port import Call
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, ask
+from bot.orchestrator.inputs.needs import GatheredDetails, GatherRequest, GatherSources, ask_github
 from bot.record.detail import Detail
 from bot.record.inbound import WorkflowRan
 from bot.record.kind import kind
@@ -41,7 +41,7 @@ class RunExamined(Detail):
 class _Repository:
     """Reads from one repository."""
 
-    asking: Asking
+    asking: GatherSources
     installation: InstallationId
     name: RepoName
 
@@ -52,7 +52,7 @@ class _Repository:
         for _ in range(pages):
             if call is None:
                 break
-            (outcome,) = await ask(self.asking, (call,), self.installation)
+            (outcome,) = await ask_github(self.asking, (call,), self.installation)
             if reader.spoken(outcome, listing.name).status != 200:
                 break
             entries += (entry.read for entry in listing.page(outcome))
@@ -69,7 +69,7 @@ class _Repository:
         return await self._fetch_object(call, ci.CombinedStatus, "commit statuses")
 
     async def _fetch_object(self, call: Call, shape: type[T], what: str) -> T | None:
-        (outcome,) = await ask(self.asking, (call,), self.installation)
+        (outcome,) = await ask_github(self.asking, (call,), self.installation)
         is_shown = reader.spoken(outcome, what).status == 200
         return reader.parsed(outcome, shape, what) if is_shown else None
 
@@ -78,7 +78,7 @@ class _Repository:
         return dataclasses.replace(listing.call(self.installation, self.name), etag=None)
 
 
-async def examine_failure(asked: Asked, asking: Asking) -> Answers:
+async def examine_failure(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     ran = asked.inbound
     if not isinstance(ran, WorkflowRan) or not ran.run.failed or ran.run.kind is RunKind.GATE:
         return (), ()

@@ -9,10 +9,10 @@ from bot.state.feature_tables.runs import CI_RUNS
 CI = Feature(
     folds=results.FOLDS,
     tables=(CI_RUNS,),
-    sentences=DESCRIPTIONS,
-    writes=(rerun.WRITE,),
-    receipts=(rerun.RECEIPT,),
+    log_descriptions=DESCRIPTIONS,
+    write_kinds=(rerun.WRITE,),
+    receipt_handlers=(rerun.RECEIPT,),
     rules=(results.record_results, rerun.decide_rerun),
-    needs=(results.NEEDS,),
-    works=(ResultWatcher,),
+    decision_inputs=(results.NEEDS,),
+    workers=(ResultWatcher,),
 )

@@ -11,9 +11,9 @@ from bot.github.port import Call
 from bot.github.reader import repository_path
 from bot.github.writes.classify import Denied, Success, ask, failure
 from bot.github.writes.task import Performed, Result, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
-from bot.orchestrator.inputs.adoption import adopted
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.orchestrator.inputs.adoption import is_adopted
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action
 from bot.record.inbound import FeatureInbound, Inbound
@@ -52,7 +52,7 @@ class Rerun(Action):
 def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
     """Return the runs of ``pull`` to start again, each with its time."""
     planned: dict[RerunDue, Instant] = {}
-    if not is_agent_pull(pull, state) or not adopted(pull.repo, state):
+    if not is_agent_pull(pull, state) or not is_adopted(pull.repo, state):
         return planned
     for run in list_failed_head_runs(pull, state):
         if run.kind is not RunKind.WORKFLOW:
@@ -70,7 +70,7 @@ def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
 def decide_rerun(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, RerunDue) and inbound in plan_reruns(inbound.item, situation.known):
         return Decision((), (Rerun(inbound.item, inbound.run, inbound.attempt),))
-    return NOTHING
+    return EMPTY_DECISION
 
 
 def _skip_outdated(task: Task, state: State) -> Performed | None:
@@ -120,12 +120,12 @@ def _note_answer(
 RECEIPT = ReceiptHandler(Rerun, _note_answer)
 WRITE = WriteKind(
     action=Rerun,
-    target=place("rerun"),
+    target=make_item_target("rerun"),
     urgency=Urgency.KEPT,
-    late_duplicate=Harm.NONE,
+    late_duplicate=LateWriteHarm.NONE,
     perform=_send_rerun,
     idle=_skip_outdated,
     describe=lambda action, log: (
-        f"start the workflow run {action.run} of {log.item(action.item)} again"
+        f"start the workflow run {action.run} of {log.format_item(action.item)} again"
     ),
 )

@@ -8,9 +8,9 @@ from collections.abc import Iterable, Iterator
 from bot.features.ci.base import compare_with_base, has_side_base, list_base_runs, rank_run
 from bot.features.ci.examination import RunExamined, examine_failure
 from bot.frozen import replace
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.incoming_text import lane_of
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.incoming_text import get_ordering_item
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, HeadObserved
 from bot.record.inbound import (
@@ -86,12 +86,12 @@ def record_results(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, WorkflowRan):
         examined = situation.observed.details.get(RunExamined)
         run = examined.run if examined else inbound.run
-        return Decision(tuple(_place_run(run, inbound, situation.known))) if run else NOTHING
+        return Decision(tuple(_place_run(run, inbound, situation.known))) if run else EMPTY_DECISION
     if isinstance(inbound, CommentWritten) and inbound.item.kind is ItemKind.ISSUE:
-        return NOTHING
-    item = lane_of(inbound)
+        return EMPTY_DECISION
+    item = get_ordering_item(inbound)
     facts = () if item is None else update_results(item, situation.known)
-    return Decision(facts) if facts else NOTHING
+    return Decision(facts) if facts else EMPTY_DECISION
 
 
 def _place_run(run: RunSnapshot, ran: WorkflowRan, state: State) -> Iterator[Fact]:
@@ -182,10 +182,10 @@ def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
         case _:
             pass
     if JOINT_RUN_MEMBERS.of(state):  # Only pull requests of joint runs build on others.
-        for pull in filter(None, (lane_of(inbound), *read)):
+        for pull in filter(None, (get_ordering_item(inbound), *read)):
             if needed := list_needed_pulls(pull, state):
                 read += *needed, *list_issues_closed_by(pull, state)
     return map(keys.make_item_key, read)
 
 
-NEEDS = Needs(_list_keys, ask=examine_failure)
+NEEDS = DecisionNeeds(_list_keys, ask=examine_failure)

@@ -34,11 +34,11 @@ class ResultWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(CI_RUNS.of)
-        context.watch(REPAIRS.of, changed)
-        context.watch(JOINT_RUN_MEMBERS.of, changed)
-        context.watch(lambda state: state.heads, changed)
-        context.watch(lambda _: context.upgrading, changed)
+        changed = context.watch_state(CI_RUNS.of)
+        context.watch_state(REPAIRS.of, changed)
+        context.watch_state(JOINT_RUN_MEMBERS.of, changed)
+        context.watch_state(lambda state: state.heads, changed)
+        context.watch_state(lambda _: context.is_upgrading, changed)
         while True:
             began = context.now
             await self._update_results()
@@ -48,7 +48,7 @@ class ResultWatcher(FeatureWorker):
 
     def _find_updates(self) -> dict[IssueId, object]:
         context = self._context
-        pulls = () if context.upgrading else _find_candidates(context.state)
+        pulls = () if context.is_upgrading else _find_candidates(context.state)
         updates = {pull: update_results(pull, context.state) for pull in pulls}
         self._tried = {pull: facts for pull, facts in self._tried.items() if updates.get(pull)}
         return {
@@ -68,7 +68,7 @@ class ResultWatcher(FeatureWorker):
         """Ask for the re-runs that are due. Return the time of the next one."""
         context = self._context
         planned: dict[RerunDue, Instant] = {}
-        if not context.upgrading:
+        if not context.is_upgrading:
             for pull in sorted(REPAIRS.of(context.state)):
                 planned |= plan_reruns(pull, context.state)
         self._asked.intersection_update(planned)

@@ -15,8 +15,8 @@ from bot.features.claims.inbounds import ClaimDue, WorkCalled
 from bot.features.claims.teams.offers import StaffingChanged
 from bot.frozen import replace
 from bot.github import reader
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Asked, Asking, Needs, ask
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds, GatherRequest, GatherSources, ask_github
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.detail import Detail
 from bot.record.inbound import CommentWritten, Inbound, ItemChange, ItemWritten, Pushed
@@ -50,7 +50,7 @@ class MarksSeen(Detail):
 
 def noticed(inbound: Inbound, situation: Situation) -> Decision:
     facts = tuple(_facts(inbound, situation))
-    return Decision(facts) if facts else NOTHING
+    return Decision(facts) if facts else EMPTY_DECISION
 
 
 def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
@@ -63,7 +63,7 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
             items = [one for one in _concerned(inbound.item, state) if one in claims]
             if inbound.imported:  # The comment may be older than the last sign of life.
                 items = [one for one in items if claims[one].seen < inbound.comment.updated_at]
-            if items and inbound.source.sender.id != situation.me:
+            if items and inbound.source.sender.id != situation.own_user:
                 yield from _alive(items, inbound.source.sender, state)
                 new = not (inbound.edited or inbound.imported)
                 if new and not any(one.reading.placed for one in situation.heard):
@@ -171,7 +171,7 @@ def _marked(
     may_remove = written.change is ItemChange.OTHER and not written.imported
     if current and (marks != known.marks or login or may_remove):
         known = replace(known, marks=seen.marks if seen else marks, at=at)
-    by_ecos = written.source.sender.id == situation.me
+    by_ecos = written.source.sender.id == situation.own_user
     stands = login in known.marks.assignees
     if login and stands and login in marks.assignees and (current or not by_ecos):
         return known.set_assigned_by_ecos(login, by_ecos)
@@ -199,7 +199,7 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
             pass
 
 
-async def _ask(asked: Asked, asking: Asking) -> tuple[tuple[Detail, ...], tuple[()]]:
+async def _ask(asked: GatherRequest, asking: GatherSources) -> tuple[tuple[Detail, ...], tuple[()]]:
     written = asked.inbound
     if not isinstance(written, ItemWritten) or asked.own is None or not written.source.repository:
         return (), ()
@@ -207,9 +207,9 @@ async def _ask(asked: Asked, asking: Asking) -> tuple[tuple[Detail, ...], tuple[
     if known.at != written.item.updated_at or written.marks in (None, known.marks):
         return (), ()
     ref = IssueRef(written.source.repository.name, written.item.id.number)
-    (outcome,) = await ask(asking, (reader.item_call(asked.own, ref),), asked.own)
+    (outcome,) = await ask_github(asking, (reader.item_call(asked.own, ref),), asked.own)
     found = reader.read_item(outcome)
     return ((MarksSeen(found.marks),) if found else ()), ()
 
 
-NEEDS = Needs(_keys, ask=_ask)
+NEEDS = DecisionNeeds(_keys, ask=_ask)

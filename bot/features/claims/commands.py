@@ -15,15 +15,15 @@ from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown,
 from bot.features.claims.rules import LONGEST, act, forbidden, hindrances, wait_version
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
+    CommandSubject,
     Speaker,
-    Subject,
-    holder_of,
-    item_meant,
-    item_named,
-    other_repository,
-    right_in,
+    build_claim_holder,
+    find_other_repository,
+    get_speaker_right,
+    predict_command_item,
+    resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import MistakeKind, MistakeNoted, NotRun
@@ -141,35 +141,42 @@ ROWS = (
 )
 
 
-def _ready(command: Ready, speaker: Speaker, situation: Situation) -> Answer:
+def _ready(command: Ready, speaker: Speaker, situation: Situation) -> CommandAnswer:
     plan = (
-        item_meant(command.target, Slot.TARGET, command, speaker, situation)
+        resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
         if command.target
         else None
     )
-    worker = str(holder_of(speaker, situation.known))
+    worker = str(build_claim_holder(speaker, situation.known))
     if isinstance(plan, MistakeNoted):
-        return Answer(plan)
+        return CommandAnswer(plan)
     required_labels = tuple(map(label_digest, command.labels))
     excluded_labels = tuple(map(label_digest, command.without))
-    return Answer(ReadyShown(plan, worker, required_labels, excluded_labels))
+    return CommandAnswer(ReadyShown(plan, worker, required_labels, excluded_labels))
 
 
-def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
+def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> CommandAnswer:
     state = situation.known
     verb = Verb(type(command).__name__.lower())
-    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
-        return Answer(item)
-    right = right_in(item.repo, speaker, situation)
+        return CommandAnswer(item)
+    right = get_speaker_right(item.repo, speaker, situation)
     if not right.covers(Permission.TRIAGE):
-        return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage"))
+        return CommandAnswer(
+            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage")
+        )
     if speaker.shown not in (None, wait_version(item, state)):
-        return Answer(MistakeNoted(MistakeKind.NO_SUCH_ITEM))
-    by = holder_of(speaker, state)
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_SUCH_ITEM))
+    by = build_claim_holder(speaker, state)
     claim = CLAIMS.of(state).get(item)
-    if verb is Verb.RELEASE and claim and claim.holder.agent and speaker.is_before(claim.began):
-        return Answer(NotRun(Hindrance.OVERRULED, verb.value))
+    if (
+        verb is Verb.RELEASE
+        and claim
+        and claim.holder.agent
+        and speaker.is_late_and_written_before(claim.began)
+    ):
+        return CommandAnswer(NotRun(Hindrance.OVERRULED, verb.value))
     if claim and claim.holder.is_same_agent_or_person(
         by
     ):  # A comment does not name the agent's instance.
@@ -177,24 +184,28 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> Answer:
     token = claim.token if claim and claim.holder.is_same(by) else None
     duration = command.duration if isinstance(command, Claim) else None
     if duration and duration > LONGEST:
-        return Answer(WorkRefused(item, Reason.TOO_LONG))
+        return CommandAnswer(WorkRefused(item, Reason.TOO_LONG))
     call = WorkCalled(
         item, Verb.RENEW if verb is Verb.CLAIM and token else verb, by, token, duration
     )
     its_user = claim is not None and claim.holder.has_login(by.login)
     done = act(call, state, situation.now, maintainer=its_user or right.covers(Permission.MAINTAIN))
     if isinstance(done, WorkRefused):
-        return Answer(done)
-    state = situation.after(done).known if call.verb is Verb.CLAIM and not by.agent else state
+        return CommandAnswer(done)
+    state = (
+        situation.with_facts_applied(done).known
+        if call.verb is Verb.CLAIM and not by.agent
+        else state
+    )
     work = build_work_for_readers(
         state, speaker.repository.id if speaker.repository else None, situation.now
     )
     if refused := forbidden(call, work):
-        return Answer(refused)
+        return CommandAnswer(refused)
     if call.verb is Verb.CLAIM and (barrier := _barrier(call, situation)):
-        return Answer(WorkBarred(item, barrier, by.agent))
+        return CommandAnswer(WorkBarred(item, barrier, by.agent))
     early = call.verb is Verb.CLAIM and hindrances(item, work)
-    return Answer(ClaimedEarly(item) if early else None, done)
+    return CommandAnswer(ClaimedEarly(item) if early else None, done)
 
 
 def _barrier(call: WorkCalled, situation: Situation) -> Barrier | None:
@@ -207,42 +218,44 @@ def _barrier(call: WorkCalled, situation: Situation) -> Barrier | None:
 
 def _reads(command: OnIssue, here: IssueId | None, state: State) -> Iterator[str]:
     home = state.repositories.get(here.repo) if here else None
-    item = item_named(command.target, here, home.snapshot, state) if here and home else None
+    item = (
+        predict_command_item(command.target, here, home.snapshot, state) if here and home else None
+    )
     return map(make_item_key, find_status_inputs(item, state) if item else ())
 
 
 def _elsewhere(
     command: OnIssue, where: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
-    return other_repository(command.target, where, state)
+    return find_other_repository(command.target, where, state)
 
 
-def _describe_subject(command: OnIssue) -> Subject:
+def _describe_subject(command: OnIssue) -> CommandSubject:
     items = (command.target,)
     match command:
         case Claim():
-            return Subject(items, (Hindrance.CLOSED,), matter="work", lasts=command.duration)
+            return CommandSubject(items, (Hindrance.CLOSED,), matter="work", lasts=command.duration)
         case Release():
-            return Subject(items, matter="work", undoes=True)
+            return CommandSubject(items, matter="work", undoes=True)
         case Done():
-            return Subject(
+            return CommandSubject(
                 items, (Hindrance.CLOSED, Hindrance.REOPENED, Hindrance.EDITED), matter="work"
             )
 
 
-def _describe_consent(command: Agent) -> Subject:
-    return Subject(matter=f"agent {command.name.casefold()}", undoes=command.stop)
+def _describe_consent(command: Agent) -> CommandSubject:
+    return CommandSubject(matter=f"agent {command.name.casefold()}", undoes=command.stop)
 
 
-def _consent(command: Agent, speaker: Speaker, situation: Situation) -> Answer:
+def _consent(command: Agent, speaker: Speaker, situation: Situation) -> CommandAnswer:
     agent = find_agent_by_name(command.name, situation.known)
     by = speaker.provenance
     if speaker.origin is None:
-        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="agent"))
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="agent"))
     if agent is None or (agent.user or "").casefold() != by.login.casefold():
-        return Answer(ConsentNoted(), failed=True)
+        return CommandAnswer(ConsentNoted(), failed=True)
     consent = None if command.stop else Consent(agent, Actor(by.by, by.login))
-    return Answer(
+    return CommandAnswer(
         ConsentNoted(agent.name, not command.stop), (ConsentChanged(agent.name, consent),)
     )
 

@@ -4,8 +4,8 @@ from bot.features.claims.absence import extension, missed
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End
 from bot.features.claims.inbounds import ClaimDue, ClaimInterrupted
 from bot.features.claims.messages import ClaimEnding, ClaimLost
-from bot.orchestrator.inputs.adoption import adopted
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.adoption import is_adopted
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
@@ -46,13 +46,13 @@ def checked(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, ClaimInterrupted):
         return Decision(extension(inbound, situation.known))
     if not isinstance(inbound, ClaimDue):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     state = situation.known
     now = situation.now
     facts = changes(inbound, state, now)
     message = _notice(facts[0], CLAIMS.of(state)[item], now) if facts else None
-    may_write = adopted(item.repo, state) and get_silence_end(item, state) <= now
+    may_write = is_adopted(item.repo, state) and get_silence_end(item, state) <= now
     return Decision(facts, (Reply(item, (message,)),) if message and may_write else ())
 
 
@@ -143,16 +143,19 @@ class ClaimWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
         scheduler = self._context.scheduler
-        changed = context.watch(lambda state: state if CLAIMS.of(state) else None)
-        context.watch(lambda _: context.since, changed)
+        changed = context.watch_state(lambda state: state if CLAIMS.of(state) else None)
+        context.watch_state(lambda _: context.active_since, changed)
         while True:
             if due := self._due():
-                await scheduler.together([self._propose(one) for one in due])
+                await scheduler.run_concurrently([self._propose(one) for one in due])
             looked = context.now
             claims = CLAIMS.of(context.state).values()
-            times = (*map(next_time, claims), Instant(context.since + GRACE) if claims else None)
-            if context.contact.polls and any(at and at <= looked for at in times[:-1]):
-                times += (context.next_poll(),)
+            times = (
+                *map(next_time, claims),
+                Instant(context.active_since + GRACE) if claims else None,
+            )
+            if context.contact.is_polling_only and any(at and at <= looked for at in times[:-1]):
+                times += (context.compute_next_poll_time(),)
             await changed.wait(
                 min((at for at in times if at and at > looked - PAUSE), default=None)
             )
@@ -170,16 +173,18 @@ class ClaimWatcher(FeatureWorker):
         """With polling, a claim's time stands still until the holder's signs of life were read."""
         context = self._context
         state = self._context.state
-        due = ClaimDue(item, now >= context.since + GRACE)
+        due = ClaimDue(item, now >= context.active_since + GRACE)
         claim = CLAIMS.of(state)[item]
         if state.is_out_of_reach(item.repo):
             return None
-        if context.contact.polls:
+        if context.contact.is_polling_only:
             if periods := missed(item, state, context.absences):
                 return ClaimInterrupted(item, periods)
             wake = next_time(claim)
             if wake is not None and wake <= now:
-                if not context.has_read(Instant(0) if claim.holder.agent else wake, item.repo):
+                if not context.has_polled_until(
+                    Instant(0) if claim.holder.agent else wake, item.repo
+                ):
                     due = ClaimDue(item, may_expire=False)
                     now = Instant(wake - 1)
                 elif (

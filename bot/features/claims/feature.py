@@ -26,8 +26,8 @@ from bot.state.feature_tables.claims import CLAIM_TABLES
 from bot.state.feature_tables.holds import HOLD_TABLES
 
 CLAIMING = Feature(
-    rows=ROWS,
-    meanings=MEANINGS,
+    commands=ROWS,
+    command_handlers=MEANINGS,
     folds=(
         *FOLDS,
         filing.FOLD,
@@ -53,8 +53,8 @@ CLAIMING = Feature(
         offers.OFFERS,
         offers.ROUNDS,
     ),
-    wordings=(*WORDINGS, *hold_texts.WORDINGS),
-    sentences=(
+    message_renderers=(*WORDINGS, *hold_texts.WORDINGS),
+    log_descriptions=(
         *SENTENCES,
         *filing.SENTENCES,
         *placing.SENTENCES,
@@ -65,9 +65,9 @@ CLAIMING = Feature(
         *paths.SENTENCES,
         *offers.SENTENCES,
     ),
-    writes=(*writes.WRITES, filing.WRITE, ending.WRITE),
-    kept=(writes.KEPT,),
-    receipts=(filing.RECEIPT, hold_facts.RECEIPT),
+    write_kinds=(*writes.WRITES, filing.WRITE, ending.WRITE),
+    maintained_aspects=(writes.KEPT,),
+    receipt_handlers=(filing.RECEIPT, hold_facts.RECEIPT),
     rules=(
         instances.moved,
         paths.reported,
@@ -82,7 +82,7 @@ CLAIMING = Feature(
         offers.changed,
         transfer.copied,
     ),
-    needs=(
+    decision_inputs=(
         activity.NEEDS,
         transfer.NEEDS,
         calls.NEEDS,
@@ -91,7 +91,7 @@ CLAIMING = Feature(
         placing.NEEDS,
         rediscovery.NEEDS,
     ),
-    works=(expiry.ClaimWatcher, placing.PlacingWatcher, rediscovery.DiscoveryFinder),
-    last_rules=(writes.due, ending.list_ended),
-    events=(*EVENTS, hold_events.EVENTS, *news.EVENTS),
+    workers=(expiry.ClaimWatcher, placing.PlacingWatcher, rediscovery.DiscoveryFinder),
+    final_rules=(writes.due, ending.list_ended),
+    event_sources=(*EVENTS, hold_events.EVENTS, *news.EVENTS),
 )

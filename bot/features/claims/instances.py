@@ -4,7 +4,7 @@ from bot.features.claims.facts import ClaimRenewed
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.rules import holds
 from bot.frozen import replace
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import Inbound
@@ -23,10 +23,10 @@ class ClaimMoved(Fact):
 
 def moved(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, WorkCalled):
-        return NOTHING
+        return EMPTY_DECISION
     claim = CLAIMS.of(situation.known).get(inbound.item)
     if claim is None or claim.holder.is_same(inbound.by) or not holds(inbound, claim):
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((ClaimMoved(inbound.item, inbound.by.instance), ClaimRenewed(inbound.item)))
 
 
@@ -38,5 +38,6 @@ def _move(branch: State, fact: ClaimMoved, index: Index, now: Instant) -> None:
 
 FOLD = Fold(ClaimMoved, _move)
 SENTENCE = LogDescription(
-    ClaimMoved, lambda one, log: f"the claim of {log.item(one.item)} moved to another instance"
+    ClaimMoved,
+    lambda one, log: f"the claim of {log.format_item(one.item)} moved to another instance",
 )

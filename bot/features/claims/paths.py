@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from hashlib import sha256
 
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import OperatorAnswered
@@ -84,7 +84,7 @@ def neighbours(item: IssueId, state: State) -> list[tuple[IssueId, Paths]]:
 def reported(inbound: Inbound, situation: Situation) -> Decision:
     """The paths of a claim that has ended meanwhile are dropped."""
     if not isinstance(inbound, PathsReported):
-        return NOTHING
+        return EMPTY_DECISION
     claim = CLAIMS.of(situation.known).get(inbound.item)
     held = claim is not None and claim.token == inbound.paths.token
     facts = (PathsSet(inbound.item, inbound.paths),) if held else ()
@@ -94,10 +94,12 @@ def reported(inbound: Inbound, situation: Situation) -> Decision:
 FOLD = Fold(PathsSet, lambda state, fact, index, _: PATHS.put(state, fact.item, fact.paths, index))
 SENTENCES = (
     LogDescription(
-        PathsReported, lambda one, log: f"the holder of {log.item(one.item)} named its paths"
+        PathsReported, lambda one, log: f"the holder of {log.format_item(one.item)} named its paths"
     ),
     LogDescription(
         PathsSet,
-        lambda one, log: f"the work on {log.item(one.item)} changes {log.text(one.paths.text)}",
+        lambda one, log: (
+            f"the work on {log.format_item(one.item)} changes {log.quote_text(one.paths.text)}"
+        ),
     ),
 )

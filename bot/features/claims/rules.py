@@ -24,7 +24,7 @@ from bot.features.claims.inbounds import AgentChanged, Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.repairs import rules as repairs
 from bot.features.claims.repairs.facts import RepairBegun
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
@@ -75,7 +75,7 @@ def called(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, AgentChanged):
         return Decision((AgentRegistered(inbound.name, inbound.agent), OperatorAnswered(())))
     if not isinstance(inbound, WorkCalled):
-        return NOTHING
+        return EMPTY_DECISION
     done = act(inbound, situation.known, situation.now, maintainer=inbound.by == TERMINAL_HOLDER)
     if isinstance(done, WorkRefused):
         return Decision((OperatorAnswered((done,)),))

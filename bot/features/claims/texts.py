@@ -24,8 +24,8 @@ from bot.features.claims.messages import (
 from bot.features.claims.rules import MOST_NOTES, hindrances
 from bot.features.claims.teams.offers import offered_to
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText
-from bot.orchestrator.say.wording import day, minute
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.orchestrator.say.wording import format_day, format_minute
 from bot.state.model import State
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import IssueId, Language
@@ -52,7 +52,7 @@ def why(one: RankedItem, name: ItemNamer, language: Language = Language.ENGLISH)
         path=one.path,
         plan=name(one.plan) if one.plan else "",
         priority=one.priority,
-        since=day(one.created),
+        since=format_day(one.created),
     )
 
 
@@ -93,9 +93,9 @@ def _barrier(message: WorkBarred, state: State, language: Language) -> Markdown:
 
 
 def _barred(message: WorkBarred, audience: Audience) -> str:
-    if not audience.readable(message.item):
+    if not audience.can_see_item(message.item):
         return TEXTS[audience.language].gone()
-    return barred(message, audience.state, audience.name, audience.language)
+    return barred(message, audience.state, audience.render_item_link, audience.language)
 
 
 def early(
@@ -116,10 +116,12 @@ def _sorted(message: ReadyShown, audience: Audience) -> ItemsByStatus:
 
 
 def _row(one: RankedItem, audience: Audience) -> Markdown:
-    name = audience.name(one.item) + audience.title(one.item)
+    name = audience.render_item_link(one.item) + audience.render_title(one.item)
     worker = offered_to(one.item, audience.state)
     offer = (TEXTS[audience.language].offered(worker=worker),) if worker else ()
-    return Markdown(" · ").join((name, *offer, why(one, audience.name, audience.language)))
+    return Markdown(" · ").join(
+        (name, *offer, why(one, audience.render_item_link, audience.language))
+    )
 
 
 def _ready_shown(message: ReadyShown, audience: Audience) -> str:
@@ -132,22 +134,28 @@ def _ready_shown(message: ReadyShown, audience: Audience) -> str:
     head = say.ready(**found.count_by_status())
     if not ready:
         return head
-    return "\n".join((head, "", *rows, "", say.take(first=str(audience.short(ready[0].item)))))
+    return "\n".join(
+        (head, "", *rows, "", say.take(first=str(audience.render_short_name(ready[0].item))))
+    )
 
 
 def _refused(message: WorkRefused, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    if not audience.readable(message.item):
+    if not audience.can_see_item(message.item):
         return say.gone()
     best = _sorted(ReadyShown(), audience).ready[:1] if message.reason is Reason.TAKEN else ()
     others = (say.next_best(row=_row(one, audience)) for one in best)
-    return " ".join((refusal(message, audience.work, audience.name, audience.language), *others))
+    return " ".join(
+        (refusal(message, audience.work, audience.render_item_link, audience.language), *others)
+    )
 
 
-def _marks(fact: facts.MarksObserved, log: LogText) -> str:
+def _marks(fact: facts.MarksObserved, log: LogFormatter) -> str:
     marks = fact.marked.marks
     assigned = ", ".join(marks.assignees) or "nobody"
-    return f"{log.item(fact.item)} has priority {marks.priority}, and is assigned to {assigned}"
+    return (
+        f"{log.format_item(fact.item)} has priority {marks.priority}, and is assigned to {assigned}"
+    )
 
 
 WORDINGS = (
@@ -155,12 +163,13 @@ WORDINGS = (
     MessageRenderer(WorkRefused, _refused),
     MessageRenderer(WorkBarred, _barred),
     MessageRenderer(
-        ClaimedEarly, lambda message, to: early(message.item, to.work, to.name, to.language)
+        ClaimedEarly,
+        lambda message, to: early(message.item, to.work, to.render_item_link, to.language),
     ),
     MessageRenderer(
         ClaimEnding,
         lambda message, to: TEXTS[to.language].ending(
-            login=message.login, until=minute(message.until)
+            login=message.login, until=format_minute(message.until)
         ),
     ),
     MessageRenderer(
@@ -174,41 +183,50 @@ WORDINGS = (
 )
 SENTENCES = (
     LogDescription(
-        WorkCalled, lambda one, log: f"{one.by} called {one.verb} for {log.item(one.item)}"
+        WorkCalled, lambda one, log: f"{one.by} called {one.verb} for {log.format_item(one.item)}"
     ),
     LogDescription(
-        ClaimRefused, lambda one, log: f"{one.by} was refused {log.item(one.item)}: it was taken"
+        ClaimRefused,
+        lambda one, log: f"{one.by} was refused {log.format_item(one.item)}: it was taken",
     ),
     LogDescription(AgentChanged, lambda one, log: f"the operator changed the agent {one.name}"),
-    LogDescription(ClaimDue, lambda one, log: f"the claim of {log.item(one.item)} needs a look"),
     LogDescription(
-        ClaimInterrupted, lambda one, log: f"ecos was away while {log.item(one.item)} was claimed"
+        ClaimDue, lambda one, log: f"the claim of {log.format_item(one.item)} needs a look"
+    ),
+    LogDescription(
+        ClaimInterrupted,
+        lambda one, log: f"ecos was away while {log.format_item(one.item)} was claimed",
     ),
     LogDescription(
         facts.ClaimExtended,
-        lambda one, log: f"the claim of {log.item(one.item)} lasts {one.by // 60_000} min longer",
+        lambda one, log: (
+            f"the claim of {log.format_item(one.item)} lasts {one.by // 60_000} min longer"
+        ),
     ),
     LogDescription(
-        facts.ItemClaimed, lambda one, log: f"{one.holder} claimed {log.item(one.item)}"
+        facts.ItemClaimed, lambda one, log: f"{one.holder} claimed {log.format_item(one.item)}"
     ),
     LogDescription(
-        facts.ClaimRenewed, lambda one, log: f"the claim of {log.item(one.item)} is renewed"
+        facts.ClaimRenewed, lambda one, log: f"the claim of {log.format_item(one.item)} is renewed"
     ),
     LogDescription(
-        facts.ClaimStaged, lambda one, log: f"the claim of {log.item(one.item)} is {one.stage}"
+        facts.ClaimStaged,
+        lambda one, log: f"the claim of {log.format_item(one.item)} is {one.stage}",
     ),
     LogDescription(
-        facts.ClaimEnded, lambda one, log: f"the claim of {log.item(one.item)} ended: {one.end}"
+        facts.ClaimEnded,
+        lambda one, log: f"the claim of {log.format_item(one.item)} ended: {one.end}",
     ),
     LogDescription(
-        facts.LapsesCleared, lambda one, log: f"a person looked at {log.item(one.item)}"
+        facts.LapsesCleared, lambda one, log: f"a person looked at {log.format_item(one.item)}"
     ),
-    LogDescription(facts.NoteAdded, lambda one, log: f"{one.by} noted {log.text(one.text)}"),
+    LogDescription(facts.NoteAdded, lambda one, log: f"{one.by} noted {log.quote_text(one.text)}"),
     LogDescription(
-        facts.NotesCopied, lambda one, log: f"the notes of {log.item(one.item)} moved with it"
+        facts.NotesCopied,
+        lambda one, log: f"the notes of {log.format_item(one.item)} moved with it",
     ),
     LogDescription(
-        facts.HolderAddressed, lambda one, log: f"the holder of {log.item(one.item)} is told"
+        facts.HolderAddressed, lambda one, log: f"the holder of {log.format_item(one.item)} is told"
     ),
     LogDescription(facts.MarksObserved, _marks),
     LogDescription(

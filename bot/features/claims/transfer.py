@@ -1,8 +1,13 @@
 """Keeps the notes and questions of a transferred issue. The fold moves its rows, but its old texts are erased."""
 
 from bot.features.claims.facts import NOTES, NotesCopied
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+)
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.detail import Detail
 from bot.record.inbound import Inbound, ItemTransferred
@@ -18,7 +23,7 @@ class NoteCopies(Detail):
     texts: tuple[tuple[TextId, TextId], ...]
 
 
-async def _ask(asked: Asked, asking: Asking) -> Answers:
+async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     moved = asked.inbound
     if not isinstance(moved, ItemTransferred) or moved.to is None:
         return (), ()
@@ -28,7 +33,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     of_forms = [one.text for one in answers if one.text and one.comment is None]
     if not (texts := (*notes, *(question.text for question in questions), *of_forms)):
         return (), ()
-    words = (await asking.look(TextRequest(texts, (), grammar()))).contents
+    words = (await asking.read_texts(TextRequest(texts, (), grammar()))).contents
     to = moved.to.id
     copies = {
         one: make_salted_text(words[one], asked.salt(), Place(to.repo, to.number)) for one in words
@@ -39,8 +44,8 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
 def copied(inbound: Inbound, situation: Situation) -> Decision:
     copies = situation.observed.details.get(NoteCopies)
     if copies is None or not isinstance(inbound, ItemTransferred) or inbound.to is None:
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((NotesCopied(inbound.to.id, copies.texts),))
 
 
-NEEDS = Needs(lambda *_: (), ask=_ask)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_ask)

@@ -13,9 +13,9 @@ from bot.github.writes.label import Label, settle_label, stands, write_label
 from bot.github.writes.own_comments import thread_path
 from bot.github.writes.planned import closing_call, send_again, send_planned, unplanned
 from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs import adoption
-from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
@@ -66,7 +66,7 @@ class Close(Action):
     at: Instant
 
 
-def due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
+def due(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
     before = CLAIMS.of(changes.before)
     after = CLAIMS.of(changes.after)
     for item in sorted({*table.find_changed_keys(before, after), *changes.again}):
@@ -109,7 +109,7 @@ def _label(task: Task, action: Refresh, audience: Audience) -> Task:
     item = action.item
     claim = CLAIMS.of(state).get(item)
     labelled = bool(claim and claim.holder.agent) and not is_claimed_by_runner(item, state)
-    present = labelled and adoption.adopted(item.repo, state)
+    present = labelled and adoption.is_adopted(item.repo, state)
     return replace(task, plan=Label(LABEL), present=present)
 
 
@@ -158,33 +158,35 @@ WRITES = (
     WriteKind(
         action=Refresh,
         aspect=CLAIM_LABEL,
-        target=place(CLAIM_LABEL),
+        target=make_item_target(CLAIM_LABEL),
         urgency=Urgency.KEPT,
-        late_duplicate=Harm.STALE,
+        late_duplicate=LateWriteHarm.STALE,
         perform=write_label,
         settle=settle_label,
-        describe=lambda action, log: f"update the label {LABEL} of {log.item(action.item)}",
+        describe=lambda action, log: f"update the label {LABEL} of {log.format_item(action.item)}",
         worded=_label,
     ),
     WriteKind(
         action=Assign,
-        target=place("assignees"),
+        target=make_item_target("assignees"),
         urgency=Urgency.KEPT,
-        late_duplicate=Harm.STALE,
+        late_duplicate=LateWriteHarm.STALE,
         perform=partial(send_planned, settles=True),
         settle=send_again,
-        describe=lambda action, log: f"update whether {action.login} has {log.item(action.item)}",
+        describe=lambda action, log: (
+            f"update whether {action.login} has {log.format_item(action.item)}"
+        ),
         worded=_assignment,
         idle=lambda task, _: unplanned(task),
     ),
     WriteKind(
         action=Close,
-        target=place("state"),
+        target=make_item_target("state"),
         urgency=Urgency.GATE,
-        late_duplicate=Harm.NONE,
+        late_duplicate=LateWriteHarm.NONE,
         perform=send_planned,
         settle=send_again,
-        describe=lambda action, log: f"close {log.item(action.item)}",
+        describe=lambda action, log: f"close {log.format_item(action.item)}",
         worded=_closing,
         rested=_after_webhooks,
         idle=lambda task, _: unplanned(task),

@@ -24,7 +24,7 @@ from bot.github.writes.classify import Denied, Later, Success, ask, ask_all, fai
 from bot.github.writes.own_comments import repository_path
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.orchestrator.inputs import adoption
-from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.incoming_text import is_imported
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
@@ -59,7 +59,7 @@ class ToRead:
     files: str | None
 
 
-def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
+def due(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Refresh each pull request with a new commit, or whose checks somebody re-runs.
 
     Imported pull requests wait for their next commit: an account may have thousands.
@@ -74,7 +74,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
     if isinstance(inbound, CheckAsked):
         items |= {item for item, head in heads.items() if head == inbound.commit}
     for item in sorted(items):
-        if item in heads and adoption.adopted(item.repo, changes.after):
+        if item in heads and adoption.is_adopted(item.repo, changes.after):
             yield Refresh(item, CHECK)
 
 
@@ -83,7 +83,7 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
     state = audience.state
     where = audience.where
     commit = state.heads.get(action.item)
-    if commit is None or where is None or not adoption.adopted(action.item.repo, state):
+    if commit is None or where is None or not adoption.is_adopted(action.item.repo, state):
         return task
     own = state.own.get((action.item, CHECK))
     kinds = [FileKind.REPOSITORY]
@@ -94,12 +94,14 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
             row
             for row in list_overriding_aliases(state, where, kind)
             if (home := state.resolve_repository_name(row.repo))
-            and audience.may_name(home.snapshot.id)
+            and audience.can_name_repo(home.snapshot.id)
         )
         for kind in kinds
     }
     known = own.details.get(CheckKept) if own else None
-    files = f"{audience.pages}/{where.name}/blob/{commit}" if audience.reads_statuses else None
+    files = (
+        f"{audience.pages}/{where.name}/blob/{commit}" if audience.uses_commit_statuses else None
+    )
     return replace(task, plan=ToRead(commit, audience.language, taken, known, files))
 
 

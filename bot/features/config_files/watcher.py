@@ -48,16 +48,16 @@ class FileWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
         failures = 0
-        context.watch(lambda state: state.repositories, self._due)
-        context.watch(lambda state: state.installations, self._due)
+        context.watch_state(lambda state: state.repositories, self._due)
+        context.watch_state(lambda state: state.installations, self._due)
         while True:
             found, outage = await self._read_all()
             for some in _entries(found):
                 await context.propose(FilesRead(some), KEY)
             if outage is not None:
-                again = context.put_off(KEY, str(outage), failures)
+                again = context.postpone_work(KEY, str(outage), failures)
                 failures += 1
-                await context.contact.rest(self._due, again)
+                await context.contact.wait_or_reconnect(self._due, again)
                 continue
             failures = 0
             times = (again for _, again in self._looks.values())
@@ -66,7 +66,7 @@ class FileWatcher(FeatureWorker):
                 min((at for at in times if context.now < at < FOREVER), default=None)
             )
 
-    def received(self, inbound: Inbound) -> None:
+    def on_inbound(self, inbound: Inbound) -> None:
         """A push may change a file; a change of an installation may grant the permission to read files."""
         match inbound:
             case Pushed(Source(repository=RepositorySnapshot(id=repo)), files) if files:

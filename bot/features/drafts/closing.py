@@ -12,7 +12,7 @@ from bot.github.writes.classify import Denied, Success, ask, failure
 from bot.github.writes.marker import digest, marks_kept, text_of
 from bot.github.writes.own_comments import Found, comment_path, find, read_comment
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action
 from bot.record.detail import Details, WriteDetail
@@ -101,13 +101,13 @@ def _text(action: CloseProposal, audience: Audience) -> str:
 
 CLOSING = WriteKind(
     action=CloseProposal,
-    target=place("replies"),  # after the proposal itself
+    target=make_item_target("replies"),  # after the proposal itself
     urgency=Urgency.ANSWER,
-    late_duplicate=Harm.NONE,
+    late_duplicate=LateWriteHarm.NONE,
     perform=close_proposal,
     settle=settle_proposal,
     describe=lambda action, log: (
-        f"mark the proposal of draft {action.draft} in {log.item(action.item)} as closed"
+        f"mark the proposal of draft {action.draft} in {log.format_item(action.item)} as closed"
     ),
     worded=lambda task, action, audience: replace(task, text=_text(action, audience)),
     shown=_text,

@@ -8,7 +8,7 @@ from bot.features.drafts.facts import ASPECTS, SectionEnd, SectionEnded
 from bot.features.drafts.handlers import is_stale
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.table import OPEN, SECTIONS, Draft, seen_at
-from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Refresh, Withdraw
 from bot.record.draft import DraftEngine, DraftPurpose
@@ -19,7 +19,7 @@ from bot.state.visibility import may_readers_know
 from bot.vocabulary import DraftId, IssueId, TextId
 
 
-def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
+def due(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Refresh each section that is affected by the changes."""
     known = before.known
     after = changes.after
@@ -38,7 +38,7 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
             yield Refresh(item, ASPECTS[purpose])
 
 
-def withdrawn(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
+def withdrawn(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Close the proposal of an ended draft. Delete it if it may show an erased note, or will be proposed anew."""
     after = changes.after
     for name in sorted(OPEN.find_changed_keys(before.known, after)):
@@ -61,7 +61,9 @@ def _was_approved(name: DraftId, ended: Draft, state: State) -> bool:
     return section is not None and section.draft == name
 
 
-def _affected(purpose: DraftPurpose, changes: Changes, rewritten: list[IssueId]) -> list[IssueId]:
+def _affected(
+    purpose: DraftPurpose, changes: DecisionChanges, rewritten: list[IssueId]
+) -> list[IssueId]:
     """``rewritten``: the issues whose body changed. An approved section that did not fit may fit there now."""
     before = changes.before
     after = changes.after
@@ -103,7 +105,7 @@ def _body(state: State, item: IssueId) -> TextId | None:
     return known.body if known is not None else None
 
 
-def _sections(purpose: DraftPurpose, changed: Changes) -> list[IssueId]:
+def _sections(purpose: DraftPurpose, changed: DecisionChanges) -> list[IssueId]:
     """The issues whose section may name something that became hidden there, or visible again."""
     state = changed.after
     named = {item: {item.repo, *one.names} for item, one in SECTIONS[purpose].of(state).items()}

@@ -39,15 +39,15 @@ from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.split.texts import SplitNotBegun
 from bot.features.drafts.table import OPEN, SECTIONS, open_at
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
+    CommandSubject,
     Speaker,
-    Subject,
-    item_meant,
-    right_in,
+    get_speaker_right,
+    resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.reversal import Act, Reversal
+from bot.orchestrator.say.reversal import UndoableAct, UndoHandler
 from bot.record.draft import PROPOSAL_EXPIRY, DraftPurpose
 from bot.record.fact import Fact
 from bot.record.link import Provenance
@@ -70,7 +70,7 @@ def draft_id(cause: str, item: IssueId) -> DraftId:
     return DraftId(sha256(f"{cause}/{item.repo}/{item.number}".encode()).hexdigest()[:8])
 
 
-def _research(command: Research, speaker: Speaker, situation: Situation) -> Answer:
+def _research(command: Research, speaker: Speaker, situation: Situation) -> CommandAnswer:
     domain = _locate_words(command.domain, speaker)
     return _docs(Docs(DraftPurpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain=domain)
 
@@ -82,13 +82,13 @@ def _locate_words(remark: Remark | None, speaker: Speaker) -> Span | str:
     return Span(speaker.text, remark.start, remark.end) if speaker.origin else remark.words
 
 
-def _split(command: Split, speaker: Speaker, situation: Situation) -> Answer:
-    item = item_meant(command.issue, Slot.ISSUE, command, speaker, situation)
+def _split(command: Split, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    item = resolve_command_item(command.issue, Slot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
-        return Answer(item)
+        return CommandAnswer(item)
     known = situation.known.items[item]
     if (known.kind, known.state) != (ItemKind.ISSUE, ItemState.OPEN):
-        return Answer(SplitNotBegun())
+        return CommandAnswer(SplitNotBegun())
     wish = _locate_words(command.wish, speaker)
     return _docs(Docs(DraftPurpose.SPLIT, command.issue), speaker, situation, wish=wish)
 
@@ -99,21 +99,21 @@ def _docs(
     situation: Situation,
     domain: Span | str = "",
     wish: Span | str = "",
-) -> Answer:
+) -> CommandAnswer:
     """Ask for a draft, or stop the updates of the section."""
-    item = item_meant(command.issue, Slot.ISSUE, command, speaker, situation)
+    item = resolve_command_item(command.issue, Slot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
-        return Answer(item)
+        return CommandAnswer(item)
     persistent = command.auto or command.stop or command.tick
     ticks = command.tick or (command.stop and command.purpose is DraftPurpose.LINES)
     if persistent and not (ticks or PURPOSES[command.purpose].updated):
-        return Answer(AutoUpdateRefused(command.purpose))
+        return CommandAnswer(AutoUpdateRefused(command.purpose))
     needed = KEEPING if persistent else Permission.TRIAGE
-    right = right_in(item.repo, speaker, situation)
+    right = get_speaker_right(item.repo, speaker, situation)
     if not right.covers(needed):
         needs = needed.name.lower()
         name = _COMMANDS.get(command.purpose, "docs")
-        return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, needs))
+        return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, needs))
     by = Provenance(speaker.provenance.by, speaker.provenance.login, right)
     if ticks:
         return lines.switch(item, None if command.stop else by, situation.known)
@@ -121,15 +121,15 @@ def _docs(
         section = SECTIONS[command.purpose].of(situation.known).get(item)
         news = section is not None and section.auto is not None
         facts = (AutoUpdateStopped(item, command.purpose, by),) if news else ()
-        return Answer(AutoUpdateEnded(item, news=news), facts)
+        return CommandAnswer(AutoUpdateEnded(item, news=news), facts)
     if PURPOSES[command.purpose].of_sessions and not list_item_sessions(item, situation.known):
-        return Answer(NoFindings())
+        return CommandAnswer(NoFindings())
     before = [*open_at(item, situation.known, command.purpose)]
     if speaker.was_answered:
         return _end_superseded(before, speaker, situation)
     drafts = (OPEN.of(situation.known)[one] for one in before)
     if any(one.body is None and not one.is_update for one in drafts):
-        return Answer(MistakeNoted(MistakeKind.DRAFT_UNDERWAY, command="docs"))
+        return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_UNDERWAY, command="docs"))
     draft = draft_id(situation.cause, item)
     if draft in OPEN.of(situation.known):  # the same text asked for another purpose
         draft = draft_id(f"{situation.cause}/{command.purpose}", item)
@@ -153,15 +153,17 @@ def _docs(
     )
     here = speaker.origin is not None and speaker.origin.item == item
     message = None if here else DraftingConfirmed(item, draft, command.auto)
-    return Answer(message, (*ended, wanted))
+    return CommandAnswer(message, (*ended, wanted))
 
 
-def _end_superseded(names: Sequence[DraftId], speaker: Speaker, situation: Situation) -> Answer:
+def _end_superseded(
+    names: Sequence[DraftId], speaker: Speaker, situation: Situation
+) -> CommandAnswer:
     """A command that has its answer makes no draft and approves none. It only ends the drafts from before it."""
     drafts = OPEN.of(situation.known)
-    older = (name for name in names if not speaker.is_before(drafts[name].at))
+    older = (name for name in names if not speaker.is_late_and_written_before(drafts[name].at))
     ended = (DraftEnded(name, Ending.REPLACED, speaker.provenance) for name in older)
-    return Answer(None, tuple(ended))
+    return CommandAnswer(None, tuple(ended))
 
 
 def _start(since: date | Duration | None, now: Instant) -> Instant:
@@ -172,37 +174,37 @@ def _start(since: date | Duration | None, now: Instant) -> Instant:
     return Instant(max(0, days) * DAY)
 
 
-def _approve(command: Approve, speaker: Speaker, situation: Situation) -> Answer:
+def _approve(command: Approve, speaker: Speaker, situation: Situation) -> CommandAnswer:
     found = _meant(command.draft, speaker, situation.known)
     if isinstance(found, MistakeNoted):
-        return Answer(found)
+        return CommandAnswer(found)
     if speaker.was_answered:
         return _end_superseded([found], speaker, situation)
     draft = OPEN.of(situation.known)[found]
     if speaker.late and speaker.at > max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
-        return Answer(NotRun(Hindrance.EXPIRED, "approve"))
+        return CommandAnswer(NotRun(Hindrance.EXPIRED, "approve"))
     if speaker.shown not in (None, draft.body):
-        return Answer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=found))
+        return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=found))
     outcome = verdict(found, speaker.provenance, speaker.at, situation)
     if isinstance(outcome, Message):
-        return Answer(outcome)
+        return CommandAnswer(outcome)
     facts, ending = outcome
-    return Answer(DraftSettled(draft.item, found, ending, draft.purpose), facts)
+    return CommandAnswer(DraftSettled(draft.item, found, ending, draft.purpose), facts)
 
 
-def _reject(command: Reject, speaker: Speaker, situation: Situation) -> Answer:
+def _reject(command: Reject, speaker: Speaker, situation: Situation) -> CommandAnswer:
     found = _meant(command.draft, speaker, situation.known)
     if isinstance(found, MistakeNoted):
-        return Answer(found)
+        return CommandAnswer(found)
     draft = OPEN.of(situation.known)[found]
-    if speaker.is_before(draft.at):
-        return Answer(NotRun(Hindrance.OVERRULED, "reject"))
+    if speaker.is_late_and_written_before(draft.at):
+        return CommandAnswer(NotRun(Hindrance.OVERRULED, "reject"))
     facts = (DraftEnded(found, Ending.REJECTED, speaker.provenance),)
-    return Answer(DraftSettled(draft.item, found, Ending.REJECTED, draft.purpose), facts)
+    return CommandAnswer(DraftSettled(draft.item, found, Ending.REJECTED, draft.purpose), facts)
 
 
-def _list(command: Drafts, speaker: Speaker, situation: Situation) -> Answer:
-    return Answer(DraftsShown(speaker.origin.item if speaker.origin else None))
+def _list(command: Drafts, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    return CommandAnswer(DraftsShown(speaker.origin.item if speaker.origin else None))
 
 
 def verdict(
@@ -254,24 +256,26 @@ def _meant(name: DraftId | None, speaker: Speaker, known: State) -> DraftId | Mi
     return found[0]
 
 
-def _describe_docs(command: Docs) -> Subject:
+def _describe_docs(command: Docs) -> CommandSubject:
     """A draft awaits approval anyway. Only what goes on by itself can be overruled."""
     if not (command.auto or command.tick or command.stop):
-        return Subject()
-    return Subject((command.issue,), matter=f"docs {command.purpose.value}", undoes=command.stop)
+        return CommandSubject()
+    return CommandSubject(
+        (command.issue,), matter=f"docs {command.purpose.value}", undoes=command.stop
+    )
 
 
-def _describe_split(command: Split) -> Subject:
-    return Subject((command.issue,), (Hindrance.CLOSED, Hindrance.EDITED))
+def _describe_split(command: Split) -> CommandSubject:
+    return CommandSubject((command.issue,), (Hindrance.CLOSED, Hindrance.EDITED))
 
 
-def _describe_approval(command: Approve) -> Subject:
+def _describe_approval(command: Approve) -> CommandSubject:
     def is_rejection(later: object) -> bool:
         if not isinstance(later, Reject):
             return False
         return command.draft is None or later.draft in (None, command.draft)
 
-    return Subject((None,), (Hindrance.CLOSED, Hindrance.EDITED), revoked_by=is_rejection)
+    return CommandSubject((None,), (Hindrance.CLOSED, Hindrance.EDITED), revoked_by=is_rejection)
 
 
 MEANINGS = (
@@ -289,20 +293,22 @@ MEANINGS = (
 # `/ecos undo` for a section of an issue's body. A section that somebody edited belongs to that person, and stays.
 
 
-def _written(purpose: DraftPurpose, item: IssueId, known: State) -> Iterator[Act]:
+def _written(purpose: DraftPurpose, item: IssueId, known: State) -> Iterator[UndoableAct]:
     own = known.own.get((item, ASPECTS[purpose]))
     if item not in SECTIONS[purpose].of(known) or own is None or own.text is None:
         return
     if SectionEnded(SectionEnd.THEIRS) not in own.details:
-        yield Act(item, PURPOSES[purpose].undo, own.at)
+        yield UndoableAct(item, PURPOSES[purpose].undo, own.at)
 
 
-def _take_back(purpose: DraftPurpose, act: Act, speaker: Speaker, situation: Situation) -> Answer:
+def _take_back(
+    purpose: DraftPurpose, act: UndoableAct, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
     declined = SectionDeclined(act.item, speaker.provenance, purpose)
-    return Answer(SectionRemoved(act.item, purpose), (declined,))
+    return CommandAnswer(SectionRemoved(act.item, purpose), (declined,))
 
 
 REVERSALS = tuple(
-    Reversal(partial(_written, purpose), partial(_take_back, purpose), needed=JUDGING)
+    UndoHandler(partial(_written, purpose), partial(_take_back, purpose), needed=JUDGING)
     for purpose in SECTIONS
 )

@@ -20,8 +20,8 @@ from bot.features.drafts.section import placed
 from bot.features.drafts.table import OPEN, SECTIONS, THEORIES, Draft, Section, open_at, proposal_in
 from bot.github.comment import Shown, comment_call, read_shown
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.incoming_text import repositories_of
-from bot.orchestrator.inputs.needs import Asked, Asking, Needs, ask
+from bot.orchestrator.inputs.incoming_text import get_changed_repositories
+from bot.orchestrator.inputs.needs import DecisionNeeds, GatherRequest, GatherSources, ask_github
 from bot.orchestrator.inputs.situation import TextRequest
 from bot.record.action import Reply
 from bot.record.detail import Detail
@@ -67,7 +67,7 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, DraftInbound | ThreadLeft):
         yield from _keys_about(inbound.item, state)
     gone = inbound.item if isinstance(inbound, ItemTransferred) else None
-    changed = repositories_of(inbound)
+    changed = get_changed_repositories(inbound)
     if not (changed or gone):
         return
     for item, section in _sections(state):
@@ -122,13 +122,15 @@ def places_of(
 ) -> Iterator[RepoId]:
     """The other repository in which something is to be drafted."""
     if command.issue is not None:
-        ref = name_lookup.resolve(command.issue, where, state)
+        ref = name_lookup.resolve_mention(command.issue, where, state)
         known = state.resolve_repository_name(ref.repo) if ref is not None else None
         if known is not None and (where is None or known.snapshot.id != where.id):
             yield known.snapshot.id
 
 
-async def _ask(asked: Asked, asking: Asking) -> tuple[tuple[Detail, ...], tuple[Text, ...]]:
+async def _ask(
+    asked: GatherRequest, asking: GatherSources
+) -> tuple[tuple[Detail, ...], tuple[Text, ...]]:
     """What the proposals of approved drafts show, and a person's new version of a draft."""
     if isinstance(asked.inbound, CommentWritten) and not (asked.commands or asked.inbound.edited):
         return (), ()
@@ -147,17 +149,19 @@ async def _ask(asked: Asked, asking: Asking) -> tuple[tuple[Detail, ...], tuple[
             return tuple(seen), ()
 
 
-async def _erased(asking: Asking, name: DraftId, state: State) -> tuple[QuotationErased, ...]:
+async def _erased(
+    asking: GatherSources, name: DraftId, state: State
+) -> tuple[QuotationErased, ...]:
     """Whether a quoted note or statement is gone. Raises Outage while a deleted comment's text is still there."""
     draft = OPEN.of(state).get(name)
     if draft is not None and (compared := stamps.texts_to_compare(draft, state)):
         words = (
-            await asking.look(TextRequest(tuple(filter(None, compared)), (), grammar()))
+            await asking.read_texts(TextRequest(tuple(filter(None, compared)), (), grammar()))
         ).contents
         return (QuotationErased(name),) if stamps.misquotes(draft, state, words.get) else ()
     if draft is None or not (texts := quoted_texts(draft)):
         return ()
-    looked = await asking.look(TextRequest(texts, (), grammar()))
+    looked = await asking.read_texts(TextRequest(texts, (), grammar()))
     if any(text not in looked.contents for text in texts):
         return (QuotationErased(name),)
     if any(place.comment > 0 for place in state.erasing):
@@ -165,7 +169,7 @@ async def _erased(asking: Asking, name: DraftId, state: State) -> tuple[Quotatio
     return ()
 
 
-def approved_in(asked: Asked) -> dict[DraftId, None]:
+def approved_in(asked: GatherRequest) -> dict[DraftId, None]:
     """The drafts that somebody approves."""
     names: dict[DraftId, None] = {}
     if isinstance(asked.inbound, DraftJudged) and asked.inbound.approves:
@@ -178,7 +182,7 @@ def approved_in(asked: Asked) -> dict[DraftId, None]:
 
 
 async def _proposal(
-    asking: Asking, name: DraftId, state: State, own: InstallationId | None
+    asking: GatherSources, name: DraftId, state: State, own: InstallationId | None
 ) -> ProposalSeen:
     """What the proposal of a draft shows. A proposal that is not posted yet can only be approved later."""
     draft = OPEN.of(state).get(name)
@@ -194,7 +198,7 @@ async def _proposal(
         if purpose is not draft.purpose and (section := table.of(state).get(draft.item))
     }
     texts = tuple(filter(None, (draft.body, around, *beside.values())))
-    words = (await asking.look(TextRequest(texts, (), grammar()))).contents
+    words = (await asking.read_texts(TextRequest(texts, (), grammar()))).contents
     shown = await _shown(asking, draft, state, own)
     body = words.get(around, "") if around is not None else ""
     for aspect, text in beside.items():
@@ -204,7 +208,7 @@ async def _proposal(
 
 
 async def _redraft(
-    asking: Asking, inbound: Inbound, state: State, salt: Callable[[], bytes]
+    asking: GatherSources, inbound: Inbound, state: State, salt: Callable[[], bytes]
 ) -> Text | ProposalSeen | None:
     """A person's version of a draft in the comment that proposes it, or why it is unfit; ``None``: no change."""
     if not isinstance(inbound, CommentWritten) or not inbound.edited or inbound.source.sender.bot:
@@ -215,7 +219,7 @@ async def _redraft(
     if comment.body is None or name is None:
         return None
     draft = OPEN.of(state)[name]
-    looked = await asking.look(
+    looked = await asking.read_texts(
         TextRequest(tuple(filter(None, (comment.body, draft.body))), (), grammar())
     )
     words = proposal_check.words_in(looked.contents.get(comment.body))
@@ -233,7 +237,7 @@ async def _redraft(
 
 
 async def _shown(
-    asking: Asking, draft: Draft, state: State, own: InstallationId | None
+    asking: GatherSources, draft: Draft, state: State, own: InstallationId | None
 ) -> Shown | None:
     """The comment that proposes ``draft``, as it is on GitHub now."""
     home = state.repositories.get(draft.item.repo)
@@ -241,7 +245,7 @@ async def _shown(
         return None
     proposed = Origin(draft.item, draft.comment)
     call = comment_call(home.installation, home.snapshot.name, proposed)
-    (outcome,) = await ask(asking, (call,), own)
+    (outcome,) = await ask_github(asking, (call,), own)
     return read_shown(outcome)
 
 
@@ -251,4 +255,4 @@ def _is_coming(name: DraftId, state: State) -> bool:
     return any(DraftProposed(name) in one.messages for one in owed if isinstance(one, Reply))
 
 
-NEEDS = Needs(_keys, _people, _ask)
+NEEDS = DecisionNeeds(_keys, _people, _ask)

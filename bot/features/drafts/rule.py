@@ -45,8 +45,8 @@ from bot.features.drafts.split.texts import WishNeedsModel
 from bot.features.drafts.table import OPEN, SECTIONS, Draft, is_theirs, open_at, proposal_in
 from bot.features.drafts.writers.earlier_answer import AnsweredBefore
 from bot.orchestrator.inputs.command_answer import OPERATOR
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.reply_limit import replying
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import React, Reaction, Withdraw
 from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, PapersChecked, SyncOutcome
@@ -64,10 +64,10 @@ from bot.vocabulary import IssueId, Permission
 def draft(inbound: Inbound, situation: Situation) -> Decision:
     """Only open drafts matter; inbounds about others change nothing."""
     if isinstance(inbound, CommentWritten):
-        return _edited(inbound, situation) if inbound.edited else NOTHING
+        return _edited(inbound, situation) if inbound.edited else EMPTY_DECISION
     if isinstance(inbound, AboutDraft):
         known = OPEN.of(situation.known).get(inbound.draft)
-        return NOTHING if known is None else _answer_once(inbound, known, situation)
+        return EMPTY_DECISION if known is None else _answer_once(inbound, known, situation)
     match inbound:
         case FindingsDue(item):
             return _closed(item, situation)
@@ -78,7 +78,7 @@ def draft(inbound: Inbound, situation: Situation) -> Decision:
         case ThreadLeft(item):
             return Decision(tuple(_left(item, situation)))
         case _:
-            return NOTHING
+            return EMPTY_DECISION
 
 
 def _answer_once(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
@@ -96,7 +96,7 @@ def _of(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
     match inbound:
         case CrewStepped(name, _, step, answer, spent, stands, booked):
             if known.body is not None or step in {taken for taken, _ in known.steps}:
-                return NOTHING
+                return EMPTY_DECISION
             return Decision(
                 (
                     CrewAnswered(
@@ -110,15 +110,17 @@ def _of(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
                 )
             )
         case CrewReported():
-            return NOTHING if known.body is not None else _reported(inbound, known, situation)
+            return (
+                EMPTY_DECISION if known.body is not None else _reported(inbound, known, situation)
+            )
         case NotesRead():
-            return NOTHING if known.body is not None else _read(inbound, known, situation)
+            return EMPTY_DECISION if known.body is not None else _read(inbound, known, situation)
         case PapersChecked():
-            return NOTHING if known.body is not None else _checked(inbound, known, situation)
+            return EMPTY_DECISION if known.body is not None else _checked(inbound, known, situation)
         case DraftOutdated():
             return _outdated(inbound, known, situation)
         case DraftJudged():
-            return NOTHING if known.body is None else _judged(inbound, situation)
+            return EMPTY_DECISION if known.body is None else _judged(inbound, situation)
         case DraftLapsed(name):
             return Decision((DraftEnded(name, Ending.EXPIRED),))
         case ProposalFoundClosed(name):
@@ -144,14 +146,16 @@ def _outdated(outdated: DraftOutdated, known: Draft, situation: Situation) -> De
     ended = Decision((DraftEnded(name, Ending.STALE),))
     if known.is_update and known.engine is not DraftEngine.PERSON:
         return ended
-    return ended + replying(item, DraftSettled(item, name, Ending.STALE, known.purpose), situation)
+    return ended + decide_reply(
+        item, DraftSettled(item, name, Ending.STALE, known.purpose), situation
+    )
 
 
 def _noted(seen: MastersSeen, situation: Situation) -> Decision:
     """Ask for an update if there is news, unless another draft is open."""
     item = seen.item
     if item not in situation.known.items or (seen.news and any(open_at(item, situation.known))):
-        return NOTHING
+        return EMPTY_DECISION
     if not seen.news:
         return Decision((MastersNoted(item, seen.marks, seen.draft),))
     name = handlers.draft_id(situation.cause, item)
@@ -168,9 +172,9 @@ def _unwritten(report: CrewReported, known: Draft, situation: Situation) -> Deci
     ended = Decision((DraftEnded(name, Ending.EMPTY if empty else Ending.FAILED),))
     failed = DraftFailed(name, fault=report.fault, purpose=known.purpose)
     if known.wish and report.fault is None:
-        return ended + replying(item, WishNeedsModel(), situation)
+        return ended + decide_reply(item, WishNeedsModel(), situation)
     message = DraftSettled(item, name, Ending.EMPTY, known.purpose) if empty else failed
-    return ended if known.is_update else ended + replying(item, message, situation)
+    return ended if known.is_update else ended + decide_reply(item, message, situation)
 
 
 def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decision:
@@ -199,19 +203,21 @@ def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decis
             return _kept_no_more(known.by, item, situation)
         return Decision((drafted, DraftApproved(name, report.body, by, situation.now)))
     if known.revises is None:
-        return Decision((drafted,)) + replying(item, DraftProposed(name), situation)
+        return Decision((drafted,)) + decide_reply(item, DraftProposed(name), situation)
     if known.revises not in OPEN.of(situation.known):  # it was approved or ended meanwhile
         discarded = DraftSettled(item, name, Ending.REJECTED, known.purpose)
-        return Decision((DraftEnded(name, Ending.REJECTED),)) + replying(item, discarded, situation)
+        return Decision((DraftEnded(name, Ending.REJECTED),)) + decide_reply(
+            item, discarded, situation
+        )
     replaced = DraftEnded(known.revises, Ending.REPLACED, known.by)
-    return Decision((replaced, drafted)) + replying(item, DraftProposed(name), situation)
+    return Decision((replaced, drafted)) + decide_reply(item, DraftProposed(name), situation)
 
 
 def _closed(item: IssueId, situation: Situation) -> Decision:
     """Ask for a draft of the findings that wait, unless another draft is open."""
     waiting = waiting_at(item, situation.known)
     if not waiting or any(open_at(item, situation.known)):
-        return NOTHING
+        return EMPTY_DECISION
     closer = SESSIONS.of(situation.known)[waiting[0]].closer or Holder("ecos")
     by = Provenance(closer.user, closer.agent or closer.login, Permission.NONE)
     name = handlers.draft_id(situation.cause, item)
@@ -227,14 +233,14 @@ def _read(read: NotesRead, known: Draft, situation: Situation) -> Decision:
     if read.body is None:
         ended = Decision((DraftEnded(name, Ending.EMPTY),))
         quiet = known.unasked and not read.unheard
-        return ended if quiet else ended + replying(item, NoFindings(read.unheard), situation)
+        return ended if quiet else ended + decide_reply(item, NoFindings(read.unheard), situation)
     facts = (
         NotesQuoted(name, read.quotes, read.extends),
         Drafted(name, DraftEngine.TEMPLATE, read.body),
     )
     if get_silence_end(item, situation.known) > situation.now:
         return Decision((*facts, DraftEnded(name, Ending.STALE)))  # its sessions wait again
-    return Decision(facts) + replying(item, DraftProposed(name), situation)
+    return Decision(facts) + decide_reply(item, DraftProposed(name), situation)
 
 
 def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decision:
@@ -244,30 +250,30 @@ def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decis
     if report.body is None or report.outcome is not SyncOutcome.PROPOSED:
         ended = Decision((DraftEnded(name, Ending.EMPTY),))
         message = NoBibliography(report.outcome)
-        return ended if known.by.by == OPERATOR else ended + replying(item, message, situation)
+        return ended if known.by.by == OPERATOR else ended + decide_reply(item, message, situation)
     others = (one for one in open_at(item, situation.known, known.purpose) if one != name)
     replaced = (DraftEnded(one, Ending.REPLACED, known.by) for one in others)
     drafted = Drafted(name, DraftEngine.TEMPLATE, report.body, (Cited(item, report.stamp),))
-    return Decision((*replaced, drafted)) + replying(item, DraftProposed(name), situation)
+    return Decision((*replaced, drafted)) + decide_reply(item, DraftProposed(name), situation)
 
 
 def _judged(judged: DraftJudged, situation: Situation) -> Decision:
     """A 👍 or 👎 counts like a command."""
-    right = situation.right(judged.by.id, judged.item.repo)
+    right = situation.get_permission(judged.by.id, judged.item.repo)
     if judged.by.bot or not right.covers(handlers.JUDGING):
-        return NOTHING
+        return EMPTY_DECISION
     by = Provenance(judged.by.id, judged.by.login, right)
     if not judged.approves:
         return Decision((DraftEnded(judged.draft, Ending.REJECTED, by),)) + _seen(judged, situation)
     outcome = handlers.verdict(judged.draft, by, judged.at, situation)
     if isinstance(outcome, Message):
-        return replying(judged.item, outcome, situation)
+        return decide_reply(judged.item, outcome, situation)
     facts, ending = outcome
     if ending is None:
         return Decision(facts) + _seen(judged, situation)
     purpose = OPEN.of(situation.known)[judged.draft].purpose
     message = DraftSettled(judged.item, judged.draft, ending, purpose)
-    return Decision(facts) + replying(judged.item, message, situation)
+    return Decision(facts) + decide_reply(judged.item, message, situation)
 
 
 def _seen(judged: DraftJudged, situation: Situation) -> Decision:
@@ -281,15 +287,15 @@ def _edited(written: CommentWritten, situation: Situation) -> Decision:
     by = written.source.sender
     name = proposal_in(item, written.comment.id, situation.known)
     redraft = situation.observed.details.get(Redrafted)
-    right = situation.right(by.id, item.repo)
+    right = situation.get_permission(by.id, item.repo)
     if name is None or not right.covers(handlers.JUDGING):
-        return NOTHING
+        return EMPTY_DECISION
     proposals = situation.observed.details.get_all(ProposalSeen)
     flaws = [one.flaw for one in proposals if one.draft == name and one.flaw]
     if flaws:
-        return replying(item, MistakeNoted(flaws[0], suggestion=name), situation)
+        return decide_reply(item, MistakeNoted(flaws[0], suggestion=name), situation)
     if redraft is None:
-        return NOTHING
+        return EMPTY_DECISION
     cites = OPEN.of(situation.known)[name].cites
     edited = Drafted(
         name,
@@ -307,10 +313,12 @@ def _due(item: IssueId, situation: Situation) -> Decision:
     purpose = DraftPurpose.LINK_THEORY
     section = SECTIONS[purpose].of(situation.known).get(item)
     if section is None or section.auto is None or any(open_at(item, situation.known, purpose)):
-        return NOTHING
+        return EMPTY_DECISION
     if is_theirs(item, purpose, situation.known):
         message = AutoUpdateEnded(item, edited=True)
-        return Decision((AutoUpdateStopped(item, purpose),)) + replying(item, message, situation)
+        return Decision((AutoUpdateStopped(item, purpose),)) + decide_reply(
+            item, message, situation
+        )
     by = _keeper(section.auto, item, situation)
     if by is None:
         return _kept_no_more(section.auto, item, situation)
@@ -322,10 +330,10 @@ def _keeper(giver: Provenance, item: IssueId, situation: Situation) -> Provenanc
     """The person who gave ``--auto-update``, with today's right; ``None`` if that is not enough any more."""
     if giver.by == OPERATOR:
         return giver
-    right = situation.right(giver.by, item.repo)
+    right = situation.get_permission(giver.by, item.repo)
     return replace(giver, right=right) if right.covers(handlers.KEEPING) else None
 
 
 def _kept_no_more(giver: Provenance, item: IssueId, situation: Situation) -> Decision:
     stopped = AutoUpdateStopped(item, DraftPurpose.LINK_THEORY)
-    return Decision((stopped,)) + replying(item, AutoUpdateEnded(item, giver.login), situation)
+    return Decision((stopped,)) + decide_reply(item, AutoUpdateEnded(item, giver.login), situation)

@@ -29,14 +29,14 @@ from bot.features.drafts.inbounds import (
     SectionDue,
 )
 from bot.features.drafts.purposes import PURPOSES
-from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.draft import DraftPurpose, PapersChecked
 
 
 def _received(
-    inbound: CrewStepped | CrewReported | DraftJudged | DraftLapsed | SectionDue, say: LogText
+    inbound: CrewStepped | CrewReported | DraftJudged | DraftLapsed | SectionDue, say: LogFormatter
 ) -> str:
-    where = say.item(inbound.item)
+    where = say.format_item(inbound.item)
     match inbound:
         case CrewStepped(draft, _, step):
             return f"draft {draft} of {where}: {step} answered"
@@ -53,12 +53,12 @@ def _received(
             return f"what the section of {where} rests on changed"
 
 
-def _describe_closed(found: ProposalFoundClosed, say: LogText) -> str:
-    return f"the proposal of draft {found.draft} of {say.item(found.item)} says that it has ended"
+def _describe_closed(found: ProposalFoundClosed, say: LogFormatter) -> str:
+    return f"the proposal of draft {found.draft} of {say.format_item(found.item)} says that it has ended"
 
 
-def _of_sessions(inbound: FindingsDue | NotesRead | DraftOutdated, say: LogText) -> str:
-    where = say.item(inbound.item)
+def _of_sessions(inbound: FindingsDue | NotesRead | DraftOutdated, say: LogFormatter) -> str:
+    where = say.format_item(inbound.item)
     match inbound:
         case FindingsDue():
             return f"a closed session of {where} waits for its draft"
@@ -68,28 +68,28 @@ def _of_sessions(inbound: FindingsDue | NotesRead | DraftOutdated, say: LogText)
             return f"something that draft {draft} of {where} quotes is gone or has changed"
 
 
-def _noted(noted: MastersNoted, say: LogText) -> str:
+def _noted(noted: MastersNoted, say: LogFormatter) -> str:
     states = [
-        f"{say.item(one.item)} is {one.status or 'not watched any more'}"
+        f"{say.format_item(one.item)} is {one.status or 'not watched any more'}"
         for one in noted.marks
         if one.item == one.master
     ]
     if work := len(noted.marks) - len(states):
         states.append(f"changes of finished work: {work}")
-    reader = f"draft {noted.draft}" if noted.draft else say.item(noted.item)
+    reader = f"draft {noted.draft}" if noted.draft else say.format_item(noted.item)
     return f"noted for {reader}: {'; '.join(states) or 'no change'}"
 
 
-def _checked(report: PapersChecked, say: LogText) -> str:
-    return f"draft {report.draft} of {say.item(report.item)}: the check of references ended as {report.outcome}"
+def _checked(report: PapersChecked, say: LogFormatter) -> str:
+    return f"draft {report.draft} of {say.format_item(report.item)}: the check of references ended as {report.outcome}"
 
 
-def fact(found: DraftFact, say: LogText) -> str:
+def fact(found: DraftFact, say: LogFormatter) -> str:
     match found:
         case DraftAsked(draft, item, DraftPurpose.UPDATES, unasked=True):
-            return f"a master issue linked to {say.item(item)} changed, so an update is drafted: {draft}"
+            return f"a master issue linked to {say.format_item(item)} changed, so an update is drafted: {draft}"
         case DraftAsked(draft, item, _, by, unasked=True):
-            return f"{by.login} closed a session of {say.item(item)}, so its findings are drafted: {draft}"
+            return f"{by.login} closed a session of {say.format_item(item)}, so its findings are drafted: {draft}"
         case NotesQuoted(draft, quotes):
             return f"draft {draft} quotes the sessions {', '.join(one.session for one in quotes)}"
         case DraftAsked(draft, item, purpose, by, auto=auto, anew=anew):
@@ -98,30 +98,30 @@ def fact(found: DraftFact, say: LogText) -> str:
                 how = ", to be kept up to date"
             elif anew:
                 how = ", anew"
-            return f"{who(by)} has {purpose.value} of {say.item(item)} drafted{how}: {draft}"
+            return f"{format_provenance(by)} has {purpose.value} of {say.format_item(item)} drafted{how}: {draft}"
         case CrewAnswered(draft, step) if step == BRIEF:
             return f"draft {draft}: its facts were frozen; `ecos why {draft}` tells them"
         case CrewAnswered(draft, step, answer, spent):
             calls = f", {spent.calls} calls, {spent.tokens} tokens" if spent.calls else ""
-            return f"draft {draft}: {step} said {say.text(answer)}{calls}"
+            return f"draft {draft}: {step} said {say.quote_text(answer)}{calls}"
         case Drafted(draft, engine, _, cites, dropped, _, by):
-            author = who(by) if by else f"the {engine.value}"
+            author = format_provenance(by) if by else f"the {engine.value}"
             left = f", {dropped} sentences dropped" if dropped else ""
             return f"{author} drafted {draft}, resting on {len(cites)} items{left}"
         case DraftApproved(draft, _, by):
-            return f"{who(by)} approved draft {draft}"
+            return f"{format_provenance(by)} approved draft {draft}"
         case DraftEnded(draft, ending, by):
-            editor = f", by {who(by)}" if by else ""
+            editor = f", by {format_provenance(by)}" if by else ""
             return f"draft {draft} is {ending.value}{editor}"
         case AutoUpdateStopped(item, purpose, by):
             editor = (
-                f" by {who(by)}"
+                f" by {format_provenance(by)}"
                 if by
                 else ": somebody edited it, or who asked for it lost the right"
             )
-            return f"{purpose.value} of {say.item(item)} is not kept up to date any more{editor}"
+            return f"{purpose.value} of {say.format_item(item)} is not kept up to date any more{editor}"
         case SectionDeclined(item, by, purpose):
-            return f"{who(by)} had ecos remove the {PURPOSES[purpose].undo} of {say.item(item)}"
+            return f"{format_provenance(by)} had ecos remove the {PURPOSES[purpose].undo} of {say.format_item(item)}"
 
 
 SECTION_ENDS = {
@@ -145,7 +145,7 @@ SENTENCES = (
     LogDescription(DraftOutdated, _of_sessions),
     LogDescription(
         MastersSeen,
-        lambda seen, say: f"the master issues linked to {say.item(seen.item)} were compared",
+        lambda seen, say: f"the master issues linked to {say.format_item(seen.item)} were compared",
     ),
     LogDescription(MastersNoted, _noted),
     LogDescription(PapersChecked, _checked),

@@ -7,7 +7,7 @@ from bot.crews import strict_json
 from bot.crews.brief import WORDS_LIMIT
 from bot.features.drafts.facts import Cited
 from bot.features.drafts.table import Draft
-from bot.orchestrator.inputs.name_lookup import grammar_of
+from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.record.draft import DraftEngine, DraftPurpose
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
@@ -113,7 +113,7 @@ def misquotes(draft: Draft, state: State, words: Callable[[TextId], str | None])
         before = strict_json.brief_of(brief).theory
     except strict_json.MalformedJson:
         return True
-    grammar = grammar_of(state, state.app, state.repositories[draft.item.repo].snapshot)
+    grammar = get_thread_grammar(state, state.app, state.repositories[draft.item.repo].snapshot)
     now = outline(read(without_sections(description or "")), grammar, WORDS_LIMIT, awaited=True)
     gone = {(one.words, one.ticked) for one in before} - {(one.words, one.ticked) for one in now}
     return any(f"“{inert(borrowed(text))}”" in shown for text, _ in gone)

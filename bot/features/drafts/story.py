@@ -26,8 +26,18 @@ from bot.features.drafts.sentences import fact as spoken
 from bot.features.drafts.writers.draft_runner import CostBooked
 from bot.frozen import dataclass
 from bot.log.history import Reading
-from bot.orchestrator.say.log_text import LogText, Trace, Traced, when, who
-from bot.orchestrator.why.cause_history import Event, life_of, took_hold
+from bot.orchestrator.say.log_text import (
+    HistoryTracer,
+    LogFormatter,
+    TracedHistory,
+    format_provenance,
+    format_timestamp,
+)
+from bot.orchestrator.why.cause_history import (
+    CauseEvent,
+    did_decision_take_effect,
+    read_cause_events,
+)
 from bot.record import codec
 from bot.record.action import ActionId, Aspect, Refresh, make_action_id
 from bot.record.draft import ModelUsage
@@ -86,7 +96,7 @@ def _moments(history: Reading) -> Iterator[Moment]:
         payload = codec.decode(entry) if committed.first and entry.kind in _KINDS else None
         match payload:
             case Decided():
-                for one in _found(Event(entry, payload), payload, sections, history):
+                for one in _found(CauseEvent(entry, payload), payload, sections, history):
                     if isinstance(one.what, DraftAsked):
                         sections[one.what.draft] = Refresh(one.item, Aspect(one.what.purpose))
                     if isinstance(one.what, DraftApproved):
@@ -103,10 +113,12 @@ def _moments(history: Reading) -> Iterator[Moment]:
 
 
 def _found(
-    event: Event, decided: Decided, sections: Mapping[DraftId, Refresh], history: Reading
+    event: CauseEvent, decided: Decided, sections: Mapping[DraftId, Refresh], history: Reading
 ) -> Iterator[Moment]:
     facts = [fact for fact in decided.facts if isinstance(fact, DraftFact | CostBooked)]
-    if not facts or not took_hold(event, life_of(decided.cause, history), history):
+    if not facts or not did_decision_take_effect(
+        event, read_cause_events(decided.cause, history), history
+    ):
         return
     entry = event.entry
     cause = decided.cause
@@ -128,16 +140,16 @@ _NAME = re.compile("[0-9a-f]{8}")
 """The form of a draft's id."""
 
 
-def _named(subject: str, history: Reading, say: LogText) -> Traced | None:
+def _named(subject: str, history: Reading, say: LogFormatter) -> TracedHistory | None:
     life = life_of_draft(DraftId(subject), history) if _NAME.fullmatch(subject) else ()
     if not life:
         return None
     entries = {one.entry.index: one.entry for one in life}
-    head = f"draft {subject} of {say.item(life[0].item)}"
-    return Traced(tuple(entries.values()), (head, *_Story(say).tell(life)))
+    head = f"draft {subject} of {say.format_item(life[0].item)}"
+    return TracedHistory(tuple(entries.values()), (head, *_Story(say).tell(life)))
 
 
-def _at(item: IssueId, history: Reading, say: LogText) -> Iterator[str]:
+def _at(item: IssueId, history: Reading, say: LogFormatter) -> Iterator[str]:
     moments = [
         one
         for one in drafts_of(item, history)
@@ -146,17 +158,17 @@ def _at(item: IssueId, history: Reading, say: LogText) -> Iterator[str]:
     if moments:
         yield "\nIts drafts and its section (`ecos why DRAFT` shows each in full):\n"
     for one in moments:
-        yield f"- {when(one.entry.recorded_at)}: {_Story(say).line(one)}"
+        yield f"- {format_timestamp(one.entry.recorded_at)}: {_Story(say).line(one)}"
 
 
-TRACE = Trace(_named, _at)
+TRACE = HistoryTracer(_named, _at)
 
 
 @dataclass(frozen=True, slots=True)
 class _Story:
     """Briefs are read from the side table; if one is erased, its line says so."""
 
-    say: LogText
+    say: LogFormatter
 
     def tell(self, moments: Sequence[Moment]) -> Iterator[str]:
         """All events, in the order of the log."""
@@ -164,7 +176,7 @@ class _Story:
         for one in moments:
             if isinstance(one.what, CrewAnswered) and one.what.step == BRIEF:
                 brief = self._brief(one.what.answer)
-            yield f"\nentry {one.entry.index}, {when(one.entry.recorded_at)}: {self.line(one)}"
+            yield f"\nentry {one.entry.index}, {format_timestamp(one.entry.recorded_at)}: {self.line(one)}"
             yield from (f"    {line}" for line in self._more(one, brief))
             yield f"    in {one.cause}"
 
@@ -179,9 +191,7 @@ class _Story:
                 outcome = SECTION_ENDS[ended.end] if ended else "the section was looked at"
                 return f"{named}{outcome}; {how}{receipt}"
             case DraftApproved(draft, _, by) if one.cause.startswith("crew:"):
-                return (
-                    f"draft {draft} stands by the word of {who(by)}, for whom it is kept up to date"
-                )
+                return f"draft {draft} stands by the word of {format_provenance(by)}, for whom it is kept up to date"
             case CrewAnswered(draft, step) if step == LOOKUPS:
                 return f"draft {draft}: ecos noted which files the planner read"
             case CrewAnswered(draft, step):

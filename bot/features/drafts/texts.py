@@ -39,7 +39,7 @@ DRAFT = "draft"
 
 
 def _drafting(message: DraftingConfirmed, audience: Audience) -> str:
-    name = audience.name(message.item)
+    name = audience.render_item_link(message.item)
     return TEXTS[audience.language].drafting(draft=message.draft, name=name, auto=message.auto)
 
 
@@ -50,14 +50,14 @@ def _proposed(message: DraftProposed, audience: Audience) -> str:
     draft = OPEN.of(audience.state).get(name)
     body = audience.words(draft.body) if draft is not None and draft.body is not None else None
     cited = {one.item.repo for one in draft.cites} if draft is not None else set()
-    if draft is None or body is None or not all(map(audience.may_name, cited)):
+    if draft is None or body is None or not all(map(audience.can_name_repo, cited)):
         return say.withdrawn(draft=name)
     if is_outdated(draft, audience.state, audience.words):
         return say.withdrawn(draft=name)
     audience.named.update(cited)
     judge = say.judge(
         draft=name,
-        name=audience.name(draft.item),
+        name=audience.render_item_link(draft.item),
         auto=draft.auto,
         replaces=is_theirs(draft.item, draft.purpose, audience.state),
         extends=draft.extends is not None,
@@ -68,7 +68,7 @@ def _proposed(message: DraftProposed, audience: Audience) -> str:
     if draft.purpose is DraftPurpose.SPLIT:  # its own text says what made it
         fault = None
         judge = say.judge_split(
-            draft=name, name=audience.name(draft.item), has_boxes=has_boxes(body)
+            draft=name, name=audience.render_item_link(draft.item), has_boxes=has_boxes(body)
         )
     if draft.is_update:
         judge = Markdown(f"{say.why_update()} {judge}")
@@ -103,18 +103,20 @@ def _drafts(message: DraftsShown, audience: Audience) -> str:
     rows = [
         say.draft_row(
             draft=name,
-            name=audience.name(draft.item),
+            name=audience.render_item_link(draft.item),
             purpose=draft.purpose.value,
             progress=_progress(draft, audience),
             address=_address(draft, audience),
         )
         for name, draft in _by_time(audience)
-        if message.item in (None, draft.item) and audience.readable(draft.item)
+        if message.item in (None, draft.item) and audience.can_see_item(draft.item)
     ]
     rows += [
-        say.section_row(name=audience.name(place), login=section.auto.login)
+        say.section_row(name=audience.render_item_link(place), login=section.auto.login)
         for place, section in sorted(THEORIES.of(state).items())
-        if section.auto is not None and message.item in (None, place) and audience.readable(place)
+        if section.auto is not None
+        and message.item in (None, place)
+        and audience.can_see_item(place)
     ]
     return say.drafts(rows=rows)
 
@@ -156,7 +158,7 @@ def _kept_no_more(ended: AutoUpdateEnded, audience: Audience) -> str:
     say = TEXTS[audience.language]
     if not ended.news:
         return say.no_auto_update()
-    name = audience.name(ended.item)
+    name = audience.render_item_link(ended.item)
     return say.auto_update_ended(name=name, lost=ended.lost or "", edited=ended.edited)
 
 
@@ -180,7 +182,7 @@ def _failed(message: DraftFailed, audience: Audience) -> str:
 def _origin(item: IssueId, purpose: DraftPurpose, audience: Audience) -> Iterator[str]:
     section = SECTIONS[purpose].of(audience.state).get(item)
     say = TEXTS[audience.language]
-    if section is not None and all(map(audience.may_name, section.names)):
+    if section is not None and all(map(audience.can_name_repo, section.names)):
         audience.named.update(section.names)
         asked = section.asked
         approved = section.approved if section.by_hand else None
@@ -238,7 +240,7 @@ WORDINGS = (
     MessageRenderer(
         SectionRemoved,
         lambda message, audience: TEXTS[audience.language].section_removed(
-            name=audience.name(message.item), purpose=message.purpose.value
+            name=audience.render_item_link(message.item), purpose=message.purpose.value
         ),
     ),
 )

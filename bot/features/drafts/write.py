@@ -12,9 +12,9 @@ from bot.features.drafts.section import Plan, section, settle_section
 from bot.features.drafts.table import SECTIONS, Section
 from bot.features.drafts.texts import TEXTS
 from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogText
+from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Refresh
 from bot.record.draft import DraftPurpose
 from bot.record.payload import Done
@@ -30,7 +30,7 @@ def _section(action: Refresh, state: State) -> Section | None:
 def section_text(action: Refresh, audience: Audience) -> str | None:
     """The section's text; ``None`` if there should be none, or if its words are erased."""
     section = _section(action, audience.state)
-    if section is None or not all(map(audience.may_name, section.names)):
+    if section is None or not all(map(audience.can_name_repo, section.names)):
         return None
     audience.named.update(section.names)
     return audience.words(section.body)
@@ -56,8 +56,10 @@ def _stands(done: Done) -> bool | None:
     return False if SectionEnded(SectionEnd.GONE) in done.details else None
 
 
-def _describe(action: Refresh, log: LogText) -> str:
-    return f"update the {PURPOSES[DraftPurpose(action.aspect)].undo} of {log.item(action.item)}"
+def _describe(action: Refresh, log: LogFormatter) -> str:
+    return (
+        f"update the {PURPOSES[DraftPurpose(action.aspect)].undo} of {log.format_item(action.item)}"
+    )
 
 
 KEPT = tuple(
@@ -66,9 +68,9 @@ KEPT = tuple(
 
 _WRITE = WriteKind(
     action=Refresh,
-    target=place("body"),
+    target=make_item_target("body"),
     urgency=Urgency.ANSWER,
-    late_duplicate=Harm.STALE,
+    late_duplicate=LateWriteHarm.STALE,
     perform=section,
     settle=settle_section,
     describe=_describe,

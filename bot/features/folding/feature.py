@@ -15,9 +15,9 @@ from bot.orchestrator.feature import Feature
 FOLDING = Feature(
     folds=(FOLD,),
     tables=(ANSWERED, OUTDATED),
-    receipts=(RECEIPT,),
-    sentences=SENTENCES,
+    receipt_handlers=(RECEIPT,),
+    log_descriptions=SENTENCES,
     rules=(outdated,),
-    works=(OutdatedWatcher,),
-    writes=(WRITE,),
+    workers=(OutdatedWatcher,),
+    write_kinds=(WRITE,),
 )

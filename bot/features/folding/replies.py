@@ -3,7 +3,7 @@
 from bot.features.folding.write import Minimize
 from bot.frozen import dataclass
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.log_text import LogDescription
@@ -80,13 +80,13 @@ class OutdatedWatcher(FeatureWorker):
         return bool(self._due())
 
     def _due(self) -> list[CommentId]:
-        waiting = () if self._context.upgrading else OUTDATED.of(self._context.state)
+        waiting = () if self._context.is_upgrading else OUTDATED.of(self._context.state)
         return sorted({*waiting} - self._proposed)
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(OUTDATED.of)
-        context.watch(lambda _: context.upgrading, changed)
+        changed = context.watch_state(OUTDATED.of)
+        context.watch_state(lambda _: context.is_upgrading, changed)
         while True:
             waiting = OUTDATED.of(context.state)
             self._proposed.intersection_update(waiting)
@@ -99,11 +99,11 @@ class OutdatedWatcher(FeatureWorker):
 
 def outdated(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, ReplyOutdated):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     comment = inbound.comment
     if comment not in OUTDATED.of(situation.known):  # its issue is gone
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((ReplyRetired(item, comment),), (Minimize(item, comment),))
 
 
@@ -112,9 +112,12 @@ FOLD = Fold(ReplyRetired, lambda branch, fact, *_: OUTDATED.discard(branch, fact
 SENTENCES = (
     LogDescription(
         ReplyOutdated,
-        lambda one, log: f"a newer reply in {log.item(one.item)} repeats comment {one.comment}",
+        lambda one, log: (
+            f"a newer reply in {log.format_item(one.item)} repeats comment {one.comment}"
+        ),
     ),
     LogDescription(
-        ReplyRetired, lambda one, log: f"comment {one.comment} of {log.item(one.item)} is outdated"
+        ReplyRetired,
+        lambda one, log: f"comment {one.comment} of {log.format_item(one.item)} is outdated",
     ),
 )

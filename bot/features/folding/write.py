@@ -12,7 +12,7 @@ from bot.github.writes.classify import Denied, Success, ask, failure
 from bot.github.writes.own_comments import ThreadComment, comment_path
 from bot.github.writes.planned import mutate, send_again
 from bot.github.writes.task import Performed, Result, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.record.action import Action
 from bot.record.kind import kind
 from bot.vocabulary import CommentId, IssueId, UserId
@@ -58,10 +58,12 @@ def _node(me: UserId, body: Any) -> str | None:
 
 WRITE = WriteKind(
     action=Minimize,
-    target=place("outdated"),
+    target=make_item_target("outdated"),
     urgency=Urgency.KEPT,
-    late_duplicate=Harm.NONE,
+    late_duplicate=LateWriteHarm.NONE,
     perform=minimize,
     settle=send_again,
-    describe=lambda action, log: f"fold our comment {action.comment} of {log.item(action.item)}",
+    describe=lambda action, log: (
+        f"fold our comment {action.comment} of {log.format_item(action.item)}"
+    ),
 )

@@ -5,9 +5,9 @@ The ``item`` of a scan's inbounds has the number 0: it stands for the repository
 
 from typing import Any
 
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogText, when
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_timestamp
 from bot.record.fact import RepositoryObserved
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot, WorkFailed
 from bot.record.kind import Fact, kind
@@ -47,7 +47,7 @@ class Scanned(Fact):
 
 def noted(inbound: Inbound, situation: Situation) -> Decision:
     fact = _fact(inbound, situation.known)
-    return NOTHING if fact is None else Decision((fact,))
+    return EMPTY_DECISION if fact is None else Decision((fact,))
 
 
 def _fact(inbound: Inbound, known: State) -> Fact | None:
@@ -70,9 +70,9 @@ def _keep(branch: State, fact: Scanned, index: Index, now: Instant) -> None:
     SCANS.put(branch, fact.repo, fact.scan, None)
 
 
-def _advanced(fact: ImportAdvanced, say: LogText) -> str:
+def _advanced(fact: ImportAdvanced, say: LogFormatter) -> str:
     page = "the last page" if fact.step.onward is None else "a page"
-    return f"{page} of {fact.step.what} of {say.repository(fact.repo)} is read"
+    return f"{page} of {fact.step.what} of {say.format_repository(fact.repo)} is read"
 
 
 FOLDS: tuple[Fold[Any], ...] = (
@@ -84,12 +84,16 @@ SENTENCES: tuple[LogDescription[Any], ...] = (
     LogDescription(ImportAdvanced, _advanced),
     LogDescription(
         ImportBegun,
-        lambda fact, say: f"{say.repository(fact.repo)} is read again from {when(fact.changed)}",
+        lambda fact, say: (
+            f"{say.format_repository(fact.repo)} is read again from {format_timestamp(fact.changed)}"
+        ),
     ),
-    LogDescription(Scanned, lambda fact, say: f"{say.repository(fact.repo)} is scanned"),
+    LogDescription(Scanned, lambda fact, say: f"{say.format_repository(fact.repo)} is scanned"),
     LogDescription(
-        RescanAsked, lambda one, say: f"a scan of {say.repository(one.item.repo)} began"
+        RescanAsked, lambda one, say: f"a scan of {say.format_repository(one.item.repo)} began"
     ),
-    LogDescription(ScanEnded, lambda one, say: f"a scan of {say.repository(one.item.repo)} ended"),
+    LogDescription(
+        ScanEnded, lambda one, say: f"a scan of {say.format_repository(one.item.repo)} ended"
+    ),
     LogDescription(RepositoryNamed, lambda one, _: f"a text may name {one.repository.name}"),
 )

@@ -4,7 +4,7 @@ from bot.features.labels import owner
 from bot.features.labels.undo import FOLDS, REVERSAL, SENTENCES, WORDINGS
 from bot.features.labels.wanted import RECEIPT, due, outdated, preview, shown, worded
 from bot.github.writes.label import settle_label, stands, write_label
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import BLOCKED_LABEL, Refresh
@@ -12,27 +12,29 @@ from bot.state.kept import MaintainedAspect
 
 LABELS = Feature(
     folds=(*FOLDS, owner.FOLD),
-    wordings=WORDINGS,
-    sentences=(*SENTENCES, owner.SENTENCE),
-    reversals=(REVERSAL,),
-    writes=(
+    message_renderers=WORDINGS,
+    log_descriptions=(*SENTENCES, owner.SENTENCE),
+    undo_handlers=(REVERSAL,),
+    write_kinds=(
         WriteKind(
             action=Refresh,
             aspect=BLOCKED_LABEL,
-            target=place("blocked-label"),
+            target=make_item_target("blocked-label"),
             urgency=Urgency.KEPT,
-            late_duplicate=Harm.STALE,
+            late_duplicate=LateWriteHarm.STALE,
             perform=write_label,
             settle=settle_label,
-            describe=lambda action, log: f"update the blocked label of {log.item(action.item)}",
+            describe=lambda action, log: (
+                f"update the blocked label of {log.format_item(action.item)}"
+            ),
             worded=worded,
             shown=shown,
         ),
     ),
-    kept=(MaintainedAspect(BLOCKED_LABEL, stands),),
-    receipts=(RECEIPT,),
+    maintained_aspects=(MaintainedAspect(BLOCKED_LABEL, stands),),
+    receipt_handlers=(RECEIPT,),
     follow_ups=(FollowUp(outdated, BLOCKED_LABEL),),
     rules=(owner.taken_over,),
-    last_rules=(due,),
-    previews=(preview,),
+    final_rules=(due,),
+    adoption_previews=(preview,),
 )

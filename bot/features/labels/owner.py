@@ -1,6 +1,6 @@
 """The label belongs to whoever added it last: ecos does not remove one that somebody else added again."""
 
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import BLOCKED_LABEL
@@ -27,13 +27,13 @@ class LabelTakenOver(Fact):
 def taken_over(inbound: Inbound, situation: Situation) -> Decision:
     """A late webhook about a label that was added before ecos added its own changes nothing."""
     if not isinstance(inbound, ItemWritten) or inbound.label is None:
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     own = situation.known.own.get((item.id, BLOCKED_LABEL))
-    if own is None or own.text is None or inbound.source.sender.id == situation.me:
-        return NOTHING
+    if own is None or own.text is None or inbound.source.sender.id == situation.own_user:
+        return EMPTY_DECISION
     if inbound.label != name_digest(own.text) or item.updated_at + RESOLUTION <= own.at:
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((LabelTakenOver(item.id),))
 
 
@@ -47,6 +47,6 @@ FOLD = Fold(LabelTakenOver, _disown)
 SENTENCE = LogDescription(
     LabelTakenOver,
     lambda fact, log: (
-        f"somebody else added the label of {log.item(fact.item)} again: ecos leaves it"
+        f"somebody else added the label of {log.format_item(fact.item)} again: ecos leaves it"
     ),
 )

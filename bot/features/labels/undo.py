@@ -2,11 +2,11 @@
 
 from collections.abc import Iterator
 
-from bot.orchestrator.inputs.command_answer import Answer, Speaker
+from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, who
-from bot.orchestrator.say.reversal import Act, Reversal
+from bot.orchestrator.say.log_text import LogDescription, format_provenance
+from bot.orchestrator.say.reversal import UndoableAct, UndoHandler
 from bot.record.action import BLOCKED_LABEL
 from bot.record.fact import Fact
 from bot.record.kind import kind
@@ -52,20 +52,22 @@ def _blockers(item: IssueId, state: State) -> list[Link]:
     return sorted(found, key=lambda link: state.links[link].began_at)
 
 
-def _added(item: IssueId, known: State) -> Iterator[Act]:
+def _added(item: IssueId, known: State) -> Iterator[UndoableAct]:
     own = known.own.get((item, BLOCKED_LABEL))
     blockers = _blockers(item, known)
     if own is None or own.text is None or not blockers:
         return
     # An unresolved reference would keep the label; only a correction of its text ends that.
     if not build_work_for_readers(known, item.repo).list_unresolved_references(item):
-        yield Act(item, "label", own.at, blockers[-1])
+        yield UndoableAct(item, "label", own.at, blockers[-1])
 
 
-def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
+def _take_back(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     label = situation.known.own[act.item, BLOCKED_LABEL].text
     assert label is not None, "only a label that ecos added is taken back"
-    return Answer(LabelRemoved(act.item, label), (LabelDeclined(act.item, speaker.provenance),))
+    return CommandAnswer(
+        LabelRemoved(act.item, label), (LabelDeclined(act.item, speaker.provenance),)
+    )
 
 
 def _decline(branch: State, fact: LabelDeclined, index: Index, now: Instant) -> None:
@@ -75,18 +77,18 @@ def _decline(branch: State, fact: LabelDeclined, index: Index, now: Instant) -> 
 
 
 def _removed(message: LabelRemoved, audience: Audience) -> str:
-    name = audience.name(message.item)
+    name = audience.render_item_link(message.item)
     return TEXTS[audience.language].removed(label=message.label, name=name)
 
 
-REVERSAL = Reversal(_added, _take_back)
+REVERSAL = UndoHandler(_added, _take_back)
 FOLDS = (Fold(LabelDeclined, _decline),)
 WORDINGS = (MessageRenderer(LabelRemoved, _removed),)
 SENTENCES = (
     LogDescription(
         LabelDeclined,
         lambda fact, log: (
-            f"{who(fact.provenance)} had ecos remove its label from {log.item(fact.item)}"
+            f"{format_provenance(fact.provenance)} had ecos remove its label from {log.format_item(fact.item)}"
         ),
     ),
 )

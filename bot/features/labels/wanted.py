@@ -6,11 +6,11 @@ from dataclasses import replace
 from bot.github.writes.label import Label, stands
 from bot.github.writes.task import Task
 from bot.orchestrator.inputs import adoption
-from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.inputs.visibility import ends
-from bot.orchestrator.say.audience import Audience, other_end
-from bot.orchestrator.say.proposal import Reach
+from bot.orchestrator.inputs.visibility import get_link_repos
+from bot.orchestrator.say.audience import Audience, get_other_end
+from bot.orchestrator.say.proposal import AdoptionScope
 from bot.record.action import BLOCKED_LABEL, Action, Refresh
 from bot.record.inbound import Inbound, SweepDue
 from bot.record.payload import Done
@@ -34,7 +34,7 @@ def worded(task: Task, action: Refresh, audience: Audience) -> Task:
     wanted = get_blocked_label(audience.state, action.item.repo)
     own = audience.state.own.get((action.item, action.aspect))
     former = own.text if own is not None and own.text != wanted else None
-    adopted = adoption.adopted(action.item.repo, audience.state)
+    adopted = adoption.is_adopted(action.item.repo, audience.state)
     present = wanted is not None and adopted and _labelled(action.item, audience)
     return replace(task, plan=Label(wanted, former), present=present)
 
@@ -60,7 +60,7 @@ def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
     """A sweep if the label of ``item`` is out of date. A label that a person set never is."""
     state = audience.state
     label = get_blocked_label(audience.state, item.repo)
-    if label is None or not adoption.adopted(item.repo, state):
+    if label is None or not adoption.is_adopted(item.repo, state):
         return None
     ours = (item, BLOCKED_LABEL) in state.own
     wanted = _labelled(item, audience)
@@ -84,14 +84,14 @@ def _written(branch: State, pending: PendingAction, done: Done, index: Index, no
 RECEIPT = ReceiptHandler(Refresh, _written)
 
 
-def preview(reach: Reach) -> Markdown | None:
+def preview(reach: AdoptionScope) -> Markdown | None:
     """The number of items that would get the label."""
     audience = reach.audience
     label = resolve_settings(audience.state, audience.where).blocked_label
     blocked = {
         item
         for item in {*audience.state.links_of, *find_items_with_references(audience.state)}
-        if audience.readable(item) and get_blocked_label(audience.state, item.repo) == label
+        if audience.can_see_item(item) and get_blocked_label(audience.state, item.repo) == label
         if any(reach.shows(item, one.link) for one in audience.work.find_blockers(item))
         or (reach.covers(item) and audience.work.list_unresolved_references(item))
     }
@@ -100,7 +100,7 @@ def preview(reach: Reach) -> Markdown | None:
     return TEXTS[audience.language].preview(count=len(blocked), label=label)
 
 
-def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
+def due(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Every item whose blockers may have changed."""
     after = changes.after
     for item in changes.again:
@@ -116,11 +116,11 @@ def _may_be_blocked(item: IssueId, state: State) -> bool:
     """Whether ``item`` states a blocker, or has a link that its readers see: any such link may pass one on."""
     if any(state.statements[origin].blockers for origin in state.origins_of.get(item, ())):
         return True
-    others = (other_end(link, item) for link in state.list_links_in_effect(item))
+    others = (get_other_end(link, item) for link in state.list_links_in_effect(item))
     return any(may_readers_know_if_reachable(state, one.repo, item.repo) for one in others)
 
 
-def _dependants(changed: Changes) -> Iterator[IssueId]:
+def _dependants(changed: DecisionChanges) -> Iterator[IssueId]:
     """The items that wait, or waited, for what changed. A new link affects only its waiting end."""
     for link in table.find_changed_keys(changed.before.links, changed.after.links):
         records = (state.links.get(link) for state in (changed.before, changed.after))
@@ -128,15 +128,15 @@ def _dependants(changed: Changes) -> Iterator[IssueId]:
         if (
             was is not now
             and link.relation is Relation.DEPENDS_ON
-            and changed.readers.know(ends(link), link.source.repo)
+            and changed.readers.can_see_all(get_link_repos(link), link.source.repo)
         ):
             yield link.source
     for moved in changed.moved:
         sources = {moved.item} if moved.waits else set()
         if moved.face:
-            for link in changed.waits_at(moved.item):
-                if changed.readers.know(ends(link), link.source.repo):
+            for link in changed.list_dependency_links(moved.item):
+                if changed.readers.can_see_all(get_link_repos(link), link.source.repo):
                     sources.add(link.source)
         for source in sources:
-            if changed.shows(moved, source) and source.repo in changed.after.repositories:
+            if changed.is_visible_at(moved, source) and source.repo in changed.after.repositories:
                 yield source

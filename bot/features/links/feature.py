@@ -12,15 +12,15 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
 
 LINKS = Feature(
-    rows=ROWS,
-    meanings=MEANINGS,
+    commands=ROWS,
+    command_handlers=MEANINGS,
     folds=(*FOLDS, order.FOLD),
     tables=(UNLINKED, OVERRULED_PREDECESSORS),
-    wordings=(*WORDINGS, order.RENDERER),
-    sentences=(*SENTENCES, CALLED, order.DESCRIPTION),
-    reversals=REVERSALS,
+    message_renderers=(*WORDINGS, order.RENDERER),
+    log_descriptions=(*SENTENCES, CALLED, order.DESCRIPTION),
+    undo_handlers=REVERSALS,
     rules=(called,),
-    needs=(NEEDS,),
-    works=(NamedEarly, Watcher),
-    events=EVENTS,
+    decision_inputs=(NEEDS,),
+    workers=(NamedEarly, Watcher),
+    event_sources=EVENTS,
 )

@@ -20,19 +20,19 @@ from bot.features.links.texts import (
 from bot.features.links.undo import LinksRemoved, declined
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
+    CommandSubject,
     Speaker,
-    Subject,
-    item_meant,
-    item_named,
+    predict_command_item,
+    resolve_command_item,
 )
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
-from bot.orchestrator.say.guesses import guesses
-from bot.orchestrator.say.log_text import LogDescription, who
+from bot.orchestrator.say.guesses import find_guessed_links
+from bot.orchestrator.say.log_text import LogDescription, format_provenance
 from bot.record.fact import DELETED_TEXT_TIME, OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound, RepositorySnapshot
 from bot.record.kind import Fact, kind
@@ -59,7 +59,7 @@ class LinkCalled(FeatureInbound):
 
 def called(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, LinkCalled):
-        return NOTHING
+        return EMPTY_DECISION
     if thread_for(inbound.link, {inbound.item.repo}, situation.known) is None:
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     origin = Origin(inbound.item)  # without a thread, `closes` would count as the holder's `done`
@@ -77,33 +77,37 @@ def thread_for(link: Link, repos: Container[RepoId], state: State) -> IssueId | 
     return None
 
 
-def _link(command: syntax.Link, speaker: Speaker, situation: Situation) -> Answer:
+def _link(command: syntax.Link, speaker: Speaker, situation: Situation) -> CommandAnswer:
     ends = _ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
-        return Answer(ends)
+        return CommandAnswer(ends)
     source, target = reversed(ends) if command.inverse else ends
     link = Link(source, command.relation, target)
     for mention in {command.target, command.source} - {*_awaited(command)}:
-        if mention and name_lookup.foreign(mention, speaker.repository, situation.known):
+        if mention and name_lookup.find_foreign_ref(mention, speaker.repository, situation.known):
             words = Span(speaker.text, mention.start, mention.end)
-            return Answer(MistakeNoted(MistakeKind.NO_SUCH_ITEM, words))
+            return CommandAnswer(MistakeNoted(MistakeKind.NO_SUCH_ITEM, words))
     record = situation.known.links.get(link)
-    if record and record.native.declined is not None and speaker.is_before(record.native.heard_at):
-        return Answer(NotRun(Hindrance.OVERRULED, "link"))
+    if (
+        record
+        and record.native.declined is not None
+        and speaker.is_late_and_written_before(record.native.heard_at)
+    ):
+        return CommandAnswer(NotRun(Hindrance.OVERRULED, "link"))
     declared = LinkDeclared(link, speaker.origin, speaker.provenance, speaker.at)
     return _declare(declared, situation.known)
 
 
-def _declare(declared: LinkDeclared, state: State) -> Answer:
+def _declare(declared: LinkDeclared, state: State) -> CommandAnswer:
     link = declared.link
     record = state.links.get(declared.link)
     if has_pull_as_parent(link, state):
-        return Answer(ParentRefused(link))
+        return CommandAnswer(ParentRefused(link))
     if record is not None and record.declaration is not None and not record.was_undone_on_github:
         # if GitHub does not show the link yet, repeating the command makes ecos try again
         again = (declared,) if record.native.mirror_failure else ()
-        return Answer(LinkConfirmed(link, news=False), again)
-    return Answer(LinkConfirmed(link), (declared,))
+        return CommandAnswer(LinkConfirmed(link, news=False), again)
+    return CommandAnswer(LinkConfirmed(link), (declared,))
 
 
 def _awaited(command: syntax.Link) -> tuple[Mention, ...]:
@@ -118,10 +122,10 @@ def _name_regrouped(command: syntax.Link | syntax.Confirm) -> tuple[Mention | No
     return () if is_harmless else (command.source, command.target)
 
 
-def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> Answer:
+def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> CommandAnswer:
     ends = _ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
-        return Answer(ends)
+        return CommandAnswer(ends)
     records = situation.known.links
     between = _between(ends, situation)
     source, target = reversed(ends) if command.inverse else ends
@@ -130,10 +134,12 @@ def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> A
     has_failed = speaker.late is not None and bool(speaker.late.counted)
     may_overrule = command.relation in (None, Relation.DEPENDS_ON) and not has_failed
     if may_overrule and is_only_ordered(ordered, speaker, situation.known):
-        return Answer(OverrulingConfirmed(ordered), (OrderOverruled(ordered, speaker.provenance),))
+        return CommandAnswer(
+            OverrulingConfirmed(ordered), (OrderOverruled(ordered, speaker.provenance),)
+        )
     if not between:
         unknown = MistakeNoted(MistakeKind.NO_SUCH_LINK, command="unlink")
-        return Answer(unknown, is_for_other_ledgers=True)
+        return CommandAnswer(unknown, is_for_other_ledgers=True)
     meant = tuple(
         link
         for link in between
@@ -145,45 +151,49 @@ def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> A
             link for link in meant if not _has_newer_text((link,), speaker, situation.known)
         )
     elif _has_newer_text(meant, speaker, situation.known):
-        return Answer(NotRun(Hindrance.EDITED, "unlink"))
+        return CommandAnswer(NotRun(Hindrance.EDITED, "unlink"))
     gone = tuple(link for link in meant if records[link].declaration or records[link].active_proofs)
     stays = tuple(link for link in meant if records[link].native.is_made_by_others)
     confirmed = UnlinkConfirmed(gone, stays, () if meant else between)
     if not gone:
-        return Answer(confirmed, failed=True, is_for_other_ledgers=True)
+        return CommandAnswer(confirmed, failed=True, is_for_other_ledgers=True)
     thread = speaker.origin.item if speaker.origin else ends[0]
     removed = LinksRemoved(thread, gone, speaker.provenance, speaker.at)
     facts: tuple[Fact, ...] = (*declined(gone, speaker), removed)
-    if ordered in gone and is_only_ordered(ordered, speaker, situation.after(facts).known):
+    if ordered in gone and is_only_ordered(
+        ordered, speaker, situation.with_facts_applied(facts).known
+    ):
         # Otherwise the order of a plan would take the place of the dependency.
         facts += (OrderOverruled(ordered, speaker.provenance),)
-    return Answer(confirmed, facts)
+    return CommandAnswer(confirmed, facts)
 
 
-def _confirm(command: syntax.Confirm, speaker: Speaker, situation: Situation) -> Answer:
+def _confirm(command: syntax.Confirm, speaker: Speaker, situation: Situation) -> CommandAnswer:
     ends = _ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
-        return Answer(ends)
+        return CommandAnswer(ends)
     records = situation.known.links
     between = _between(ends, situation)
     unsure = (link for link in between if not records[link].is_confirmed)
     links = tuple(link for link in unsure if _is_meant(link, command, ends))
     if _has_newer_text(links, speaker, situation.known):
-        return Answer(NotRun(Hindrance.EDITED, "confirm"))
+        return CommandAnswer(NotRun(Hindrance.EDITED, "confirm"))
     if not links:
         guessed = tuple(
-            one for one in guesses(between, situation.known) if _is_meant(one, command, ends)
+            one
+            for one in find_guessed_links(between, situation.known)
+            if _is_meant(one, command, ends)
         )
         if not guessed:
-            return Answer(MistakeNoted(MistakeKind.NOTHING_UNCONFIRMED, command="confirm"))
+            return CommandAnswer(MistakeNoted(MistakeKind.NOTHING_UNCONFIRMED, command="confirm"))
         declared = (
             LinkDeclared(one, speaker.origin, speaker.provenance, speaker.at) for one in guessed
         )
-        return Answer(MentionsConfirmed(guessed), tuple(declared))
+        return CommandAnswer(MentionsConfirmed(guessed), tuple(declared))
     facts = tuple(
         LinkVouched(link, speaker.provenance, _texts(records[link].active_proofs)) for link in links
     )
-    return Answer(MentionsConfirmed(links), facts)
+    return CommandAnswer(MentionsConfirmed(links), facts)
 
 
 def _has_newer_text(links: tuple[Link, ...], speaker: Speaker, state: State) -> bool:
@@ -196,7 +206,7 @@ def _has_newer_text(links: tuple[Link, ...], speaker: Speaker, state: State) -> 
             if (
                 statement is not None
                 and statement.at != DELETED_TEXT_TIME
-                and speaker.is_before(statement.at)
+                and speaker.is_late_and_written_before(statement.at)
             ):
                 return True
         elif Change(origin.item, Hindrance.EDITED) in speaker.late.changes:
@@ -204,12 +214,12 @@ def _has_newer_text(links: tuple[Link, ...], speaker: Speaker, state: State) -> 
     return False
 
 
-def _describe_subject(command: syntax.Link | syntax.Unlink | syntax.Confirm) -> Subject:
+def _describe_subject(command: syntax.Link | syntax.Unlink | syntax.Confirm) -> CommandSubject:
     ends = command.source, command.target
     edits = () if isinstance(command, syntax.Link) else (Hindrance.EDITED,)
     if isinstance(command, syntax.Unlink):
-        return Subject(ends, inspects=edits, matter="link", undoes=True, is_lasting=True)
-    return Subject(ends, (Hindrance.CLOSED,), edits, matter="link", is_lasting=True)
+        return CommandSubject(ends, inspects=edits, matter="link", undoes=True, is_lasting=True)
+    return CommandSubject(ends, (Hindrance.CLOSED,), edits, matter="link", is_lasting=True)
 
 
 def _texts(proofs: tuple[Proof, ...]) -> tuple[TextId, ...]:
@@ -239,8 +249,8 @@ def _named(
     command: syntax.Unlink, here: IssueId, where: RepositorySnapshot, state: State
 ) -> Iterator[Link]:
     """The links between the items that ``command`` names."""
-    first = item_named(command.source, here, where, state)
-    ends = {first, item_named(command.target, here, where, state)}
+    first = predict_command_item(command.source, here, where, state)
+    ends = {first, predict_command_item(command.target, here, where, state)}
     if not first:
         return
     for link in state.links_of.get(first, ()):
@@ -251,10 +261,10 @@ def _named(
 def _ends(
     command: syntax.Link | syntax.Unlink | syntax.Confirm, speaker: Speaker, situation: Situation
 ) -> tuple[IssueId, IssueId] | MistakeNoted:
-    source = item_meant(command.source, Slot.SOURCE, command, speaker, situation)
+    source = resolve_command_item(command.source, Slot.SOURCE, command, speaker, situation)
     if isinstance(source, MistakeNoted):
         return source
-    target = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+    target = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(target, MistakeNoted):
         return target
     here = speaker.repository
@@ -267,7 +277,7 @@ def _ends(
     return source, target
 
 
-NEEDS = Needs(
+NEEDS = DecisionNeeds(
     lambda call, _: (
         map(make_item_key, (call.link.source, call.link.target))
         if isinstance(call, LinkCalled)
@@ -275,7 +285,10 @@ NEEDS = Needs(
     )
 )
 CALLED = LogDescription(
-    LinkCalled, lambda call, log: f"{who(call.provenance)} called link: {log.link(call.link)}"
+    LinkCalled,
+    lambda call, log: (
+        f"{format_provenance(call.provenance)} called link: {log.format_link(call.link)}"
+    ),
 )
 MEANINGS = (
     CommandHandler(

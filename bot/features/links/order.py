@@ -7,8 +7,8 @@ from bot.features.links.texts import TEXTS
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import Speaker
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, who
-from bot.orchestrator.say.wording import linking
+from bot.orchestrator.say.log_text import LogDescription, format_provenance
+from bot.orchestrator.say.wording import render_link_command
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.record.message import Message
@@ -48,7 +48,7 @@ def list_order_keys(command: Unlink, here: IssueId | None, state: State) -> Iter
     later = here
     if mention := command.target if command.inverse else command.source:
         home = state.repositories.get(here.repo) if here else None
-        found = name_lookup.look_up(mention, home.snapshot if home else None, state)
+        found = name_lookup.look_up_mention(mention, home.snapshot if home else None, state)
         later = found[1] if found else None
     if later is not None and build_work_for_readers(state, None).find_predecessors(later):
         yield from map(make_item_key, find_status_inputs(later, state))
@@ -63,9 +63,9 @@ def _fold_overruling(branch: State, fact: OrderOverruled, index: Index, now: Ins
 
 def _render_confirmation(message: OverrulingConfirmed, audience: Audience) -> str:
     return TEXTS[audience.language].order_overruled(
-        later=audience.name(message.link.source),
-        earlier=audience.name(message.link.target),
-        again=linking(message.link, audience),
+        later=audience.render_item_link(message.link.source),
+        earlier=audience.render_item_link(message.link.target),
+        again=render_link_command(message.link, audience),
     )
 
 
@@ -73,5 +73,7 @@ FOLD = Fold(OrderOverruled, _fold_overruling)
 RENDERER = MessageRenderer(OverrulingConfirmed, _render_confirmation)
 DESCRIPTION = LogDescription(
     OrderOverruled,
-    lambda fact, log: f"{who(fact.provenance)} overruled the order by which {log.link(fact.link)}",
+    lambda fact, log: (
+        f"{format_provenance(fact.provenance)} overruled the order by which {log.format_link(fact.link)}"
+    ),
 )

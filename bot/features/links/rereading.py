@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.texts_to_reread import text_at
+from bot.orchestrator.inputs.texts_to_reread import build_reread_at_origin
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -29,11 +29,11 @@ class NamedEarly(FeatureWorker):
     def busy(self) -> bool:
         return bool(self._due)
 
-    def received(self, inbound: Inbound) -> None:
+    def on_inbound(self, inbound: Inbound) -> None:
         if isinstance(inbound, ItemWritten) and inbound.change is ItemChange.REOPENED:
             self._reopened.add(inbound.item.id)
 
-    def decided(self, decided: Decided) -> None:
+    def on_decision(self, decided: Decided) -> None:
         for fact in decided.facts:
             if type(fact) is EvidenceStated:
                 for item in fact.missing:
@@ -67,7 +67,7 @@ class NamedEarly(FeatureWorker):
         while True:
             for origin in sorted(self._due):
                 self._due.remove(origin)
-                if (due := text_at(origin, context.state)) is not None:
+                if (due := build_reread_at_origin(origin, context.state)) is not None:
                     place = f"{origin.item.repo}/{origin.item.number}/{origin.comment}"
                     await context.propose(Received(due), f"named:{place}@{context.state.applied}")
             if not self._due:

@@ -4,7 +4,12 @@ from collections.abc import Callable
 from typing import ClassVar
 
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.wording import linking, native_name, sentence, unlinking
+from bot.orchestrator.say.wording import (
+    render_link_command,
+    render_link_sentence,
+    render_native_relation,
+    render_unlink_command,
+)
 from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message
@@ -74,11 +79,15 @@ class MentionsConfirmed(Message):
 def _linked(message: LinkConfirmed, audience: Audience) -> str:
     link = message.link
     say = TEXTS[audience.language]
-    ends = sentence(link, audience)
-    cycle = cycle_notice(link, audience.state, audience.readable, audience.name, audience.language)
+    ends = render_link_sentence(link, audience)
+    cycle = cycle_notice(
+        link, audience.state, audience.can_see_item, audience.render_item_link, audience.language
+    )
     if not message.news:
         return say.already_linked(ends=ends, circle=cycle)
-    undo = unlinking(link, audience) if audience.where is None else ""  # a thread has `/ecos undo`
+    undo = (
+        render_unlink_command(link, audience) if audience.where is None else ""
+    )  # a thread has `/ecos undo`
     return say.linked(ends=ends, undo=undo, circle=cycle)
 
 
@@ -127,25 +136,27 @@ def _other(link: Link, audience: Audience) -> str:
     say = TEXTS[audience.language]
     if record is not None and record.declaration is None and not record.active_proofs:
         return say.other_native(**_made_on_github(link, audience))
-    return say.other(ends=sentence(link, audience), undo=unlinking(link, audience))
+    return say.other(
+        ends=render_link_sentence(link, audience), undo=render_unlink_command(link, audience)
+    )
 
 
 def _made_on_github(link: Link, audience: Audience) -> dict[str, Markdown]:
     """What the reply says about a relation that somebody else made on GitHub, which no command removes."""
     return {
-        "ends": sentence(link, audience),
-        "native": native_name(link, audience),
-        "name": audience.name(link.source),
+        "ends": render_link_sentence(link, audience),
+        "native": render_native_relation(link, audience),
+        "name": audience.render_item_link(link.source),
     }
 
 
 def _sentences(links: tuple[Link, ...], audience: Audience) -> Markdown:
-    return Markdown("; ").join(sentence(link, audience) for link in links)
+    return Markdown("; ").join(render_link_sentence(link, audience) for link in links)
 
 
 def _render_refused_parent(message: ParentRefused, audience: Audience) -> str:
     instead = Link(message.link.target, Relation.IMPLEMENTS, message.link.source)
-    return TEXTS[audience.language].parent_refused(command=linking(instead, audience))
+    return TEXTS[audience.language].parent_refused(command=render_link_command(instead, audience))
 
 
 WORDINGS = (
@@ -155,13 +166,14 @@ WORDINGS = (
     MessageRenderer(
         LinkStatedElsewhere,
         lambda message, audience: TEXTS[audience.language].stated_elsewhere(
-            ends=sentence(message.link, audience), undo=unlinking(message.link, audience)
+            ends=render_link_sentence(message.link, audience),
+            undo=render_unlink_command(message.link, audience),
         ),
     ),
     MessageRenderer(
         LinkAgain,
         lambda message, audience: TEXTS[audience.language].link_again(
-            rows=[linking(link, audience) for link in message.links]
+            rows=[render_link_command(link, audience) for link in message.links]
         ),
     ),
     MessageRenderer(

@@ -25,7 +25,7 @@ PREFIX = "look"
 class Watcher(FeatureWorker):
     """It also polls at the start of a term, since ecos may have been down."""
 
-    def decided(self, decided: Decided) -> None:
+    def on_decision(self, decided: Decided) -> None:
         """Check at once: a side branch may have been merged before the webhook of a merge into it arrived."""
         context = self._context
         if decided.cause.startswith(f"{PREFIX}:"):
@@ -57,7 +57,7 @@ def _watched(state: State) -> list[IssueId]:
     work = build_work_for_readers(state, None)
     aside = (one for one in BRANCHES.of(state) if is_on_side_branch(one, state))
     awaited = (one for one in aside if any(map(work.is_open, work.find_stated_dependents(one))))
-    return sorted({*upstream.followed(state), *awaited})
+    return sorted({*upstream.list_followed_items(state), *awaited})
 
 
 async def _has_changed(item: IssueId, context: Context) -> bool:
@@ -65,7 +65,9 @@ async def _has_changed(item: IssueId, context: Context) -> bool:
     send = partial(context.send, background=True)
     known = state.items.get(item)
     home = state.repositories.get(item.repo)
-    installation = (home.installation or upstream.reader_of(state)) if home else None
+    installation = (
+        (home.installation or upstream.pick_reading_installation(state)) if home else None
+    )
     if known is None or home is None or installation is None or is_scan_installation(installation):
         return False
     ref = IssueRef(home.snapshot.name, item.number)

@@ -43,7 +43,7 @@ def list_missing_issues(
     return [
         Caveat(part, Concern.MISSING)
         for part in sorted(set(parts) - included)
-        if audience.open(part) and not is_pull(part, audience)
+        if audience.is_open(part) and not is_pull(part, audience)
         if not audience.work.find_open_work(part)
     ]
 

@@ -19,8 +19,19 @@ from bot.github.port import Call, Outcome
 from bot.github.pulls import Send
 from bot.github.writes.marker import marker_of
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, Subject
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
+from bot.orchestrator.inputs.command_answer import (
+    CommandAnswer,
+    CommandHandler,
+    CommandSubject,
+    Speaker,
+)
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+    ask_github,
+)
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Detail
@@ -108,7 +119,7 @@ ROW = CommandSpec(
 )
 
 
-async def _look_up(asked: Asked, asking: Asking) -> Answers:
+async def _look_up(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Find what the commands of a text need. Raises Outage."""
     details: list[Detail] = []
     commands = [command for command, _ in asked.commands if isinstance(command, Merge)]
@@ -119,7 +130,7 @@ async def _look_up(asked: Asked, asking: Asking) -> Answers:
     return tuple(details), ()
 
 
-def _list_cancellable(asked: Asked) -> tuple[MergeCancellable, ...]:
+def _list_cancellable(asked: GatherRequest) -> tuple[MergeCancellable, ...]:
     written = asked.inbound
     state = asked.state
     if not isinstance(written, CommentWritten) or written.item.id not in state.items:
@@ -129,12 +140,12 @@ def _list_cancellable(asked: Asked) -> tuple[MergeCancellable, ...]:
     return (MergeCancellable(tuple(sorted(pulls)), is_under_way(item, state)),)
 
 
-def _make_audience(item: IssueId, asked: Asked) -> Audience:
+def _make_audience(item: IssueId, asked: GatherRequest) -> Audience:
     where = asked.state.repositories[item.repo].snapshot
     return Audience(asked.state, lambda _: None, "", where, asked.now)
 
 
-async def _list_for_comment(asked: Asked, asking: Asking) -> tuple[MergeListed, ...]:
+async def _list_for_comment(asked: GatherRequest, asking: GatherSources) -> tuple[MergeListed, ...]:
     """Give a listing only for a comment that a person has just written. Raises Outage."""
     written = asked.inbound
     state = asked.state
@@ -142,7 +153,7 @@ async def _list_for_comment(asked: Asked, asking: Asking) -> tuple[MergeListed, 
         return ()
 
     async def send(call: Call) -> Outcome:
-        (outcome,) = await ask(asking, (call,), asked.own)
+        (outcome,) = await ask_github(asking, (call,), asked.own)
         return outcome
 
     item = written.item.id
@@ -166,13 +177,15 @@ async def _list_for_comment(asked: Asked, asking: Asking) -> tuple[MergeListed, 
     return (listed,)
 
 
-async def _is_by_person(written: CommentWritten, asked: Asked, asking: Asking) -> bool:
+async def _is_by_person(
+    written: CommentWritten, asked: GatherRequest, asking: GatherSources
+) -> bool:
     """Tell whether it is the first version of a person's words, and not a text that was posted for an agent."""
     comment = written.comment
     if written.edited or comment.author.bot or comment.body is None:
         return False
-    grammar = name_lookup.grammar_of(asked.state, asked.app, None)
-    texts = await asking.look(TextRequest((comment.body,), (), grammar))
+    grammar = name_lookup.get_thread_grammar(asked.state, asked.app, None)
+    texts = await asking.read_texts(TextRequest((comment.body,), (), grammar))
     words = texts.contents.get(comment.body)
     return words is not None and not has_agent_mark(words) and marker_of(words) is None
 
@@ -204,46 +217,50 @@ async def _is_older(
     return remote is not None and not await remote.has_replaced_branch(pull.number, written_at)
 
 
-def _answer(command: Merge, speaker: Speaker, situation: Situation) -> Answer:
+def _answer(command: Merge, speaker: Speaker, situation: Situation) -> CommandAnswer:
     assert speaker.origin is not None, "the command is only for threads"
     item = speaker.origin.item
     state = situation.known
     if command.cancel:
         return _cancel(item, situation)
     if speaker.late is not None and speaker.late.earlier is not EarlierAnswer.NONE:
-        return Answer(NotRun(Hindrance.OVERRULED, ROW.name))  # It was answered before a restore.
+        return CommandAnswer(
+            NotRun(Hindrance.OVERRULED, ROW.name)
+        )  # It was answered before a restore.
     if is_standing_back(state):
-        return Answer(NotRun(Hindrance.STOOD_BACK, ROW.name))
+        return CommandAnswer(NotRun(Hindrance.STOOD_BACK, ROW.name))
     if not state.policy.merge:
-        return Answer(MergeRefused(Refusal.OFF))
+        return CommandAnswer(MergeRefused(Refusal.OFF))
     listed = situation.observed.details.get(MergeListed)
     if listed is None or not speaker.origin.comment:
-        return Answer(MergeRefused(Refusal.NO_NEW_COMMENT))
+        return CommandAnswer(MergeRefused(Refusal.NO_NEW_COMMENT))
     if not listed.may_write:
-        return Answer(MergeRefused(Refusal.NO_RIGHT))
+        return CommandAnswer(MergeRefused(Refusal.NO_RIGHT))
     if not listed.pulls:
         why = Refusal.MERGED if listed.is_merged else Refusal.NOTHING
-        return Answer(MergeRefused(why, left_out=listed.left_out, caveats=listed.caveats))
+        return CommandAnswer(MergeRefused(why, left_out=listed.left_out, caveats=listed.caveats))
     if listed.unproven:
         changed = tuple(head.pull for head in listed.unproven)
-        return Answer(MergeRefused(Refusal.CHANGED, changed), _date_heads(listed.unproven, state))
+        return CommandAnswer(
+            MergeRefused(Refusal.CHANGED, changed), _date_heads(listed.unproven, state)
+        )
     by = Actor(speaker.provenance.by, speaker.provenance.login)
     request = MergeRequest(by, speaker.at, listed.pulls, command.despite_checks)
     accepted = MergeAccepted(listed.pulls, listed.left_out, listed.caveats)
-    return Answer(accepted, (MergeRequested(item, request),))
+    return CommandAnswer(accepted, (MergeRequested(item, request),))
 
 
-def _cancel(item: IssueId, situation: Situation) -> Answer:
+def _cancel(item: IssueId, situation: Situation) -> CommandAnswer:
     """Cancel what waits. The reply is also the report of the thread's request, unless a merge may still arrive."""
     state = situation.known
     seen = situation.observed.details.get(MergeCancellable)
     cancellations = list_cancellations(item, seen.pulls if seen else (), state)
     request = MERGE_REQUESTS.of(state).get(item)
     if request is None or not request.waiting_pulls or seen is None or seen.is_under_way:
-        return Answer(MergeCancelled(had_request=bool(cancellations)), cancellations)
+        return CommandAnswer(MergeCancelled(had_request=bool(cancellations)), cancellations)
     ended = tuple(pinned for pinned in request.pulls if pinned.stage is not MergeStage.WAITING)
     reply = MergeCancelled(had_request=True, ended=ended)
-    return Answer(reply, (*cancellations, MergeReported(item)))
+    return CommandAnswer(reply, (*cancellations, MergeReported(item)))
 
 
 def _date_heads(heads: Iterable[UnprovenHead], state: State) -> tuple[HeadObserved, ...]:
@@ -261,11 +278,11 @@ def _is_cancellation(command: object) -> bool:
     return isinstance(command, Merge) and command.cancel
 
 
-def _find_subject(command: Merge) -> Subject:
+def _find_subject(command: Merge) -> CommandSubject:
     if command.cancel:
-        return Subject((None,), matter="merge", undoes=True)
-    return Subject((None,), matter="merge", lasts=LASTS, revoked_by=_is_cancellation)
+        return CommandSubject((None,), matter="merge", undoes=True)
+    return CommandSubject((None,), matter="merge", lasts=LASTS, revoked_by=_is_cancellation)
 
 
 MEANING = CommandHandler(Merge, _answer, subject=_find_subject, in_order=True)
-NEEDS = Needs(lambda inbound, state: (), ask=_look_up)
+NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_look_up)

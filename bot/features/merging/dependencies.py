@@ -4,7 +4,7 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.findings import Findings, findings
+from bot.orchestrator.say.findings import DependencyFindings, collect_dependency_findings
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.claims import list_issues_closed_by as closed_by
 from bot.state.feature_tables.joint_runs import list_pull_members
@@ -26,24 +26,24 @@ def list_finished(merged: Collection[IssueId], audience: Audience) -> set[IssueI
     finished = set(merged)
     for issue in {issue for pull in merged for issue in list_issues(pull, state)}:
         if all(
-            closer in merged or not audience.open(closer)
+            closer in merged or not audience.is_open(closer)
             for closer in find_closing_items(issue, state)
         ):
             finished.add(issue)
     return finished
 
 
-def ask_gate(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> Findings:
+def ask_gate(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> DependencyFindings:
     """Return the findings of the gate of ``pull``, as if ``merged`` were merged."""
     home = replace(audience, where=audience.state.repositories[pull.repo].snapshot)
-    return findings(pull, home, list_finished(merged, audience))
+    return collect_dependency_findings(pull, home, list_finished(merged, audience))
 
 
 def list_visible_needs(
     pull: IssueId, merged: Collection[IssueId], audience: Audience
 ) -> list[IssueId]:
     """List the dependencies that ``audience`` sees open after ``merged``, also those hidden from the gate."""
-    found = findings(pull, audience, list_finished(merged, audience))
+    found = collect_dependency_findings(pull, audience, list_finished(merged, audience))
     return [dependency.item for dependency in found.open]
 
 

@@ -8,15 +8,15 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 
 MERGING = Feature(
-    rows=(commands.ROW,),
-    meanings=(commands.MEANING,),
+    commands=(commands.ROW,),
+    command_handlers=(commands.MEANING,),
     folds=FOLDS,
     tables=(MERGE_REQUESTS,),
-    wordings=WORDINGS,
-    sentences=SENTENCES,
-    writes=(write.WRITE,),
-    receipts=(write.RECEIPT,),
+    message_renderers=WORDINGS,
+    log_descriptions=SENTENCES,
+    write_kinds=(write.WRITE,),
+    receipt_handlers=(write.RECEIPT,),
     rules=(rules.decide_merging,),
-    needs=(commands.NEEDS, rules.NEEDS),
-    works=(MergeWatcher,),
+    decision_inputs=(commands.NEEDS, rules.NEEDS),
+    workers=(MergeWatcher,),
 )

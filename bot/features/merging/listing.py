@@ -10,7 +10,7 @@ from bot.frozen import dataclass
 from bot.github.objects import actor
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.plan_order import is_pull, list_below, order_of
+from bot.orchestrator.say.plan_order import compute_merge_order, is_pull, list_contributing_items
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.merges import PinnedPull
 from bot.state.model import State
@@ -60,7 +60,7 @@ async def fetch_listing(
     state = audience.state
     own = find_pulls(item, audience)
     old_enough = find_pulls(item, audience, written_at)
-    order = order_of(own, audience)
+    order = compute_merge_order(own, audience)
     pulls: dict[IssueId, MergeablePull] = {}
     left_out = []
     just_merged = []
@@ -81,7 +81,7 @@ async def fetch_listing(
             pulls[pull] = shown
     parts = _find_parts(item, audience, FOREVER)
     missing = list_missing_issues(parts - {item}, [*pulls, *just_merged], audience)
-    has_merges = any(audience.state_of(part) is ItemState.MERGED for part in parts)
+    has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
     is_merged = bool(has_merges or just_merged) and not (pulls or left_out or missing)
     caveats = (*list_unfinished_pulls(pulls, state), *missing)
     return Listing(pulls, tuple(left_out), caveats, is_merged)
@@ -106,7 +106,7 @@ def _list_awaited(pull: IssueId, ahead: list[IssueId], audience: Audience) -> tu
     """List what ``pull`` needs after ``ahead``. The open pull requests of an issue stand for it."""
     awaited = set[IssueId]()
     for need in list_visible_needs(pull, ahead, audience):
-        closers = set(filter(audience.open, audience.work.get_neighbours(need).closed_by)) - {
+        closers = set(filter(audience.is_open, audience.work.get_neighbours(need).closed_by)) - {
             pull,
             *ahead,
         }
@@ -117,7 +117,7 @@ def _list_awaited(pull: IssueId, ahead: list[IssueId], audience: Audience) -> tu
 def find_pulls(item: IssueId, audience: Audience, before: Instant = FOREVER) -> set[IssueId]:
     """Find the open pull requests that belong to ``item`` through links from ``before`` that time."""
     parts = _find_parts(item, audience, before)
-    return {pull for pull in parts if is_pull(pull, audience) and audience.open(pull)}
+    return {pull for pull in parts if is_pull(pull, audience) and audience.is_open(pull)}
 
 
 def _find_parts(item: IssueId, audience: Audience, before: Instant) -> set[IssueId]:
@@ -125,9 +125,9 @@ def _find_parts(item: IssueId, audience: Audience, before: Instant) -> set[Issue
     state = audience.state
 
     def list_older_parts(whole: IssueId) -> list[IssueId]:
-        links = audience.shown(whole)
+        links = audience.list_visible_links(whole)
         newer = [link for link in links if state.links[link].began_at >= before]
         ends = {end for link in newer for end in (link.source, link.target)}
-        return [part for part in list_below(whole, audience.work) if part not in ends]
+        return [part for part in list_contributing_items(whole, audience.work) if part not in ends]
 
     return {item} if is_pull(item, audience) else {item, *find_reachable(item, list_older_parts)}

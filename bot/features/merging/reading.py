@@ -13,7 +13,7 @@ from bot.github.changes import ChangeList, IssueEvent
 from bot.github.objects import Account, Pull, Shape, instant
 from bot.github.port import Call
 from bot.github.pulls import Send
-from bot.orchestrator.inputs.command_answer import KEY_HOLDER
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.record.snapshots import Actor
 from bot.state.model import State
 from bot.vocabulary import (
@@ -97,7 +97,7 @@ class RemoteRepository:
 
     async def may_write(self, person: Actor) -> bool:
         """Tell whether ``person`` may write here. For the operator, the rights of ecos's token decide."""
-        if person == KEY_HOLDER:
+        if person == DASHBOARD_OPERATOR:
             return True
         if person.bot or not person.login:
             return False
@@ -108,7 +108,7 @@ class RemoteRepository:
 
         Only such a token can read the rule. The members of its teams are not looked up.
         """
-        if person == KEY_HOLDER:
+        if person == DASHBOARD_OPERATOR:
             return True
         path = f"{reader.repository_path(self.name)}/branches/{reader.segment(branch)}"
         call = Call(self.installation, "GET", f"{path}/protection/restrictions")

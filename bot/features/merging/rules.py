@@ -13,9 +13,9 @@ from bot.features.merging.facts import (
 )
 from bot.features.merging.texts import MergeFinished
 from bot.features.merging.write import MergePull
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
-from bot.orchestrator.inputs.reply_limit import replying
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Inbound
@@ -50,13 +50,13 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
         case MergeReportDue(item):
             return _decide_report(item, situation)
         case _:
-            return NOTHING
+            return EMPTY_DECISION
 
 
 def _decide_step(due: MergeStepDue, state: State) -> Decision:
     pinned = find_pinned(due.item, due.at, due.pull, state)
     if pinned is None or pinned.stage is not MergeStage.WAITING:
-        return NOTHING
+        return EMPTY_DECISION
     if due.stage is MergeStage.WAITING:
         return Decision((), (MergePull(due.pull, due.item, due.at, due.is_draft, due.judged_at),))
     return Decision((MergeEnded(due.item, due.pull, due.stage),))
@@ -65,11 +65,11 @@ def _decide_step(due: MergeStepDue, state: State) -> Decision:
 def _decide_report(item: IssueId, situation: Situation) -> Decision:
     request = MERGE_REQUESTS.of(situation.known).get(item)
     if request is None or request.waiting_pulls or request.is_reported:
-        return NOTHING
+        return EMPTY_DECISION
     reported = Decision((MergeReported(item),))
     if item not in situation.known.items:
         return reported
-    return reported + replying(item, MergeFinished(item, request.pulls), situation)
+    return reported + decide_reply(item, MergeFinished(item, request.pulls), situation)
 
 
 def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
@@ -77,4 +77,4 @@ def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield make_item_key(inbound.item)
 
 
-NEEDS = Needs(_list_keys)
+NEEDS = DecisionNeeds(_list_keys)

@@ -8,8 +8,8 @@ from bot.features.merging import facts
 from bot.features.merging.caveats import Caveat
 from bot.features.merging.listing import LeftOut
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText
-from bot.orchestrator.say.wording import listed
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
+from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
@@ -71,23 +71,25 @@ def describe_stage(stage: MergeStage, language: Language) -> Markdown:
 
 def _join_rows(head: str, rows: Iterable[str], audience: Audience) -> str:
     """Return ``head`` above a list; nothing without rows."""
-    lines = listed([f"- {row}" for row in rows], audience)
+    lines = truncate_list([f"- {row}" for row in rows], audience)
     body = "\n".join(lines)
     return f"{head}\n\n{body}\n\n" if body else ""
 
 
 def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> str:
     """Say why a pull request is left out. ``command`` shows its dependencies to this reader."""
-    names = Markdown(", ").join(map(audience.name, filter(audience.readable, row.waits_for)))
+    names = Markdown(", ").join(
+        map(audience.render_item_link, filter(audience.can_see_item, row.waits_for))
+    )
     return str(TEXTS[language].omission(why=row.why.value, names=names, command=command))
 
 
 def _write_caveats(caveats: Iterable[Caveat], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
-        f"{audience.name(caveat.item)} {say.concern(why=caveat.why.value)}"
+        f"{audience.render_item_link(caveat.item)} {say.concern(why=caveat.why.value)}"
         for caveat in caveats
-        if audience.readable(caveat.item)
+        if audience.can_see_item(caveat.item)
     )
     return _join_rows(say.unfinished(), rows, audience)
 
@@ -95,15 +97,17 @@ def _write_caveats(caveats: Iterable[Caveat], audience: Audience) -> str:
 def _write_left_out(left_out: Iterable[LeftOut], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
-        f"{audience.name(row.pull)} {explain_omission(row, audience, audience.language, PLAN_COMMAND)}"
+        f"{audience.render_item_link(row.pull)} {explain_omission(row, audience, audience.language, PLAN_COMMAND)}"
         for row in left_out
-        if audience.readable(row.pull)
+        if audience.can_see_item(row.pull)
     )
     return _join_rows(say.left_out(), rows, audience)
 
 
 def _write_refusal(message: MergeRefused, audience: Audience) -> str:
-    names = Markdown(", ").join(map(audience.name, filter(audience.readable, message.changed)))
+    names = Markdown(", ").join(
+        map(audience.render_item_link, filter(audience.can_see_item, message.changed))
+    )
     refusal = TEXTS[audience.language].refused(why=message.why.value, names=names)
     left_out = _write_left_out(message.left_out, audience)
     return f"{refusal}\n\n{left_out}{_write_caveats(message.caveats, audience)}".strip()
@@ -112,9 +116,11 @@ def _write_refusal(message: MergeRefused, audience: Audience) -> str:
 def _write_acceptance(message: MergeAccepted, audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
-        say.pinned(name=audience.name(pinned.pull), commit=pinned.head[:7], base=pinned.base)
+        say.pinned(
+            name=audience.render_item_link(pinned.pull), commit=pinned.head[:7], base=pinned.base
+        )
         for pinned in message.pulls
-        if audience.readable(pinned.pull)
+        if audience.can_see_item(pinned.pull)
     )
     accepted = _join_rows(say.accepted(), rows, audience)
     left_out = _write_left_out(message.left_out, audience)
@@ -123,7 +129,7 @@ def _write_acceptance(message: MergeAccepted, audience: Audience) -> str:
 
 def _write_cancellation(message: MergeCancelled, audience: Audience) -> str:
     cancelled = TEXTS[audience.language].cancelled(known=message.had_request)
-    if not any(audience.readable(pinned.pull) for pinned in message.ended):
+    if not any(audience.can_see_item(pinned.pull) for pinned in message.ended):
         return cancelled
     return f"{cancelled}\n\n{_write_outcomes(message.ended, audience)}"
 
@@ -134,10 +140,14 @@ def _write_report(message: MergeFinished, audience: Audience) -> str:
 
 def _write_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
-    pulls = [pinned for pinned in ended if audience.readable(pinned.pull)]
-    merged = [audience.name(pinned.pull) for pinned in pulls if pinned.stage is MergeStage.MERGED]
+    pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
+    merged = [
+        audience.render_item_link(pinned.pull)
+        for pinned in pulls
+        if pinned.stage is MergeStage.MERGED
+    ]
     stopped = [
-        f"{audience.name(pinned.pull)} {describe_stage(pinned.stage, audience.language)}"
+        f"{audience.render_item_link(pinned.pull)} {describe_stage(pinned.stage, audience.language)}"
         for pinned in pulls
         if pinned.stage is not MergeStage.MERGED
     ]
@@ -155,14 +165,16 @@ WORDINGS = (
 )
 
 
-def _describe_call(call: facts.MergeCalled, log: LogText) -> str:
+def _describe_call(call: facts.MergeCalled, log: LogFormatter) -> str:
     if call.request is None:
-        return f"somebody cancelled the merge of {log.item(call.item)}"
-    return f"{call.request.by.login} asked to merge {log.item(call.item)}"
+        return f"somebody cancelled the merge of {log.format_item(call.item)}"
+    return f"{call.request.by.login} asked to merge {log.format_item(call.item)}"
 
 
-def _describe_request(fact: facts.MergeRequested, log: LogText) -> str:
-    pulls = (f"{log.item(pinned.pull)} at {pinned.head[:7]}" for pinned in fact.request.pulls)
+def _describe_request(fact: facts.MergeRequested, log: LogFormatter) -> str:
+    pulls = (
+        f"{log.format_item(pinned.pull)} at {pinned.head[:7]}" for pinned in fact.request.pulls
+    )
     return f"ecos is to merge for {fact.request.by.login}: {', '.join(pulls)}"
 
 
@@ -170,16 +182,19 @@ SENTENCES = (
     LogDescription(facts.MergeCalled, _describe_call),
     LogDescription(facts.MergeRequested, _describe_request),
     LogDescription(
-        facts.MergeStepDue, lambda due, log: f"the merge of {log.item(due.pull)} has a next step"
+        facts.MergeStepDue,
+        lambda due, log: f"the merge of {log.format_item(due.pull)} has a next step",
     ),
     LogDescription(
         facts.MergeEnded,
-        lambda fact, log: f"the merge of {log.item(fact.pull)} has ended: {fact.stage}",
+        lambda fact, log: f"the merge of {log.format_item(fact.pull)} has ended: {fact.stage}",
     ),
     LogDescription(
-        facts.MergeReportDue, lambda due, log: f"nothing of {log.item(due.item)} waits to merge"
+        facts.MergeReportDue,
+        lambda due, log: f"nothing of {log.format_item(due.item)} waits to merge",
     ),
     LogDescription(
-        facts.MergeReported, lambda fact, log: f"the merge of {log.item(fact.item)} is reported"
+        facts.MergeReported,
+        lambda fact, log: f"the merge of {log.format_item(fact.item)} is reported",
     ),
 )

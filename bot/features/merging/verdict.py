@@ -11,7 +11,7 @@ from bot.frozen import dataclass
 from bot.github.objects import instant
 from bot.github.pulls import Send
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.findings import findings
+from bot.orchestrator.say.findings import collect_dependency_findings
 from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.merges import MergeRequest, MergeStage, PinnedPull
 from bot.vocabulary import Duration, Instant, IssueId
@@ -117,7 +117,10 @@ def _needs_any(candidate: Candidate, pulls: list[IssueId]) -> bool:
     pull = candidate.pinned.pull
     audience = candidate.audience
     unfinished = list_finished([other for other in pulls if other != pull], audience)
-    return any(dependency.item in unfinished for dependency in findings(pull, audience).open)
+    return any(
+        dependency.item in unfinished
+        for dependency in collect_dependency_findings(pull, audience).open
+    )
 
 
 def _has_unread_description(candidate: Candidate, shown: MergeablePull) -> bool:
@@ -134,12 +137,12 @@ async def _waits_for_others(candidate: Candidate, send: Send) -> bool:
     audience = candidate.audience
     merged = candidate.list_merged()
     gate = ask_gate(candidate.pinned.pull, merged, audience)
-    if not gate.free or _needs_any(candidate, candidate.list_waiting_ahead()):
+    if not gate.can_merge or _needs_any(candidate, candidate.list_waiting_ahead()):
         return True
     finished = list_finished(merged, audience)
     for item in (dependency.item for dependency in gate.done):
         remote = find_remote(item.repo, audience.state, send)
-        if remote is None or item in finished or audience.open(item):
+        if remote is None or item in finished or audience.is_open(item):
             continue
         if await remote.is_open(item.number):
             return True

@@ -22,7 +22,7 @@ class MergeWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(MERGE_REQUESTS.of)
+        changed = context.watch_state(MERGE_REQUESTS.of)
         pause = SHORTEST_PAUSE
         while True:
             requests = MERGE_REQUESTS.of(context.state)
@@ -31,7 +31,7 @@ class MergeWatcher(FeatureWorker):
                 try:
                     await _advance(item, context)
                 except Outage as outage:
-                    context.contact.warn(f"merging: {outage}", "; ecos asks again")
+                    context.contact.warn_of_failure(f"merging: {outage}", "; ecos asks again")
             await changed.wait(Instant(context.now + pause) if unfinished else None)
             has_changed = MERGE_REQUESTS.of(context.state) is not requests
             pause = SHORTEST_PAUSE if has_changed else min(pause * 3 // 2, LONGEST_PAUSE)
@@ -41,7 +41,7 @@ async def _advance(item: IssueId, context: Context) -> None:
     """Log the next step of the request for ``item``, if there is one. Raises Outage."""
     state = context.state
     request = MERGE_REQUESTS.of(state).get(item)
-    if request is None or context.upgrading or is_under_way(item, state):
+    if request is None or context.is_upgrading or is_under_way(item, state):
         return
     step = (
         await _find_step(item, request, context) if request.waiting_pulls else MergeReportDue(item)
@@ -49,7 +49,7 @@ async def _advance(item: IssueId, context: Context) -> None:
     if step is not None:
         cause = f"merge:{item.repo}/{item.number}@{context.state.applied}"
         await context.propose(Received(step), cause)
-        await context.decided(cause)
+        await context.wait_for_decision(cause)
 
 
 async def _find_step(item: IssueId, request: MergeRequest, context: Context) -> MergeStepDue | None:
@@ -84,4 +84,4 @@ def _has_read_news(item: IssueId, request: MergeRequest, context: Context) -> bo
     """Tell whether ecos has read what was written while it was away, such as a cancellation or a dependency."""
     repos = {item.repo, *(pinned.pull.repo for pinned in request.waiting_pulls)}
     known = [repo for repo in repos if repo in context.state.repositories]
-    return all(context.has_read(Instant(0), repo) for repo in known)
+    return all(context.has_polled_until(Instant(0), repo) for repo in known)

@@ -24,9 +24,9 @@ from bot.github.writes.classify import (
     failure,
 )
 from bot.github.writes.task import Performed, Result, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogText
+from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action
 from bot.record.detail import Detail, Details
 from bot.record.kind import kind
@@ -200,17 +200,17 @@ def _note_refusal(branch: State, action: MergePull, reason: str, index: Index) -
         store_pinned(branch, action.asked, replace(pinned, stage=MergeStage.REFUSED), index)
 
 
-def _describe(action: MergePull, log: LogText) -> str:
-    pull = log.item(action.item)
+def _describe(action: MergePull, log: LogFormatter) -> str:
+    pull = log.format_item(action.item)
     return f"mark {pull} as ready for review" if action.is_draft else f"merge {pull}"
 
 
 RECEIPT = ReceiptHandler(MergePull, _note_outcome, _note_refusal)
 WRITE = WriteKind(
     action=MergePull,
-    target=place("merge"),
+    target=make_item_target("merge"),
     urgency=Urgency.ONCE,
-    late_duplicate=Harm.NONE,
+    late_duplicate=LateWriteHarm.NONE,
     perform=_perform,
     worded=_add_candidate,
     describe=_describe,

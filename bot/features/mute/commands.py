@@ -6,11 +6,21 @@ from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker, Subject
+from bot.orchestrator.inputs.command_answer import (
+    CommandAnswer,
+    CommandHandler,
+    CommandSubject,
+    Speaker,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
-from bot.orchestrator.say.wording import end_of
+from bot.orchestrator.say.log_text import (
+    LogDescription,
+    LogFormatter,
+    format_provenance,
+    format_timestamp,
+)
+from bot.orchestrator.say.wording import format_end_time
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.feature_tables.silence import get_silence_end
@@ -36,7 +46,7 @@ WORDINGS = (
     MessageRenderer(
         MuteConfirmed,
         lambda message, audience: TEXTS[audience.language].mute_confirmed(
-            until=end_of(message.until)
+            until=format_end_time(message.until)
         ),
     ),
     MessageRenderer(
@@ -46,13 +56,13 @@ WORDINGS = (
 )
 
 
-def _muted(fact: ThreadMuted, log: LogText) -> str:
-    end = "" if fact.until == FOREVER else f" until {when(fact.until)}"
-    return f"{who(fact.provenance)} muted {log.item(fact.item)}{end}"
+def _muted(fact: ThreadMuted, log: LogFormatter) -> str:
+    end = "" if fact.until == FOREVER else f" until {format_timestamp(fact.until)}"
+    return f"{format_provenance(fact.provenance)} muted {log.format_item(fact.item)}{end}"
 
 
-def _unmuted(fact: ThreadUnmuted, log: LogText) -> str:
-    return f"{who(fact.provenance)} unmuted {log.item(fact.item)}"
+def _unmuted(fact: ThreadUnmuted, log: LogFormatter) -> str:
+    return f"{format_provenance(fact.provenance)} unmuted {log.format_item(fact.item)}"
 
 
 SENTENCES = (LogDescription(ThreadMuted, _muted), LogDescription(ThreadUnmuted, _unmuted))
@@ -96,27 +106,31 @@ ROWS = (
 )
 
 
-def _mute(command: Mute, speaker: Speaker, situation: Situation) -> Answer:
+def _mute(command: Mute, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:
-        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="mute"))
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="mute"))
     # Count from GitHub's time of the command, since the local clock may be wrong now and corrected later.
     until = FOREVER if command.duration is None else Instant(speaker.at + command.duration)
     muted = ThreadMuted(speaker.origin.item, speaker.provenance, until)
-    return Answer(MuteConfirmed(until), (muted,), in_silence=True)
+    return CommandAnswer(MuteConfirmed(until), (muted,), in_silence=True)
 
 
-def _unmute(command: Unmute, speaker: Speaker, situation: Situation) -> Answer:
+def _unmute(command: Unmute, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:
-        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="unmute"))
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="unmute"))
     item = speaker.origin.item
     news = get_silence_end(item, situation.known) > situation.now
     facts = (ThreadUnmuted(item, speaker.provenance),) if news else ()
-    return Answer(UnmuteConfirmed(news), facts, in_silence=True)
+    return CommandAnswer(UnmuteConfirmed(news), facts, in_silence=True)
 
 
 MEANINGS = (
     CommandHandler(
-        Mute, _mute, subject=lambda command: Subject((None,), matter="mute", lasts=command.duration)
+        Mute,
+        _mute,
+        subject=lambda command: CommandSubject((None,), matter="mute", lasts=command.duration),
     ),
-    CommandHandler(Unmute, _unmute, subject=lambda _: Subject((None,), matter="mute", undoes=True)),
+    CommandHandler(
+        Unmute, _unmute, subject=lambda _: CommandSubject((None,), matter="mute", undoes=True)
+    ),
 )

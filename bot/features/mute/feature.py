@@ -5,11 +5,11 @@ from bot.features.mute.facts import FOLDS, MUTED
 from bot.orchestrator.feature import Feature
 
 MUTE = Feature(
-    rows=ROWS,
-    meanings=MEANINGS,
+    commands=ROWS,
+    command_handlers=MEANINGS,
     folds=FOLDS,
     tables=(MUTED,),
-    silences=(MUTED,),
-    wordings=WORDINGS,
-    sentences=SENTENCES,
+    mute_tables=(MUTED,),
+    message_renderers=WORDINGS,
+    log_descriptions=SENTENCES,
 )

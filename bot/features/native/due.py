@@ -9,9 +9,9 @@ from itertools import islice
 from bot.features.native import wanted
 from bot.features.native.facts import Mirror
 from bot.orchestrator.inputs import adoption
-from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.inputs.visibility import Readers, ends
+from bot.orchestrator.inputs.visibility import ReaderVisibility, get_link_repos
 from bot.record.action import Action
 from bot.record.inbound import (
     Inbound,
@@ -30,12 +30,12 @@ from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState
 
 
-def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
+def due(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """Every link for which something must be done on GitHub."""
     return map(Mirror, _due(inbound, changes.readers))
 
 
-def _due(inbound: Inbound, readers: Readers) -> Iterator[Link]:
+def _due(inbound: Inbound, readers: ReaderVisibility) -> Iterator[Link]:
     before = readers.before
     after = readers.after
     # Updates were held back in muted threads, and are due when the mute ends.
@@ -43,7 +43,7 @@ def _due(inbound: Inbound, readers: Readers) -> Iterator[Link]:
     moved = (
         before.repositories is not after.repositories
         or before.installations is not after.installations
-        or adoption.changed(before, after)
+        or adoption.has_adoption_changed(before, after)
     )
     changed = frozenset(table.find_changed_keys(before.links, after.links))
     turned = _turned(before, after)
@@ -64,7 +64,7 @@ def _due(inbound: Inbound, readers: Readers) -> Iterator[Link]:
                 yield link
 
 
-def _placed(inbound: Inbound, readers: Readers) -> Iterator[Link]:
+def _placed(inbound: Inbound, readers: ReaderVisibility) -> Iterator[Link]:
     """The links that waited for a slot on GitHub where one became free: one link for each free slot."""
     match inbound:
         case RelationChanged(link=link, present=False):
@@ -79,7 +79,10 @@ def _placed(inbound: Inbound, readers: Readers) -> Iterator[Link]:
                 other
                 for other in places.find_links_waiting_for_slot(one, end, readers.after)
                 if wanted.wanted(other, readers.after)
-                and all(readers.know(ends(one), where) for where in ends(other))
+                and all(
+                    readers.can_see_all(get_link_repos(one), where)
+                    for where in get_link_repos(other)
+                )
             )
             yield from islice(ready, places.count_free_slots(one, end, readers.after))
 
@@ -147,12 +150,14 @@ def _lets(inbound: Inbound, moved: bool) -> bool:
             return False
 
 
-def _let_in(link: Link, inbound: Inbound, readers: Readers) -> bool:
+def _let_in(link: Link, inbound: Inbound, readers: ReaderVisibility) -> bool:
     """Whether :func:`_lets` applies to ``link``. A change hidden from the readers of either end must not affect it."""
     match inbound:
         case RelationChanged(link=gone):
-            return all(readers.know(ends(gone), end) for end in ends(link))
+            return all(
+                readers.can_see_all(get_link_repos(gone), end) for end in get_link_repos(link)
+            )
         case SweepDue() | WorkFailed():
             return True
         case _:
-            return all(readers.hear(end) for end in ends(link))
+            return all(readers.can_see_event(end) for end in get_link_repos(link))

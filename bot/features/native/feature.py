@@ -11,12 +11,12 @@ from bot.orchestrator.feature import Feature
 
 NATIVE = Feature(
     folds=(*FOLDS, upgrade.FOLD),
-    wordings=WORDINGS,
-    sentences=(*SENTENCES, upgrade.DESCRIPTION),
-    reversals=(REVERSAL,),
-    previews=(preview,),
-    writes=WRITES,
-    receipts=RECEIPTS,
+    message_renderers=WORDINGS,
+    log_descriptions=(*SENTENCES, upgrade.DESCRIPTION),
+    undo_handlers=(REVERSAL,),
+    adoption_previews=(preview,),
+    write_kinds=WRITES,
+    receipt_handlers=RECEIPTS,
     rules=(heard, upgrade.postpone_mirrors),
-    last_rules=(due,),
+    final_rules=(due,),
 )

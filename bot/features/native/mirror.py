@@ -10,7 +10,7 @@ from bot.features.native.relation import Seen, link_of
 from bot.github.writes.classify import Denied, Later, Success, ask, failure
 from bot.github.writes.repetition import slow_retry, too_soon
 from bot.github.writes.task import Performed, Postponed, Result, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.record.detail import Details
 from bot.record.link import MirrorEnd
 from bot.vocabulary import Instant, Relation
@@ -97,7 +97,7 @@ def _target(action: Mirror) -> str:
     """Each link has its own target. If one relation prevents another, its removal leads to a new try of the other."""
     relation = action.link.relation.value
     end = action.link.target
-    return place(f"{relation}/{end.repo}/{end.number}")(action)
+    return make_item_target(f"{relation}/{end.repo}/{end.number}")(action)
 
 
 WRITES = (
@@ -105,9 +105,11 @@ WRITES = (
         action=Mirror,
         target=_target,
         urgency=Urgency.KEPT,
-        late_duplicate=Harm.NONE,
+        late_duplicate=LateWriteHarm.NONE,
         perform=mirror,
-        describe=lambda action, log: f"mirror on GitHub, or remove there: {log.link(action.link)}",
+        describe=lambda action, log: (
+            f"mirror on GitHub, or remove there: {log.format_link(action.link)}"
+        ),
         worded=wanted.worded,
         shown=lambda action, audience: (
             f"(GitHub's own {'there' if wanted.wanted(action.link, audience.state) else 'not there'})"

@@ -7,9 +7,9 @@ removal counts whoever made it, so that ecos never adds a relation again that so
 from collections.abc import Iterator
 
 from bot.features.native.facts import NativeObserved, NativeRemoved
-from bot.orchestrator.decide.relation_recheck import contradicts, reported_at
+from bot.orchestrator.decide.relation_recheck import contradicts_earlier_webhook, get_change_time
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, ItemObserved, RepositoryObserved
 from bot.record.inbound import Inbound, RelationChanged
@@ -22,24 +22,29 @@ from bot.vocabulary import Permission
 def heard(inbound: Inbound, situation: Situation) -> Decision:
     """State who made or removed a relation, if that is new and both ends belong to the ecosystem."""
     if not isinstance(inbound, RelationChanged) or not _is_news(inbound, situation):
-        return NOTHING
+        return EMPTY_DECISION
     return Decision(tuple(_facts(inbound, situation)))
 
 
 def _is_news(changed: RelationChanged, situation: Situation) -> bool:
     sender = changed.source.sender
-    if sender.id == situation.me or (changed.present and sender.bot):
+    if sender.id == situation.own_user or (changed.present and sender.bot):
         return False
-    if changed.other.name.owner.casefold() not in name_lookup.owners(situation.known):
+    if changed.other.name.owner.casefold() not in name_lookup.list_ecosystem_owners(
+        situation.known
+    ):
         return False
     record = situation.known.links.get(changed.link)
     known = record.native if record is not None else NO_NATIVE_RELATION
-    if known.heard_at != reported_at(changed):
-        return known.heard_at < reported_at(changed)
+    if known.heard_at != get_change_time(changed):
+        return known.heard_at < get_change_time(changed)
     # The times are equal. Either the webhook of the other end has reported this change already, or the opposite
     # change happened within the same second. In that case ecos has asked GitHub which of the two holds.
     seen = situation.observed.details.get(RelationSeen)
-    return contradicts(changed, situation.known) and seen in (None, RelationSeen(changed.present))
+    return contradicts_earlier_webhook(changed, situation.known) and seen in (
+        None,
+        RelationSeen(changed.present),
+    )
 
 
 def _facts(changed: RelationChanged, situation: Situation) -> Iterator[Fact]:
@@ -53,4 +58,4 @@ def _facts(changed: RelationChanged, situation: Situation) -> Iterator[Fact]:
     # GitHub lets nobody do this without triage rights
     provenance = Provenance(sender.id, sender.login, Permission.TRIAGE)
     fact = NativeObserved if changed.present else NativeRemoved
-    yield fact(changed.link, provenance, reported_at(changed))
+    yield fact(changed.link, provenance, get_change_time(changed))

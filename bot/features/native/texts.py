@@ -4,9 +4,9 @@ from bot.features.native.facts import MirrorDeclined, MirrorEnded, NativeObserve
 from bot.features.native.wanted import would
 from bot.github.writes.classify import REASON_LENGTH
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText, who
-from bot.orchestrator.say.proposal import Reach
-from bot.orchestrator.say.wording import native_name, sentence
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
+from bot.orchestrator.say.proposal import AdoptionScope
+from bot.orchestrator.say.wording import render_link_sentence, render_native_relation
 from bot.record.kind import kind
 from bot.record.link import Link, MirrorEnd
 from bot.record.message import Message
@@ -35,7 +35,7 @@ _ENDS = {
 }
 
 
-def preview(reach: Reach) -> Markdown | None:
+def preview(reach: AdoptionScope) -> Markdown | None:
     """The number of sub-issues and dependencies that would be made."""
     state = reach.audience.state
     mirrors = [link for link in reach.links if would(link, state)]
@@ -48,11 +48,11 @@ def preview(reach: Reach) -> Markdown | None:
 def _removed(message: MirrorRemoved, audience: Audience) -> str:
     link = message.link
     return TEXTS[audience.language].removed(
-        native=native_name(link, audience), ends=sentence(link, audience)
+        native=render_native_relation(link, audience), ends=render_link_sentence(link, audience)
     )
 
 
-def _ended(ended: MirrorEnded, log: LogText) -> str:
+def _ended(ended: MirrorEnded, log: LogFormatter) -> str:
     quote = f": {quoted(ended.refusal, REASON_LENGTH)}" if ended.refusal else ""
     return f"{_ENDS[ended.end]}{quote}"
 
@@ -62,16 +62,20 @@ WORDINGS = (MessageRenderer(MirrorRemoved, _removed),)
 SENTENCES = (
     LogDescription(
         NativeObserved,
-        lambda fact, log: f"{who(fact.provenance)} made it so on GitHub: {log.link(fact.link)}",
+        lambda fact, log: (
+            f"{format_provenance(fact.provenance)} made it so on GitHub: {log.format_link(fact.link)}"
+        ),
     ),
     LogDescription(
         NativeRemoved,
-        lambda fact, log: f"{who(fact.provenance)} took it away on GitHub: {log.link(fact.link)}",
+        lambda fact, log: (
+            f"{format_provenance(fact.provenance)} took it away on GitHub: {log.format_link(fact.link)}"
+        ),
     ),
     LogDescription(
         MirrorDeclined,
         lambda fact, log: (
-            f"{who(fact.provenance)} had ecos remove it on GitHub: {log.link(fact.link)}"
+            f"{format_provenance(fact.provenance)} had ecos remove it on GitHub: {log.format_link(fact.link)}"
         ),
     ),
     LogDescription(MirrorEnded, _ended),

@@ -5,7 +5,7 @@ dependency would be copied now, although nobody wrote anything.
 """
 
 from bot.features.native.wanted import wanted
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.inbound import Inbound, TextDue
@@ -26,7 +26,7 @@ class MirrorPostponed(Fact):
 
 def postpone_mirrors(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, TextDue) or not inbound.for_entries:
-        return NOTHING
+        return EMPTY_DECISION
     state = situation.known
     near = {
         end
@@ -39,7 +39,7 @@ def postpone_mirrors(inbound: Inbound, situation: Situation) -> Decision:
         if link.relation is Relation.DEPENDS_ON
         if state.links[link].native == NO_NATIVE_RELATION and wanted(link, state)
     )
-    return Decision(facts) if facts else NOTHING
+    return Decision(facts) if facts else EMPTY_DECISION
 
 
 FOLD = Fold(
@@ -48,5 +48,5 @@ FOLD = Fold(
 )
 DESCRIPTION = LogDescription(
     MirrorPostponed,
-    lambda fact, log: f"the upgrade does not copy to GitHub that {log.link(fact.link)}",
+    lambda fact, log: f"the upgrade does not copy to GitHub that {log.format_link(fact.link)}",
 )

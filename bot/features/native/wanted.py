@@ -11,7 +11,7 @@ from dataclasses import replace
 from bot.features.native.facts import Mirror, MirrorEnded
 from bot.features.native.relation import link_of
 from bot.github.writes.task import Performed, Task
-from bot.orchestrator.inputs.adoption import adopted
+from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Details
 from bot.record.link import Link, MirrorEnd
@@ -50,7 +50,7 @@ def reverses(link: Link, before: State, after: State) -> bool:
 def wanted(link: Link, state: State) -> bool:
     """Whether GitHub should show ``link``."""
     ends = (link.source.repo, link.target.repo)
-    return all(adopted(repo, state) for repo in ends) and _fit(link, state)
+    return all(is_adopted(repo, state) for repo in ends) and _fit(link, state)
 
 
 def would(link: Link, state: State) -> bool:

@@ -4,9 +4,9 @@ import json
 from enum import StrEnum
 
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
 from bot.record.text import TextLookup
@@ -63,7 +63,7 @@ class PlanFilesObserved(Fact):
 
 def record_list(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, PlanFilesListed):
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((PlanFilesObserved(inbound.item.repo, inbound.files),))
 
 
@@ -71,12 +71,12 @@ def _store_list(branch: State, fact: PlanFilesObserved, index: Index, now: Insta
     FILE_LISTS.put(branch, fact.repo, fact.files, None)
 
 
-def _describe_inbound(inbound: PlanFilesListed, say: LogText) -> str:
-    return f"the files of {say.repository(inbound.item.repo)} were listed"
+def _describe_inbound(inbound: PlanFilesListed, say: LogFormatter) -> str:
+    return f"the files of {say.format_repository(inbound.item.repo)} were listed"
 
 
-def _describe_fact(fact: PlanFilesObserved, say: LogText) -> str:
-    return f"the plan files of {say.repository(fact.repo)} are known"
+def _describe_fact(fact: PlanFilesObserved, say: LogFormatter) -> str:
+    return f"the plan files of {say.format_repository(fact.repo)} are known"
 
 
 FOLD = Fold(PlanFilesObserved, _store_list)

@@ -7,7 +7,7 @@ from bot.orchestrator.feature import Feature
 PLAN_FINDER = Feature(
     folds=(FOLD,),
     tables=(FILE_LISTS,),
-    sentences=DESCRIPTIONS,
+    log_descriptions=DESCRIPTIONS,
     rules=(record_list,),
-    works=(PlanFinder,),
+    workers=(PlanFinder,),
 )

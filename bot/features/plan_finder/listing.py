@@ -45,7 +45,7 @@ async def update_list(
     if files != known:
         cause = f"plan-files:{repo}:{context.state.applied}"
         await context.propose(Received(PlanFilesListed(IssueId(repo, 0), files)), cause, texts)
-        await context.decided(cause)
+        await context.wait_for_decision(cause)
 
 
 async def _fetch_paths(home: Repository, send: Send) -> tuple[list[str], Gap | None]:

@@ -8,7 +8,7 @@ from bot.github.objects import instant
 from bot.github.port import Call, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.freshness import can_change
+from bot.orchestrator.runtime.freshness import can_repo_change
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import Inbound, InstallationChanged, Pushed, RepositorySnapshot, Source
@@ -35,15 +35,15 @@ class PlanFinder(FeatureWorker):
         context = self._context
         if not context.limits.finds_plan_files:
             return
-        context.watch(lambda state: state.repositories, self._due)
-        context.watch(lambda state: state.installations, self._due)
+        context.watch_state(lambda state: state.repositories, self._due)
+        context.watch_state(lambda state: state.installations, self._due)
         await self._await_survey()
         failures = 0
         while True:
             try:
                 await self._list_changed()
             except Outage as outage:
-                await context.rest(context.put_off(KEY, str(outage), failures))
+                await context.wait_for_retry(context.postpone_work(KEY, str(outage), failures))
                 failures += 1
                 continue
             failures = 0
@@ -51,7 +51,7 @@ class PlanFinder(FeatureWorker):
             again = Instant(context.now + HOUR) if context.limits.has_webhooks else None
             await self._due.wait(again)
 
-    def received(self, inbound: Inbound) -> None:
+    def on_inbound(self, inbound: Inbound) -> None:
         """A push may add a file. A change of an installation may grant the permission to read files."""
         match inbound:
             case Pushed(Source(repository=RepositorySnapshot(id=repo)), numbers=()):
@@ -67,8 +67,10 @@ class PlanFinder(FeatureWorker):
         """Wait for the first survey. Before it, a user's token shows no installation's repositories."""
         context = self._context
         looks = 0
-        while not context.surveyed:
-            await context.scheduler.sleep_until(Instant(context.now + context.limits.pause(looks)))
+        while not context.has_surveyed:
+            await context.scheduler.sleep_until(
+                Instant(context.now + context.limits.compute_backoff(looks))
+            )
             looks += 1
 
     async def _list_changed(self) -> None:
@@ -78,7 +80,7 @@ class PlanFinder(FeatureWorker):
         for repo in sorted(pushes, key=lambda repo: (self._failed.get(repo, 0), repo)):
             pushed_at = pushes[repo]
             is_known = self._asked.get(repo) == pushed_at or is_listed(repo, pushed_at, context)
-            if can_change(repo, context.state) and (repo in self._pushed or not is_known):
+            if can_repo_change(repo, context.state) and (repo in self._pushed or not is_known):
                 await self._list_files(repo, pushed_at)
 
     async def _list_files(self, repo: RepoId, pushed_at: Instant) -> None:
@@ -86,7 +88,9 @@ class PlanFinder(FeatureWorker):
         context = self._context
         self._pushed.discard(repo)
         try:
-            await update_list(repo, pushed_at, context, self._send, self._around.salt())
+            await update_list(
+                repo, pushed_at, context, self._send, self._gather_dependencies.salt()
+            )
         except Outage:
             self._pushed.add(repo)
             self._failed[repo] = context.now
@@ -97,7 +101,7 @@ class PlanFinder(FeatureWorker):
     async def _fetch_pushes(self) -> dict[RepoId, Instant]:
         """Return when each repository was last pushed to. Raises Outage."""
         state = self._context.state
-        served = (home for repo, home in state.repositories.items() if can_change(repo, state))
+        served = (home for repo, home in state.repositories.items() if can_repo_change(repo, state))
         pushes = {}
         for installation in sorted({home.installation for home in served if home.installation}):
             call = reader.installation_repositories_call(installation)

@@ -7,13 +7,13 @@ from bot.orchestrator.sync.follow_up import FollowUp, FollowUps
 from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, TRACKED_MASTERS
 
 PLANS = Feature(
-    rows=tracking.ROWS,
-    meanings=tracking.MEANINGS,
+    commands=tracking.ROWS,
+    command_handlers=tracking.MEANINGS,
     folds=(tracking.FOLD, freed.FOLD, matching.FOLD),
     tables=(PLAN_ENTRIES, MATCHED_PARTS, TRACKED_MASTERS, freed.WAITING),
-    wordings=(tracking.WORDING, freed.WORDING),
-    sentences=(tracking.SENTENCE, *freed.SENTENCES, *matching.DESCRIPTIONS),
+    message_renderers=(tracking.WORDING, freed.WORDING),
+    log_descriptions=(tracking.SENTENCE, *freed.SENTENCES, *matching.DESCRIPTIONS),
     rules=(freed.noted, matching.note_matches),
-    works=(EarlierEntries, matching.PartMatcher, FollowUps),
+    workers=(EarlierEntries, matching.PartMatcher, FollowUps),
     follow_ups=(FollowUp(freed.due),),
 )

@@ -4,7 +4,7 @@ The log records which items wait. So, whichever replica leads, only items that w
 """
 
 from bot.orchestrator.inputs import adoption, reply_limit
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription
@@ -94,11 +94,13 @@ def _awaited(item: IssueId, work: Work) -> tuple[IssueId, ...]:
 def noted(inbound: Inbound, situation: Situation) -> Decision:
     state = situation.known
     if not isinstance(inbound, WaitSeen) or (item := inbound.item) not in state.items:
-        return NOTHING
+        return EMPTY_DECISION
     if inbound.waits == WAITING.of(state).get(item, ()):
-        return NOTHING
-    may_write = adoption.adopted(item.repo, state) and get_silence_end(item, state) <= situation.now
-    tells = inbound.free and may_write and reply_limit.has_room(item, situation)
+        return EMPTY_DECISION
+    may_write = (
+        adoption.is_adopted(item.repo, state) and get_silence_end(item, state) <= situation.now
+    )
+    tells = inbound.free and may_write and reply_limit.has_room_for_reply(item, situation)
     replies = (Reply(item, (FreedNotice(item),)),) if tells else ()
     return Decision((WaitNoted(item, inbound.waits),), replies)
 
@@ -130,7 +132,7 @@ FOLD = Fold(WaitNoted, _fold)
 WORDING = MessageRenderer(FreedNotice, _render)
 SENTENCES = (
     LogDescription(
-        WaitSeen, lambda one, log: f"ecos found that {log.item(one.item)} {_change(one)}"
+        WaitSeen, lambda one, log: f"ecos found that {log.format_item(one.item)} {_change(one)}"
     ),
-    LogDescription(WaitNoted, lambda one, log: f"{log.item(one.item)} {_change(one)}"),
+    LogDescription(WaitNoted, lambda one, log: f"{log.format_item(one.item)} {_change(one)}"),
 )

@@ -4,13 +4,17 @@ That takes the words of entries and titles, which the state does not have. So a 
 """
 
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.orchestrator.sync.part_titles import PartsCompared, collect_titles, log_matches
+from bot.orchestrator.sync.part_titles import (
+    PartsCompared,
+    collect_unnamed_part_titles,
+    log_part_matches,
+)
 from bot.record.inbound import Inbound
 from bot.record.kind import Fact, kind
 from bot.record.payload import Decided
@@ -42,7 +46,7 @@ class PartMatcher(FeatureWorker):
     def busy(self) -> bool:
         return self._is_comparing or bool(self._due)
 
-    def decided(self, decided: Decided) -> None:
+    def on_decision(self, decided: Decided) -> None:
         state = self._context.state
         plans = PLAN_ENTRIES.of(state)
         touched_items = find_touched_items(state, decided) if plans else ()
@@ -74,17 +78,17 @@ class PartMatcher(FeatureWorker):
 
     async def _compare(self, plan: IssueId) -> None:
         state = self._context.state
-        titles = collect_titles(plan, state)
+        titles = collect_unnamed_part_titles(plan, state)
         texts = (PLAN_ENTRIES.of(state).get(plan), titles)
         if (titles or plan in MATCHED_PARTS.of(state)) and self._compared.get(plan) != texts:
-            await log_matches(plan, self._context)
+            await log_part_matches(plan, self._context)
             self._compared[plan] = texts
 
 
 def note_matches(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, PartsCompared) and inbound.item in situation.known.items:
         return Decision((PartsMatched(inbound.item, inbound.matches),))
-    return NOTHING
+    return EMPTY_DECISION
 
 
 def _fold_matches(branch: State, fact: PartsMatched, index: Index, now: Instant) -> None:
@@ -99,13 +103,13 @@ DESCRIPTIONS = (
     LogDescription(
         PartsCompared,
         lambda inbound, log: (
-            f"ecos compared the entries of {log.item(inbound.item)} with its parts"
+            f"ecos compared the entries of {log.format_item(inbound.item)} with its parts"
         ),
     ),
     LogDescription(
         PartsMatched,
         lambda fact, log: (
-            f"entries of {log.item(fact.item)} stand for the parts with the same words"
+            f"entries of {log.format_item(fact.item)} stand for the parts with the same words"
         ),
     ),
 )

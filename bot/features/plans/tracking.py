@@ -11,17 +11,17 @@ from bot.commands.row import CommandSpec, Group
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
+    CommandSubject,
     Speaker,
-    Subject,
-    item_meant,
-    other_repository,
-    right_in,
+    find_other_repository,
+    get_speaker_right,
+    resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.observed import Hindrance
@@ -80,20 +80,22 @@ def _row(value: Any) -> CommandSpec[Any]:
     )
 
 
-def _answer(command: Track | Untrack, speaker: Speaker, situation: Situation) -> Answer:
-    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+def _answer(command: Track | Untrack, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
-        return Answer(item)
-    if not right_in(item.repo, speaker, situation).covers(RIGHT):
+        return CommandAnswer(item)
+    if not get_speaker_right(item.repo, speaker, situation).covers(RIGHT):
         name = type(command).__name__.lower()
-        return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, RIGHT.name.lower()))
+        return CommandAnswer(
+            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, RIGHT.name.lower())
+        )
     outcome = _outcome(item, situation.known, wanted=isinstance(command, Track))
     changes = outcome in (Outcome.TRACKED, Outcome.UNTRACKED)
     facts = (
         (TrackingChanged(item, isinstance(command, Track), speaker.provenance),) if changes else ()
     )
     failed = outcome in (Outcome.IN_A_FILE, Outcome.NO_ISSUE)
-    return Answer(TrackingReply(item, outcome), facts, failed=failed)
+    return CommandAnswer(TrackingReply(item, outcome), facts, failed=failed)
 
 
 def _outcome(item: IssueId, state: State, *, wanted: bool) -> Outcome:
@@ -114,7 +116,7 @@ def _outcome(item: IssueId, state: State, *, wanted: bool) -> Outcome:
 def _elsewhere(
     command: Track | Untrack, where: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
-    return other_repository(command.target, where, state)
+    return find_other_repository(command.target, where, state)
 
 
 def _name_plan(command: Track | Untrack) -> tuple[Mention | None]:
@@ -129,8 +131,8 @@ def _fold(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> N
 
 
 def _render(message: TrackingReply, audience: Audience) -> str:
-    adopted = adoption.adopted(message.item.repo, audience.state)
-    name = audience.name(message.item)
+    adopted = adoption.is_adopted(message.item.repo, audience.state)
+    name = audience.render_item_link(message.item)
     return TEXTS[audience.language].tracking(
         name=name,
         outcome=message.outcome.value,
@@ -139,15 +141,17 @@ def _render(message: TrackingReply, audience: Audience) -> str:
     )
 
 
-def _sentence(fact: TrackingChanged, log: LogText) -> str:
+def _sentence(fact: TrackingChanged, log: LogFormatter) -> str:
     role = "a master issue" if fact.tracked else "an ordinary issue again"
-    return f"{who(fact.provenance)} made {log.item(fact.item)} {role}"
+    return f"{format_provenance(fact.provenance)} made {log.format_item(fact.item)} {role}"
 
 
-def _describe_subject(command: Track | Untrack) -> Subject:
+def _describe_subject(command: Track | Untrack) -> CommandSubject:
     if isinstance(command, Untrack):
-        return Subject((command.target,), matter="tracking", undoes=True)
-    return Subject((command.target,), (Hindrance.CLOSED,), matter="tracking", is_lasting=True)
+        return CommandSubject((command.target,), matter="tracking", undoes=True)
+    return CommandSubject(
+        (command.target,), (Hindrance.CLOSED,), matter="tracking", is_lasting=True
+    )
 
 
 ROWS = (_row(Track), _row(Untrack))

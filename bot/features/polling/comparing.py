@@ -12,13 +12,13 @@ from bot.github import changes, listing, reader
 from bot.github.objects import ItemRead
 from bot.github.port import Answer, Call, Outcome
 from bot.orchestrator.sync.import_differences import (
-    confirm_deleted,
-    find_gone,
-    kept_comments,
-    look_for,
+    confirm_deleted_comments,
+    fetch_item_or_log_removal,
+    list_comments_to_check,
+    log_removed_items_and_comments,
 )
-from bot.orchestrator.sync.import_piece import Import
-from bot.orchestrator.sync.import_relations import Relations
+from bot.orchestrator.sync.import_piece import RepositoryImport
+from bot.orchestrator.sync.import_relations import RelationImporter
 from bot.record.comment import CommentKind, split_comment_id
 from bot.record.link import Link
 from bot.vocabulary import FOREVER, CommentId, Instant, IssueId, Relation
@@ -34,16 +34,16 @@ _OTHER_END = {
 """A relation, and whether it leads to the issue → the field of the issue's event that names the other end."""
 
 
-async def relations(work: Import, pages: Pages) -> None:
+async def relations(work: RepositoryImport, pages: Pages) -> None:
     """Compare those of the open issues, on the pages that changed since they were put into ``pages``."""
-    first = listing.items_call(work.access, work.home.snapshot.name, "open")
+    first = listing.items_call(work.installation, work.repository.snapshot.name, "open")
     call: Call | None = first
     while call is not None:
         etag, onward = pages.get(call, ("", None))
-        outcome = await work.ask(replace(call, etag=etag))
+        outcome = await work.send_request(replace(call, etag=etag))
         if not isinstance(outcome, Answer) or outcome.status != NOT_MODIFIED:
             items = listing.read_items(outcome)
-            await Relations(work, _made_by_a_bot).compare(items, FOREVER)
+            await RelationImporter(work, _made_by_a_bot).sync_changed_issues(items, FOREVER)
             assert isinstance(outcome, Answer), "it was read"
             onward = reader.next_page(first, outcome)
             may_grow = onward is None and len(items) == FULL_PAGE  # an ETag does not cover `Link`
@@ -51,31 +51,35 @@ async def relations(work: Import, pages: Pages) -> None:
         call = onward
 
 
-async def deletions(work: Import) -> None:
+async def deletions(work: RepositoryImport) -> None:
     """Compare all items, their relations, and the comments of which a text is stored."""
-    at = work.access, work.home.snapshot.name
-    items = await listing.whole(work.ask, listing.items_call(*at), listing.read_items)
-    await find_gone(work, FOREVER, {item.number: item for item in items})
-    await Relations(work, _made_by_a_bot).compare(items, Instant(0))
-    kept = {item.number: kept_comments(work, IssueId(work.repo, item.number)) for item in items}
+    at = work.installation, work.repository.snapshot.name
+    items = await listing.whole(work.send_request, listing.items_call(*at), listing.read_items)
+    await log_removed_items_and_comments(work, FOREVER, {item.number: item for item in items})
+    await RelationImporter(work, _made_by_a_bot).sync_changed_issues(items, Instant(0))
+    kept = {
+        item.number: list_comments_to_check(work, IssueId(work.repo, item.number)) for item in items
+    }
     kinds = {split_comment_id(comment)[0] for comments in kept.values() for comment in comments}
     listed: set[CommentId] = set()
     if CommentKind.COMMENT in kinds:
         ids = partial(_ids, listing.read_comments)
-        listed.update(await listing.whole(work.ask, listing.comments_call(*at), ids))
+        listed.update(await listing.whole(work.send_request, listing.comments_call(*at), ids))
     if CommentKind.REVIEW_COMMENT in kinds:
         ids = partial(_ids, listing.read_review_comments)
-        listed.update(await listing.whole(work.ask, listing.review_comments_call(*at), ids))
+        listed.update(
+            await listing.whole(work.send_request, listing.review_comments_call(*at), ids)
+        )
     for number, comments in kept.items():
-        await confirm_deleted(work, IssueId(work.repo, number), comments - listed)
+        await confirm_deleted_comments(work, IssueId(work.repo, number), comments - listed)
 
 
-async def gone(work: Import, number: int) -> None:
+async def gone(work: RepositoryImport, number: int) -> None:
     if (item := IssueId(work.repo, number)) in work.state.items:
-        await look_for(work, item)
+        await fetch_item_or_log_removal(work, item)
 
 
-async def transferred(work: Import, arrived: ItemRead) -> bool:
+async def transferred(work: RepositoryImport, arrived: ItemRead) -> bool:
     """Whether an issue has left another place. GitHub does not say which, but its author and time of creation stay."""
     origin = (arrived.created_at, arrived.author.id)
     items = work.state.items.values()
@@ -85,20 +89,20 @@ async def transferred(work: Import, arrived: ItemRead) -> bool:
     ):
         home = work.state.repositories.get(item.repo)
         if home is not None and home.installation is not None and item.repo != work.repo:
-            left |= await look_for(replace(work, repo=item.repo), item) is None
+            left |= await fetch_item_or_log_removal(replace(work, repo=item.repo), item) is None
     return left
 
 
-async def _made_by_a_bot(work: Import, link: Link, other: IssueId) -> bool:
+async def _made_by_a_bot(work: RepositoryImport, link: Link, other: IssueId) -> bool:
     """A bot's relation is no link. Only the events of the issue say who made it."""
     inward = other == link.source
     field = _OTHER_END[link.relation, inward]
     call = changes.events_call(
-        work.access, work.ref((link.target if inward else link.source).number)
+        work.installation, work.build_issue_ref((link.target if inward else link.source).number)
     )
     read = partial(changes.entries, shape=changes.IssueEvent, what="issue events")
     try:
-        events = [event.read for event in await listing.whole(work.ask, call, read)]
+        events = [event.read for event in await listing.whole(work.send_request, call, read)]
     except reader.NotOffered:
         return False
     makers = [

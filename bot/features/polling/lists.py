@@ -9,7 +9,7 @@ from bot.frozen import dataclass, field
 from bot.github import reader
 from bot.github.changes import ChangeList, Listed
 from bot.github.port import Answer, Call, Outcome
-from bot.orchestrator.runtime.limits import Polling
+from bot.orchestrator.runtime.limits import PollingSettings
 from bot.vocabulary import FOREVER, Instant
 
 T = TypeVar("T")
@@ -51,7 +51,7 @@ class ListReader(Generic[T]):
         self._count: int | None = None
         """The number of all entries, if the list says it."""
 
-    async def read(self, send: Send, call: Call, pace: Polling, now: Instant) -> Changed[T]:
+    async def read(self, send: Send, call: Call, pace: PollingSettings, now: Instant) -> Changed[T]:
         """Raises Outage."""
         outcome = await send(replace(call, etag=self._etag))
         if isinstance(outcome, Answer) and outcome.status == NOT_MODIFIED:
@@ -66,7 +66,7 @@ class ListReader(Generic[T]):
             page = self.kind.page(outcome)
             onward = reader.next_page(call, outcome)
             entries = entries + page
-        until = now - pace.wait if pace.beside_webhooks else FOREVER
+        until = now - pace.wait if pace.is_beside_webhooks else FOREVER
         recent = [entry for entry in reversed(entries) if self._time(entry.read) >= self.since]
         ripe = {_version(e): e for e in recent if self._time(e.read) <= until}
 
@@ -90,7 +90,7 @@ class ListReader(Generic[T]):
         recent = (entry for entry in entries if self._time(entry.read) >= self.since)
         return sum(_version(entry) not in self._seen for entry in recent) < count - self._count
 
-    def skip(self, pace: Polling, now: Instant) -> None:
+    def skip(self, pace: PollingSettings, now: Instant) -> None:
         """Note that there is nothing more to read ``now``."""
         self.asked = now
         self.complete = Instant(max(self.complete, now - pace.wait - pace.overlap))

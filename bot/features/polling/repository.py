@@ -17,10 +17,10 @@ from bot.github import changes, ci
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent
 from bot.github.objects import instant
 from bot.github.reader import NotOffered
-from bot.orchestrator.inputs.admission import admitted
-from bot.orchestrator.runtime.limits import Polling
-from bot.orchestrator.sync.import_differences import deleted_comments
-from bot.orchestrator.sync.import_piece import Import
+from bot.orchestrator.inputs.admission import is_admitted
+from bot.orchestrator.runtime.limits import PollingSettings
+from bot.orchestrator.sync.import_differences import log_deleted_comments
+from bot.orchestrator.sync.import_piece import RepositoryImport
 from bot.record.comment import CommentKind
 from bot.record.entry import Proposal
 from bot.record.inbound import CommentWritten
@@ -59,7 +59,11 @@ class RepositoryPoll:
     """
 
     def __init__(
-        self, work: Callable[[], Import], pace: Polling, since: Instant, began: Instant
+        self,
+        work: Callable[[], RepositoryImport],
+        pace: PollingSettings,
+        since: Instant,
+        began: Instant,
     ) -> None:
         self._work = work
         self._pace = pace
@@ -80,7 +84,7 @@ class RepositoryPoll:
         self._runs = ListReader(ci.ENDED_RUNS, _updated, since)
         self._others: tuple[ListReader[Any], ...] = (
             *(self._comments, self._line_comments, self._events),
-            *(() if pace.beside_webhooks else (self._runs,)),
+            *(() if pace.is_beside_webhooks else (self._runs,)),
         )
 
     @property
@@ -120,20 +124,22 @@ class RepositoryPoll:
         for read in (items, comments, line_comments, events, runs):
             read.keep()
 
-    async def log(self, work: Import, hooks: Iterable[Hook]) -> None:
+    async def log(self, work: RepositoryImport, hooks: Iterable[Hook]) -> None:
         """Translate ``hooks`` as the endpoint does, and append those that are not in the log."""
         context = work.context
         batch = list[Proposal]()
         texts = Texts(
             work.around.salt,
-            context.standing,
+            context.find_existing_text,
             lambda bot, repo: is_registered_bot(bot, repo, context.state),
         )
         for hook in hooks:
             if _is_logged(work, hook.name):
                 continue
             cause = _cause(work, hook.name or f"change/{work.around.salt().hex()}")
-            around = webhooks.envelope(work.home.snapshot, work.access, self.default_branch)
+            around = webhooks.envelope(
+                work.repository.snapshot, work.installation, self.default_branch
+            )
             try:
                 payload = json.dumps(around | hook.payload).encode()
                 delivery = LISTED_EDIT_DELIVERY if hook.unread else DELIVERY
@@ -141,21 +147,21 @@ class RepositoryPoll:
             except Malformed as mistake:
                 context.warn(f"{cause} is left out: {mistake}")
                 continue
-            if isinstance(meaning, Translated) and admitted(meaning.inbound, context.state):
+            if isinstance(meaning, Translated) and is_admitted(meaning.inbound, context.state):
                 inbound = meaning.inbound
                 if hook.listed and isinstance(inbound, CommentWritten):
                     inbound = replace(inbound, imported=True)
-                context.words.keep(meaning.texts)
-                batch.append(context.own.encode(Received(inbound), cause, meaning.texts))
+                context.words.add_texts(meaning.texts)
+                batch.append(context.payload_cache.encode(Received(inbound), cause, meaning.texts))
         if batch:
             await context.commit(*batch)
 
-    async def _read(self, work: Import, entries: ListReader[T]) -> Changed[T]:
-        call = entries.kind.call(work.access, work.home.snapshot.name)
-        return await entries.read(work.ask, call, self._pace, work.context.now)
+    async def _read(self, work: RepositoryImport, entries: ListReader[T]) -> Changed[T]:
+        call = entries.kind.call(work.installation, work.repository.snapshot.name)
+        return await entries.read(work.send_request, call, self._pace, work.context.now)
 
     async def _read_other(
-        self, work: Import, entries: ListReader[T], due: list[ListReader[Any]]
+        self, work: RepositoryImport, entries: ListReader[T], due: list[ListReader[Any]]
     ) -> Changed[T]:
         if entries not in due:
             return Changed()
@@ -163,7 +169,7 @@ class RepositoryPoll:
             return await self._read(work, entries)
         except NotOffered as refusal:
             entries.refused_until = Instant(work.context.now + DAY)
-            what = f"polling of {entries.kind.name} for {work.home.snapshot.name.owner}"
+            what = f"polling of {entries.kind.name} for {work.repository.snapshot.name.owner}"
             work.context.notices.note(what, str(refusal))
             return Changed()
 
@@ -200,7 +206,7 @@ class RepositoryPoll:
                 due.append(entries)
         return due
 
-    async def _hooks(self, work: Import, changed: Threads, since: Instant) -> list[Hook]:
+    async def _hooks(self, work: RepositoryImport, changed: Threads, since: Instant) -> list[Hook]:
         self._explained = {number: at for number, at in self._explained.items() if at >= since}
         for number, thread in changed.all.items():
             thread.arrived = self._arrived.get(number, Instant(0))
@@ -210,14 +216,14 @@ class RepositoryPoll:
             thread.new = thread.new and not _is_logged(work, f"{number}/opened")
             thread.explained = max(self._explained.get(number, since), thread.last_act)
             self._explained[number] = thread.explained
-            if self._pace.beside_webhooks:
+            if self._pace.is_beside_webhooks:
                 threads.leave_out_known(work, thread)
         app = work.around.app or work.state.app
         edits = await changed.editors()
         window = Window(since, self._began, edits, app.user if app else None)
         each = []
         for thread in changed.all.values():
-            known = self._pace.beside_webhooks and not thread.differs.other
+            known = self._pace.is_beside_webhooks and not thread.differs.other
             hooks = webhooks.hooks_of(thread, replace(window, since=FOREVER) if known else window)
             hooks = [hook for hook in hooks if not _is_logged(work, hook.name)]
             hooks += [*webhooks.rest_of(thread, hooks, window)]
@@ -225,7 +231,7 @@ class RepositoryPoll:
         return webhooks.in_order(each)
 
     async def _look_for_gone(
-        self, work: Import, items: Changed[ChangedItem], changed: Threads
+        self, work: RepositoryImport, items: Changed[ChangedItem], changed: Threads
     ) -> None:
         """What was on the first page is missed at once if it goes; for the rest there is the daily look."""
         if items.first is None:
@@ -242,7 +248,7 @@ class RepositoryPoll:
                 for comment in thread.comments
             )
             if thread.unexplained or thread.item.read.comments < count:
-                await deleted_comments(work, thread.read)
+                await log_deleted_comments(work, thread.read)
         self._page = page
 
 
@@ -258,9 +264,9 @@ def _kind(item: changes.Listed[ChangedItem]) -> ItemKind:
     return ItemKind.PULL_REQUEST if item.read.pull_request else ItemKind.ISSUE
 
 
-def _cause(work: Import, name: str) -> str:
+def _cause(work: RepositoryImport, name: str) -> str:
     return f"{PREFIX}{work.repo}/{name}"
 
 
-def _is_logged(work: Import, name: str | None) -> bool:
+def _is_logged(work: RepositoryImport, name: str | None) -> bool:
     return name is not None and bool(work.context.history.by_key(_cause(work, name)))

@@ -17,9 +17,9 @@ from bot.github import ci, reader
 from bot.github.changes import ChangeList, Listed
 from bot.github.objects import instant
 from bot.github.port import Answer, Call
-from bot.orchestrator.runtime.limits import Polling
-from bot.orchestrator.say.audience import other_end
-from bot.orchestrator.sync.import_piece import Import
+from bot.orchestrator.runtime.limits import PollingSettings
+from bot.orchestrator.say.audience import get_other_end
+from bot.orchestrator.sync.import_piece import RepositoryImport
 from bot.state.feature_tables.repairs import REPAIRS, is_agent_pull
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
@@ -74,7 +74,11 @@ class ResultPoll:
         return (watch.asked for watch in self._watches.values())
 
     def due(
-        self, state: State, polls: Mapping[RepoId, RepositoryPoll], pace: Polling, now: Instant
+        self,
+        state: State,
+        polls: Mapping[RepoId, RepositoryPoll],
+        pace: PollingSettings,
+        now: Instant,
     ) -> Target | None:
         """The one that has waited longest; those of agents first, but not always, or the others would starve."""
         self._turn += 1
@@ -90,7 +94,7 @@ class ResultPoll:
         self._watches = watches
         return min(due)[-1] if due else None
 
-    async def read(self, work: Import, poll: RepositoryPoll, target: Target) -> None:
+    async def read(self, work: RepositoryImport, poll: RepositoryPoll, target: Target) -> None:
         """Raises Outage."""
         watch = self._watches[target]
         now = work.context.now
@@ -109,7 +113,7 @@ class ResultPoll:
                 watch.runs_on = ""
 
     async def _read_list(
-        self, work: Import, poll: RepositoryPoll, target: Target, kind: ChangeList[T]
+        self, work: RepositoryImport, poll: RepositoryPoll, target: Target, kind: ChangeList[T]
     ) -> list[T] | None:
         """Log the results in a list. Return its entries; ``None`` if it is unchanged or not shown."""
         if work.context.now < self._refused.get((target.repo, kind.name), 0):
@@ -118,25 +122,25 @@ class ResultPoll:
             return await self._read_pages(work, poll, target, kind)
         except reader.NotOffered as refusal:
             self._refused[target.repo, kind.name] = Instant(work.context.now + DAY)
-            what = f"polling of {kind.name} for {work.home.snapshot.name.owner}"
+            what = f"polling of {kind.name} for {work.repository.snapshot.name.owner}"
             work.context.notices.note(what, str(refusal))
             return None
 
     async def _read_pages(
-        self, work: Import, poll: RepositoryPoll, target: Target, kind: ChangeList[Any]
+        self, work: RepositoryImport, poll: RepositoryPoll, target: Target, kind: ChangeList[Any]
     ) -> list[Any] | None:
         """Only a list with one page keeps its ETag. That of a branch's runs is cut after its first page."""
         watch = self._watches[target]
         branch = "" if target.commit else poll.default_branch
         known = watch.etags.get(kind.name, "")
-        first = kind.call(work.access, work.home.snapshot.name)
+        first = kind.call(work.installation, work.repository.snapshot.name)
         is_endless = "branch" in dict(kind.query)
         call: Call | None = replace(first, etag=known)
         entries = list[Listed[Any]]()
         hooks = list[Hook]()
         etags = []
         while call is not None:
-            answer = reader.spoken(await work.ask(call), kind.name)
+            answer = reader.spoken(await work.send_request(call), kind.name)
             if answer.status in (304, 404, 409, 422):  # unchanged, or there is no such commit
                 return None
             page = kind.page(answer)
@@ -167,7 +171,7 @@ def _targets(
         for master in find_master_issues(state)
         for link in state.links_of.get(master, ())
     )
-    repos = {other_end(*pair).repo for pair in links}
+    repos = {get_other_end(*pair).repo for pair in links}
     repos.update(pull.repo for pull in REPAIRS.of(state) if is_agent_pull(pull, state))
     for repo in sorted(repos & polls.keys()):
         if polls[repo].default_branch:

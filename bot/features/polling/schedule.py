@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from bot.frozen import dataclass
 from bot.github.limits import MINUTE
-from bot.orchestrator.runtime.limits import Polling
+from bot.orchestrator.runtime.limits import PollingSettings
 from bot.vocabulary import DAY, Duration, Instant, RepoId
 
 OTHER_LISTS = 4
@@ -38,7 +38,7 @@ class Turns:
 
 
 def plan(
-    changed: Mapping[RepoId, Instant], pace: Polling, now: Instant, *, saving: bool = False
+    changed: Mapping[RepoId, Instant], pace: PollingSettings, now: Instant, *, saving: bool = False
 ) -> dict[RepoId, Turns]:
     """Of the repositories that ``changed`` within a day, the latest are active: as many as the requests allow.
 
@@ -58,7 +58,7 @@ def plan(
     }
 
 
-def slow_down(pace: Polling, affordable: float) -> Polling:
+def slow_down(pace: PollingSettings, affordable: float) -> PollingSettings:
     """Return ``pace`` with no more requests a minute than are ``affordable``, but at least one."""
     per_minute = pace.per_minute
     while per_minute > max(1, affordable):

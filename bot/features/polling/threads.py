@@ -11,8 +11,8 @@ from bot.github import changes, listing, reader
 from bot.github.changes import ChangedComment, ChangedItem, Edit, IssueEvent, Json, Listed
 from bot.github.objects import Pull, instant, parse
 from bot.github.reader import NotOffered
-from bot.orchestrator.sync.import_differences import is_at
-from bot.orchestrator.sync.import_piece import Import
+from bot.orchestrator.sync.import_differences import is_item_at_ref
+from bot.orchestrator.sync.import_piece import RepositoryImport
 from bot.record.comment import CommentKind
 from bot.record.link import Origin
 from bot.record.snapshots import Verdict
@@ -25,7 +25,7 @@ from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState, Repo
 class Threads:
     """The changed items of one poll, by number."""
 
-    def __init__(self, work: Import, items: list[Listed[ChangedItem]]) -> None:
+    def __init__(self, work: RepositoryImport, items: list[Listed[ChangedItem]]) -> None:
         self._work = work
         self.all = {item.read.number: _thread(item) for item in items}
 
@@ -45,24 +45,28 @@ class Threads:
         edits = dict[str, Edit | None]()
         nodes = [node for thread in self.all.values() for node in thread.to_ask() if node]
         for start in range(0, len(nodes), changes.MOST_NODES):
-            call = changes.editors_call(work.access, nodes[start : start + changes.MOST_NODES])
-            edits |= changes.read_editors(await work.ask(call))
+            call = changes.editors_call(
+                work.installation, nodes[start : start + changes.MOST_NODES]
+            )
+            edits |= changes.read_editors(await work.send_request(call))
         return edits
 
     async def _thread(self, number: int) -> Thread | None:
         """The list of items may not show a change that another list does."""
         missing = number and number not in self.all
-        if missing and (item := await _item(self._work, self._work.ref(number))):
+        if missing and (item := await _item(self._work, self._work.build_issue_ref(number))):
             self.all[number] = _thread(item)
         return self.all.get(number)
 
 
-async def complete(work: Import, thread: Thread, since: Instant) -> None:
+async def complete(work: RepositoryImport, thread: Thread, since: Instant) -> None:
     """Fetch what only the API of pull requests shows, and find out what is new."""
     read = thread.read
     item = IssueId(work.repo, thread.read.number)
     if read.kind is ItemKind.PULL_REQUEST:
-        outcome = await work.ask(changes.pull_call(work.access, work.ref(read.number)))
+        outcome = await work.send_request(
+            changes.pull_call(work.installation, work.build_issue_ref(read.number))
+        )
         thread.pull = reader.if_present(outcome, Json, "a pull request")
         thread.comments += await _reviews(work, thread, since) if thread.pull else ()
     moves = [instant(e.read.created_at) for e in thread.events if e.read.event == "transferred"]
@@ -77,7 +81,7 @@ async def complete(work: Import, thread: Thread, since: Instant) -> None:
     thread.differs = _differences(work, thread)
 
 
-def _leave_out_carried(work: Import, thread: Thread) -> None:
+def _leave_out_carried(work: RepositoryImport, thread: Thread) -> None:
     """Drop the comments that were read before a transfer: `#8` in them meant an issue of the former repository."""
     read = {origin.comment: known.at for origin, known in work.state.statements.items()}
     thread.comments = [
@@ -87,7 +91,7 @@ def _leave_out_carried(work: Import, thread: Thread) -> None:
     ]
 
 
-def leave_out_known(work: Import, thread: Thread) -> None:
+def leave_out_known(work: RepositoryImport, thread: Thread) -> None:
     """Beside webhooks: drop what the state shows already, so that it is not logged a second time."""
     state = work.state
     item = IssueId(work.repo, thread.read.number)
@@ -104,7 +108,7 @@ def leave_out_known(work: Import, thread: Thread) -> None:
     thread.events = thread.events if thread.differs.marks or thread.differs.other else []
 
 
-async def relations(work: Import, thread: Thread, me: UserId | None) -> list[Hook]:
+async def relations(work: RepositoryImport, thread: Thread, me: UserId | None) -> list[Hook]:
     """The state has those that ecos made from their receipts."""
     hooks = []
     for event in thread.events:
@@ -123,22 +127,24 @@ def _thread(item: Listed[ChangedItem]) -> Thread:
     return Thread(item, reader.item_from(item.read))
 
 
-async def _item(work: Import, ref: IssueRef) -> Listed[ChangedItem] | None:
+async def _item(work: RepositoryImport, ref: IssueRef) -> Listed[ChangedItem] | None:
     """``None`` if it is gone, or elsewhere."""
-    shown = reader.if_present(await work.ask(reader.item_call(work.access, ref)), Json, "an item")
+    shown = reader.if_present(
+        await work.send_request(reader.item_call(work.installation, ref)), Json, "an item"
+    )
     if shown is None:
         return None
     item = Listed(parse(shown, ChangedItem, "an item"), shown)
-    return item if is_at(reader.item_from(item.read), ref) else None
+    return item if is_item_at_ref(reader.item_from(item.read), ref) else None
 
 
-async def _reviews(work: Import, thread: Thread, since: Instant) -> list[Written]:
+async def _reviews(work: RepositoryImport, thread: Thread, since: Instant) -> list[Written]:
     """Those that are new, or say something else than the state knows. It notes dismissed requests for changes."""
     pull = IssueId(work.repo, thread.read.number)
-    call = changes.reviews_call(work.access, work.ref(pull.number))
+    call = changes.reviews_call(work.installation, work.build_issue_ref(pull.number))
     read = partial(changes.entries, shape=changes.Review, what="reviews")
     try:
-        reviews = await listing.whole(work.ask, call, read)
+        reviews = await listing.whole(work.send_request, call, read)
     except NotOffered:
         return []
     written = []
@@ -156,13 +162,13 @@ async def _reviews(work: Import, thread: Thread, since: Instant) -> list[Written
     return written
 
 
-def _is_requested(work: Import, pull: IssueId, review: Written) -> bool:
+def _is_requested(work: RepositoryImport, pull: IssueId, review: Written) -> bool:
     return any(
         request.review == review.id for request in get_repair_state(pull, work.state).requests
     )
 
 
-def _differences(work: Import, thread: Thread) -> Differences:
+def _differences(work: RepositoryImport, thread: Thread) -> Differences:
     state = work.state
     words = work.context.words
     read = thread.read

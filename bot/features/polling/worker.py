@@ -23,15 +23,18 @@ from bot.github.objects import instant
 from bot.github.port import Answer, Call, Outcome
 from bot.github.reader import NotOffered
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.admission import of_the_ecosystem, selection_for
+from bot.orchestrator.inputs.admission import (
+    filter_ecosystem_installations,
+    get_repository_selection,
+)
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.failures import park
-from bot.orchestrator.runtime.freshness import can_change
-from bot.orchestrator.runtime.limits import MOST_DOUBLINGS, Polling
+from bot.orchestrator.runtime.failures import park_failed_work
+from bot.orchestrator.runtime.freshness import can_repo_change
+from bot.orchestrator.runtime.limits import MAX_BACKOFF_DOUBLINGS, PollingSettings
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.orchestrator.sync.import_piece import Import, Job
-from bot.orchestrator.sync.survey import is_same
+from bot.orchestrator.sync.import_piece import ImportJob, RepositoryImport
+from bot.orchestrator.sync.survey import has_same_listed_fields
 from bot.record.inbound import RepositorySnapshot
 from bot.record.payload import Reconciled
 from bot.record.policy import is_selected
@@ -88,7 +91,7 @@ class Poller(FeatureWorker):
         self._results = ResultPoll()
 
     @property
-    def _pace(self) -> Polling:
+    def _pace(self) -> PollingSettings:
         assert self._context.limits.polling is not None, "it runs only then"
         return self._context.limits.polling
 
@@ -111,7 +114,7 @@ class Poller(FeatureWorker):
                 await self._list()
             except Outage as outage:
                 self._lose(outage)
-                pause = min(context.limits.pause(failures), self._pace.retry)
+                pause = min(context.limits.compute_backoff(failures), self._pace.retry)
                 failures += 1
                 await context.scheduler.sleep_until(Instant(context.now + pause))
                 continue
@@ -124,7 +127,7 @@ class Poller(FeatureWorker):
         context = self._context
         pace = self._pace
         if not context.history.by_key(BEGAN):
-            scanned = SCANS.of(context.state) and not pace.beside_webhooks
+            scanned = SCANS.of(context.state) and not pace.is_beside_webhooks
             upto = context.now if scanned else context.state.reconciled
             await context.propose(Reconciled(upto), BEGAN)
         began = context.history.by_key(BEGAN)[0].entry.recorded_at
@@ -133,21 +136,21 @@ class Poller(FeatureWorker):
         marked = context.state.reconciled
         marked = self._began if is_beyond_clock_skew(marked, context.now) else marked
         self._since = Instant(marked - pace.overlap)
-        if pace.beside_webhooks:
+        if pace.is_beside_webhooks:
             self._since = Instant(max(self._began, min(marked, context.now - pace.deletions)))
             await context.scheduler.sleep_until(Instant(context.now + pace.wait))
         else:  # This entry tells `ecos doctor` that ecos last ran by polling.
             await context.propose(Reconciled(context.state.reconciled), MARK)
         for repo in sorted(self._in_state()):
             self._add(repo, self._since)
-        context.contact.check = self._doubt
-        context.contact.polled = self._polled_at
-        context.watch(lambda state: state.repositories, self._check)
+        context.contact.request_check = self._doubt
+        context.contact.get_poll_times = self._polled_at
+        context.watch_state(lambda state: state.repositories, self._check)
         context.scheduler.start(self._compare("relations", pace.relations, self._relations))
         context.scheduler.start(self._compare("deletions", pace.deletions, self._deletions))
-        if not pace.beside_webhooks:
+        if not pace.is_beside_webhooks:
             context.contact.is_paused = lambda: not self._may_ask()
-            context.watch(lambda _: context.since, self._check)
+            context.watch_state(lambda _: context.active_since, self._check)
             context.scheduler.start(self._read_results())
             context.scheduler.start(self._follow_own_changes())
 
@@ -157,7 +160,9 @@ class Poller(FeatureWorker):
         listed = dict[RepoId, PushedRepository]()
         call = reader.installations_call()
         read = reader.read_installations
-        installations = of_the_ecosystem(await listing.whole(self.send, call, read), context.state)
+        installations = filter_ecosystem_installations(
+            await listing.whole(self.send, call, read), context.state
+        )
         first = self._listing is None
         missing = self._in_state()
         for installation in installations:
@@ -167,25 +172,25 @@ class Poller(FeatureWorker):
             except NotOffered:  # the survey reports that
                 missing = {repo: at for repo, at in missing.items() if at != installation.id}
                 continue
-            selection = selection_for(context.state.policy, installation.id)
+            selection = get_repository_selection(context.state.policy, installation.id)
             listed |= {r.id: r for r in reached if is_selected(selection, r.candidate())}
         summary = installations, {repo: r.snapshot() for repo, r in listed.items()}
         differs = missing.keys() - listed.keys() or not all(map(self._is_known, listed.values()))
         # A difference does not count right after a change of the state, since the list may lag behind that.
         regular = context.now >= self._listed_at + self._pace.repositories
-        if self._listing not in (None, summary) or (differs and regular and context.surveyed):
-            context.survey_wanted()
+        if self._listing not in (None, summary) or (differs and regular and context.has_surveyed):
+            context.request_survey()
         paused = not self._may_ask()
         self._listing = summary
-        context.github_answered()
-        if paused and not self._pace.beside_webhooks:
-            context.freshness.fall_behind()
+        context.record_github_answer()
+        if paused and not self._pace.is_beside_webhooks:
+            context.freshness.mark_all_stale()
         self._listed_at = context.now
         await self._serve(listed, first=first)
         self._plan(wake=paused)
 
     def _is_behind(self, repo: RepoId) -> bool:
-        return not (self._pace.beside_webhooks or self._context.freshness.is_read(repo))
+        return not (self._pace.is_beside_webhooks or self._context.freshness.is_read(repo))
 
     def _in_state(self) -> dict[RepoId, InstallationId]:
         """The repositories that the state serves, and that are not out of reach."""
@@ -200,10 +205,10 @@ class Poller(FeatureWorker):
         home = self._context.state.repositories.get(RepoId(listed.id))
         if home is None or home.installation is None or home.is_out_of_reach:
             return False
-        return is_same(home.snapshot, listed.snapshot())
+        return has_same_listed_fields(home.snapshot, listed.snapshot())
 
     def _lose(self, outage: Outage) -> None:
-        self._context.contact.lose(str(outage), self._context.now)
+        self._context.contact.record_outage(str(outage), self._context.now)
         self._listed_at = Instant(0)
 
     def _doubt(self) -> None:
@@ -229,10 +234,10 @@ class Poller(FeatureWorker):
             context.freshness.note_unlisted(repo)
             if repo in in_state:
                 self._served[repo].listed = None
-                context.contact.failing[repo] = "GitHub does not list it"
+                context.contact.poll_failures[repo] = "GitHub does not list it"
             else:
                 self._served.pop(repo).wake.set()
-                context.contact.failing.pop(repo, None)
+                context.contact.poll_failures.pop(repo, None)
         for repo, shown in listed.items():
             if (served := self._served.get(repo)) is None:
                 since = self._since if first else Instant(context.now - self._pace.overlap)
@@ -245,11 +250,11 @@ class Poller(FeatureWorker):
             served.listed = shown
             served.poll.default_branch = shown.default_branch
             if shown.archived:
-                context.contact.failing.pop(repo, None)
+                context.contact.poll_failures.pop(repo, None)
             if shown.pushed_at is not None:
                 served.poll.changed = max(served.poll.changed, instant(shown.pushed_at))
             pushed = not first if before is None else before.pushed_at != shown.pushed_at
-            if pushed and self._is_polled(repo) and not self._pace.beside_webhooks:
+            if pushed and self._is_polled(repo) and not self._pace.is_beside_webhooks:
                 await served.poll.log(self._work(repo), [push(shown.default_branch, context.now)])
 
     def _plan(self, *, wake: bool = False) -> None:
@@ -257,7 +262,7 @@ class Poller(FeatureWorker):
         affordable = self._context.count_affordable_reads(self._pace.per_minute)
         pace = schedule.slow_down(self._pace, affordable)
         planned = schedule.plan(polled, pace, self._context.now, saving=self._is_saving())
-        if wake and len(planned) > AT_ONCE and not self._pace.beside_webhooks:
+        if wake and len(planned) > AT_ONCE and not self._pace.is_beside_webhooks:
             self._ranks = rank_repositories(self._context.state)
         for repo in sorted(planned, key=self._rank):
             served = self._served[repo]
@@ -279,12 +284,12 @@ class Poller(FeatureWorker):
         served = self._served.get(repo)
         if served is None or served.listed is None or not self._is_known(served.listed):
             return False
-        return can_change(repo, state)
+        return can_repo_change(repo, state)
 
     def _may_ask(self) -> bool:
         """After a sleep, the repositories are listed first."""
         context = self._context
-        if not self._pace.beside_webhooks and self._listed_at < context.freshness.since:
+        if not self._pace.is_beside_webhooks and self._listed_at < context.freshness.since:
             return False
         return context.now < self._listed_at + 2 * self._pace.repositories
 
@@ -300,14 +305,14 @@ class Poller(FeatureWorker):
                 await served.wake.wait(due)
             elif await self._attempt(repo, partial(self._poll, repo, served)):
                 failures = 0
-                if context.contact.failing.pop(repo, None):
-                    context.freshness.announce()
+                if context.contact.poll_failures.pop(repo, None):
+                    context.freshness.notify_listeners()
             else:
-                context.caught_up()
+                context.on_caught_up()
                 served.again = Instant(
                     context.now + min(context.limits.first_retry << failures, HOUR)
                 )
-                failures = min(failures + 1, MOST_DOUBLINGS)
+                failures = min(failures + 1, MAX_BACKOFF_DOUBLINGS)
 
     async def _poll(self, repo: RepoId, served: _Served) -> None:
         if self._reading >= AT_ONCE:
@@ -324,7 +329,7 @@ class Poller(FeatureWorker):
                 await served.poll.poll(served.turns)
                 if served.poll.changed > before and served.turns.items != self._pace.active:
                     self._plan()
-                if not self._pace.beside_webhooks:
+                if not self._pace.is_beside_webhooks:
                     self._context.freshness.note_read(repo, began)
         finally:
             if self._queue:
@@ -334,20 +339,20 @@ class Poller(FeatureWorker):
             else:
                 self._reading -= 1
 
-    async def _attempt(self, repo: RepoId, job: Job) -> bool:
+    async def _attempt(self, repo: RepoId, job: ImportJob) -> bool:
         """Whether ``job`` succeeded. After a failure, the list of repositories shows whose it is."""
         context = self._context
         try:
             await job()
         except Outage as outage:
             if self._may_ask():
-                context.contact.failing[repo] = str(outage)
+                context.contact.poll_failures[repo] = str(outage)
             self._doubt()
             return False
         except Exception as error:  # noqa: BLE001 whatever it is, the other repositories go on
             if self._is_polled(repo):  # else it left meanwhile
-                park(context, error, "polling")
-                context.contact.failing[repo] = "a bug in ecos, see `ecos parked`"
+                park_failed_work(context, error, "polling")
+                context.contact.poll_failures[repo] = "a bug in ecos, see `ecos parked`"
             return False
         return True
 
@@ -358,7 +363,7 @@ class Poller(FeatureWorker):
         context = self._context
 
         def order(repo: RepoId) -> tuple[Instant, bytes]:
-            shuffled = sha256(f"{repo}/{context.since}".encode()).digest()
+            shuffled = sha256(f"{repo}/{context.active_since}".encode()).digest()
             return self._served[repo].compared.get(what, Instant(0)), shuffled
 
         while True:
@@ -377,8 +382,8 @@ class Poller(FeatureWorker):
     async def _follow_own_changes(self) -> None:
         """Have a repository read at once when a runner has pushed to it, or ecos has merged in it."""
         context = self._context
-        changed = context.watch(RUNNER_DELIVERIES.of)
-        context.watch(MERGE_REQUESTS.of, changed)
+        changed = context.watch_state(RUNNER_DELIVERIES.of)
+        context.watch_state(MERGE_REQUESTS.of, changed)
         known = list_own_changes(context.state)
         while True:
             await changed.wait()
@@ -419,10 +424,10 @@ class Poller(FeatureWorker):
         polls = (
             self._served[repo].poll
             for repo in context.state.repositories
-            if repo in self._served and can_change(repo, context.state)
+            if repo in self._served and can_repo_change(repo, context.state)
         )
         complete = min((poll.complete for poll in polls), default=Instant(0))
-        if not self._pace.beside_webhooks and complete >= context.state.reconciled + HOUR:
+        if not self._pace.is_beside_webhooks and complete >= context.state.reconciled + HOUR:
             await context.propose(Reconciled(complete), MARK)
 
     def _is_saving(self) -> bool:
@@ -430,13 +435,13 @@ class Poller(FeatureWorker):
             self._counted.popleft()
         return len(self._counted) >= COUNTED
 
-    def _work(self, repo: RepoId) -> Import:
-        return Import(
+    def _work(self, repo: RepoId) -> RepositoryImport:
+        return RepositoryImport(
             repo=repo,
             since=self._context.state.applied,
             changed=Instant(0),
             context=self._context,
-            around=self._around,
+            around=self._gather_dependencies,
             way=self,
         )
 
@@ -446,17 +451,19 @@ class Poller(FeatureWorker):
             self._counted.append(self._context.now)
         return outcome
 
-    async def turn(self) -> None:
+    async def yield_to_other_work(self) -> None:
         """What a poll finds is as urgent as a webhook."""
 
-    async def run_all(self, *jobs: Job) -> None:
+    async def run_all(self, *jobs: ImportJob) -> None:
         for job in jobs:
             await job()
 
-    async def prepare(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
+    async def prefetch_named_repositories(
+        self, home: RepositorySnapshot, texts: Iterable[str]
+    ) -> None:
         """Nothing to do: the survey has found all repositories that ``texts`` may name."""
 
-    def believes(self, what: str) -> bool:
+    def should_skip_refused_list(self, what: str) -> bool:
         return True
 
 

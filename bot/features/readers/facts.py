@@ -1,9 +1,9 @@
 """Records a repository's readers in the state."""
 
 from bot.frozen import replace
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import Inbound, RepositoryChanged
 from bot.record.kind import Fact, kind
 from bot.state import graph, keys
@@ -21,11 +21,11 @@ class ReadersObserved(Fact):
 def record_readers(inbound: Inbound, situation: Situation) -> Decision:
     """Record a list of readers, unless its repository has changed since the list was read."""
     if not isinstance(inbound, RepositoryChanged) or inbound.readers is None:
-        return NOTHING
+        return EMPTY_DECISION
     listed = inbound.source.repository
     home = situation.known.repositories.get(listed.id) if listed else None
     if home is None or home.snapshot != listed or home.installation is None:
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((ReadersObserved(home.snapshot.id, inbound.readers),))
 
 
@@ -36,8 +36,8 @@ def _store_readers(branch: State, fact: ReadersObserved, index: Index, now: Inst
         graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-def _describe_readers(fact: ReadersObserved, say: LogText) -> str:
-    return f"accounts that can read {say.repository(fact.repo)}: {len(fact.readers) or 'unknown'}"
+def _describe_readers(fact: ReadersObserved, say: LogFormatter) -> str:
+    return f"accounts that can read {say.format_repository(fact.repo)}: {len(fact.readers) or 'unknown'}"
 
 
 FOLD = Fold(ReadersObserved, _store_readers)

@@ -5,5 +5,8 @@ from bot.features.readers.worker import ReaderWatcher
 from bot.orchestrator.feature import Feature
 
 READERS = Feature(
-    folds=(FOLD,), sentences=(DESCRIPTION,), rules=(record_readers,), works=(ReaderWatcher,)
+    folds=(FOLD,),
+    log_descriptions=(DESCRIPTION,),
+    rules=(record_readers,),
+    workers=(ReaderWatcher,),
 )

@@ -7,7 +7,7 @@ from bot.github import reader
 from bot.github.objects import NOBODY
 from bot.github.port import Answer, Call, NoToken
 from bot.orchestrator.decide.repository_recheck import may_be_out_of_reach
-from bot.orchestrator.sync.import_piece import source_at
+from bot.orchestrator.sync.import_piece import build_import_source
 from bot.orchestrator.sync.survey import Send
 from bot.record.inbound import RepositoryChange, RepositoryChanged
 from bot.state.model import Repository
@@ -29,7 +29,9 @@ async def fetch_change(home: Repository, send: Send) -> RepositoryChanged | None
     readers = tuple(sorted(collaborators)) if home.snapshot.owner in collaborators else ()
     if readers == home.readers:
         return None
-    return RepositoryChanged(source_at(home, NOBODY), RepositoryChange.CHANGED, readers=readers)
+    return RepositoryChanged(
+        build_import_source(home, NOBODY), RepositoryChange.CHANGED, readers=readers
+    )
 
 
 async def _fetch_collaborators(home: Repository, send: Send) -> set[UserId]:

@@ -5,8 +5,12 @@ from collections.abc import Iterator
 
 from bot.frozen import replace
 from bot.log.history import Reading
-from bot.orchestrator.inputs.name_lookup import names_in
-from bot.orchestrator.inputs.texts_to_reread import REVEALED, WINDOW, build_text_due
+from bot.orchestrator.inputs.name_lookup import build_name_resolver
+from bot.orchestrator.inputs.texts_to_reread import (
+    ENTRIES_PER_SEARCH,
+    REVEALED_DELIVERY,
+    build_reread_from_entry,
+)
 from bot.record import codec
 from bot.record.inbound import TextDue
 from bot.record.link import Origin
@@ -23,10 +27,10 @@ _SHORT_NAME = re.compile(r"(?<![\w./-])([\w.-]{1,100})[`* \u00a0\u202f]{0,4}#([1
 
 def find_short_named(text: str, where: RepoId, state: State) -> set[IssueId]:
     """Find the items of other repositories, except public ones, that ``text`` in ``where`` calls by a short name."""
-    all_names = replace(names_in(state.repositories[where].snapshot, state), where=None)
+    all_names = replace(build_name_resolver(state.repositories[where].snapshot, state), where=None)
     items = set()
     for word, number in _SHORT_NAME.findall(text):
-        name = all_names.meant(word.casefold())
+        name = all_names.resolve_name(word.casefold())
         home = state.resolve_repository_name(name) if name else None
         if home and home.snapshot.id != where and home.snapshot.visibility is not Visibility.PUBLIC:
             items.add(IssueId(home.snapshot.id, int(number)))
@@ -42,14 +46,14 @@ def find_revealed_texts(
     """
     known_words = {name.name for name in (*state.names, *state.former)}
     known_words.update(row.alias.casefold() for row in list_all_aliases(state))
-    for after in range(0, state.applied, WINDOW):
-        upto = Index(min(after + WINDOW, state.applied))
+    for after in range(0, state.applied, ENTRIES_PER_SEARCH):
+        upto = Index(min(after + ENTRIES_PER_SEARCH, state.applied))
         for text_id, index in history.texts_with(["#"], Index(after), upto):
             yield None
             text = history.text(text_id) or ""
             if known_words.isdisjoint(word.casefold() for word, _ in _SHORT_NAME.findall(text)):
                 continue
-            due = build_text_due(text_id, index, state, history)
+            due = build_reread_from_entry(text_id, index, state, history)
             if due is None or due.written_in.id not in state.repositories:
                 continue
             where = due.written_in.id
@@ -60,8 +64,8 @@ def find_revealed_texts(
                 and not may_readers_know(before, item.repo, where)
             )
             if revealed:
-                source = replace(due.source, delivery=REVEALED)
-                yield f"{REVEALED}:{text_id}:{revealed[0]}", replace(due, source=source)
+                source = replace(due.source, delivery=REVEALED_DELIVERY)
+                yield f"{REVEALED_DELIVERY}:{text_id}:{revealed[0]}", replace(due, source=source)
 
 
 def is_policy_inherited(state: State, history: Reading) -> bool:

@@ -12,7 +12,7 @@ from bot.frozen import dataclass
 from bot.github.limits import MINUTE
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import RepositorySnapshot
@@ -64,8 +64,8 @@ class ReaderWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
         context.check_readers = self._check_before_write
-        context.watch(lambda state: state.repositories, self._wake)
-        context.watch(lambda state: state.policy_hash, self._wake)
+        context.watch_state(lambda state: state.repositories, self._wake)
+        context.watch_state(lambda state: state.policy_hash, self._wake)
         while True:
             writes = [*self._writes]
             self._working = True
@@ -110,14 +110,14 @@ class ReaderWatcher(FeatureWorker):
             self._next_turn = Instant(began + self._rotation // len(self._readings))
             due.append(min(self._readings, key=lambda repo: self._readings[repo].asked_at))
         asked: set[RepoId] = set()
-        while not context.contact.offline:
+        while not context.contact.is_offline:
             wanted = dict.fromkeys((*due, *self._find_outdated()))
             batch = [repo for repo in wanted if repo not in asked][:AT_ONCE]
             if not batch:
                 return
             asked.update(batch)
             reads = [self._read_list(repo, began) for repo in batch]
-            if (await context.scheduler.together(reads)).count(False) == AT_ONCE:
+            if (await context.scheduler.run_concurrently(reads)).count(False) == AT_ONCE:
                 return
 
     @property
@@ -137,7 +137,7 @@ class ReaderWatcher(FeatureWorker):
     def _find_outdated(self) -> list[RepoId]:
         """Find the lists that were not read since the last start, absence or change."""
         now = self._context.now
-        valid_from = max(self._context.since, self._changed_at, now - 2 * self._rotation)
+        valid_from = max(self._context.active_since, self._changed_at, now - 2 * self._rotation)
         return [
             repo
             for repo, reading in self._readings.items()
@@ -158,7 +158,7 @@ class ReaderWatcher(FeatureWorker):
         except Outage:
             return False
         except Exception as error:  # noqa: BLE001 whatever it is, the other lists are read
-            park(context, error, "listing collaborators")
+            park_failed_work(context, error, "listing collaborators")
             return False
         reading.answered_at = context.now
         if change is not None:
@@ -166,7 +166,7 @@ class ReaderWatcher(FeatureWorker):
             self._changed_at = began
             cause = f"readers:{repo}:{context.state.applied}"
             await context.propose(Received(change), cause)
-            await context.decided(cause)
+            await context.wait_for_decision(cause)
         return True
 
     async def _reread_texts(self) -> None:
@@ -184,7 +184,7 @@ class ReaderWatcher(FeatureWorker):
             return
         causes = []
         for found in find_revealed_texts(before, state, context.history):
-            await context.scheduler.let_others_go()
+            await context.scheduler.yield_control()
             if found is not None and not context.history.by_key(found[0]):
                 cause, due = found
                 causes.append(cause)

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable
 from itertools import chain
 
 from bot.frozen import dataclass
-from bot.orchestrator.say.audience import Audience, other_end
+from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.feature_tables.runs import list_latest_failed_runs, make_repository_item_id
@@ -82,13 +82,15 @@ class PlanSummary:
     def task_words(self, audience: Audience) -> tuple[list[str], list[str]]:
         """The words of the entries that stand for no item: the ticked ones, and the others."""
         ticked = [task for task in self.progress.tasks if task.ticked]
-        unticked = (audience.tasks(plan, tasks) for plan, tasks in self.open_tasks.items())
-        return audience.tasks(self.item, ticked), [*chain.from_iterable(unticked)]
+        unticked = (
+            audience.get_entry_texts(plan, tasks) for plan, tasks in self.open_tasks.items()
+        )
+        return audience.get_entry_texts(self.item, ticked), [*chain.from_iterable(unticked)]
 
     def ended(self, end: Status) -> Pieces:
         """The pieces that ended as ``end``, the newest first, each with only its items that have this status."""
         work = self._audience.work
-        since = self._audience.since
+        since = self._audience.get_state_change_time
         pieces = (
             tuple(item for item in one.items if work.get_final_status(item) is end)
             for one in self.progress.list_pieces_with_status(end)
@@ -105,10 +107,12 @@ class RollupData(PlanSummary):
 
     def __init__(self, item: IssueId, audience: Audience) -> None:
         super().__init__(item, audience)
-        links = audience.shown(item)
+        links = audience.list_visible_links(item)
         counted = self.progress.items
-        near = {other_end(link, item): link for link in reversed(links)}
-        mentions = {other_end(link, item) for link in audience.shown(item, confirmed=False)}
+        near = {get_other_end(link, item): link for link in reversed(links)}
+        mentions = {
+            get_other_end(link, item) for link in audience.list_visible_links(item, confirmed=False)
+        }
         listed = counted.union(self.open)
         native = _native(item, links)
         self.related = {one: link for one, link in near.items() if one not in listed}
@@ -157,8 +161,12 @@ def _is_update(run: RunSnapshot, audience: Audience) -> bool:
 def _wait(item: IssueId, audience: Audience) -> Wait:
     blockers = sorted(audience.work.find_blockers(item), key=lambda one: one.item)
     links = audience.state.links
-    times = [max(links[one.link].began_at, audience.since(one.item)) for one in blockers]
+    times = [
+        max(links[one.link].began_at, audience.get_state_change_time(one.item)) for one in blockers
+    ]
     unresolved = audience.work.list_unresolved_references(item)
     times += (get_text_edit_time(reference.origin, audience.state) for reference in unresolved)
     since = min(times, default=Instant(0))  # none, if it waits for what is out of reach
-    return Wait(item, tuple(one.item for one in blockers), max(since, audience.since(item)))
+    return Wait(
+        item, tuple(one.item for one in blockers), max(since, audience.get_state_change_time(item))
+    )

@@ -6,7 +6,7 @@ from operator import itemgetter
 from bot.features.rollup.comment import ROLL_UP
 from bot.features.rollup.runs import shown_at
 from bot.orchestrator.inputs import adoption
-from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, Refresh
 from bot.record.inbound import (
@@ -33,7 +33,7 @@ from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, Relation, TextId
 
 
-def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
+def due(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """In the order of the items."""
     after = changes.after
     masters = repo_settings.find_master_issues(after) if changes.again else frozenset()
@@ -55,7 +55,7 @@ def _telling_too_much(state: State) -> Iterator[Refresh]:
             yield Refresh(item, aspect)
 
 
-def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[IssueId]:
+def _masters(inbound: Inbound, before: Situation, changed: DecisionChanges) -> Iterator[IssueId]:
     masters = repo_settings.find_master_issues(changed.after)
     yield from TRACKED_MASTERS.find_changed_keys(changed.before, changed.after)
     if isinstance(inbound, CommentWritten) and _tampered(inbound, before):
@@ -63,18 +63,20 @@ def _masters(inbound: Inbound, before: Situation, changed: Changes) -> Iterator[
     yield from (one for one in masters if _body(one, changed.before) != _body(one, changed.after))
     for moved in changed.moved:
         near = {*_near(changed, moved.item, masters)}
-        dependencies = changed.waits_at(moved.item) if moved.face or moved.waits else ()
+        dependencies = (
+            changed.list_dependency_links(moved.item) if moved.face or moved.waits else ()
+        )
         for link in dependencies:
             if link.target == moved.item:
                 # roll-ups that show the source as blocked, or in a cycle
                 near |= {*_near(changed, link.source, masters)}
-        yield from (one for one in near if changed.shows(moved, one))
+        yield from (one for one in near if changed.is_visible_at(moved, one))
     yield from _failing(changed, masters)
     for item in (*_taken(changed), *_stopped(changed)):
         yield from _near(changed, item, masters)
 
 
-def _taken(changed: Changes) -> Iterator[IssueId]:
+def _taken(changed: DecisionChanges) -> Iterator[IssueId]:
     """The issues whose holder or stage changed."""
     before = changed.before
     after = changed.after
@@ -84,7 +86,7 @@ def _taken(changed: Changes) -> Iterator[IssueId]:
     return (one for one in items if find_taken_reason(one, before) != find_taken_reason(one, after))
 
 
-def _stopped(changed: Changes) -> Iterator[IssueId]:
+def _stopped(changed: DecisionChanges) -> Iterator[IssueId]:
     """The issues whose run was stopped, or allowed again."""
     states = changed.before, changed.after
     for item in AGENT_RUNS.find_changed_keys(*states):
@@ -100,7 +102,7 @@ def _stopped(changed: Changes) -> Iterator[IssueId]:
             yield item
 
 
-def _failing(changed: Changes, masters: frozenset[IssueId]) -> Iterator[IssueId]:
+def _failing(changed: DecisionChanges, masters: frozenset[IssueId]) -> Iterator[IssueId]:
     """The master issues that show a pull request or a default branch whose failing workflows changed."""
     for item in CI_RUNS.find_changed_keys(changed.before, changed.after):
         if list_latest_failed_runs(changed.before, item) == list_latest_failed_runs(
@@ -112,7 +114,7 @@ def _failing(changed: Changes, masters: frozenset[IssueId]) -> Iterator[IssueId]
             continue
         # An item with the number 0 stands for the default branch of its repository.
         for master in masters:
-            if shown_at(item, changed.after, master) and changed.readers.know(
+            if shown_at(item, changed.after, master) and changed.readers.can_see_all(
                 (item.repo,), master.repo
             ):
                 yield master
@@ -124,25 +126,29 @@ def _body(item: IssueId, state: State) -> TextId | None:
     return known.body if known is not None else None
 
 
-def _proposals(changed: Changes) -> set[IssueId]:
+def _proposals(changed: DecisionChanges) -> set[IssueId]:
     """The proposal's item before and after. Any change may affect its text; an installation's may move it."""
-    places = {adoption.proposal(changed.after), adoption.proposal(changed.before)}
+    places = {
+        adoption.find_proposal_issue(changed.after),
+        adoption.find_proposal_issue(changed.before),
+    }
     return {
         place
         for place in places
         if place is not None
         and (
             len(places) > 1
-            or changed.readers.hear(place.repo)
-            or any(changed.shows(moved, place) for moved in changed.moved)
+            or changed.readers.can_see_event(place.repo)
+            or any(changed.is_visible_at(moved, place) for moved in changed.moved)
             or any(
-                changed.readers.know((item.repo,), place.repo) for item in _find_reworded(changed)
+                changed.readers.can_see_all((item.repo,), place.repo)
+                for item in _find_reworded(changed)
             )
         )
     }
 
 
-def _find_reworded(changed: Changes) -> Iterator[IssueId]:
+def _find_reworded(changed: DecisionChanges) -> Iterator[IssueId]:
     """Find the items whose texts may block other work now, although no link changed.
 
     Only the words are compared, since what they lead to may be hidden.
@@ -165,17 +171,19 @@ def _list_blocking_words(origin: Origin, state: State) -> list[Span]:
 
 def _tampered(inbound: CommentWritten, before: Situation) -> bool:
     """Whether somebody edited the comment that ecos keeps."""
-    if inbound.source.sender.id == before.me:
+    if inbound.source.sender.id == before.own_user:
         return False
     own = before.known.own.get((inbound.item.id, ROLL_UP))
     return own is not None and own.comment == inbound.comment.id
 
 
-def _near(changed: Changes, item: IssueId, masters: frozenset[IssueId]) -> Iterator[IssueId]:
+def _near(
+    changed: DecisionChanges, item: IssueId, masters: frozenset[IssueId]
+) -> Iterator[IssueId]:
     """``item`` itself if it is a master issue, and the master issues that are linked to it and may know of it."""
     for master in masters:
         linked = any(_linked(state, item, master) for state in (changed.before, changed.after))
-        if master == item or (linked and changed.readers.know((item.repo,), master.repo)):
+        if master == item or (linked and changed.readers.can_see_all((item.repo,), master.repo)):
             yield master
 
 

@@ -8,23 +8,23 @@ from bot.features.rollup.runs import NEEDS
 from bot.features.rollup.texts import SENTENCES
 from bot.features.rollup.wanted import outdated, preview, rested, worded
 from bot.github.writes.kept_comment import settle_comment
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.sync.follow_up import FollowUp
 from bot.record.action import Refresh
 from bot.state.kept import MaintainedAspect
 
 ROLLUP = Feature(
-    writes=(
+    write_kinds=(
         WriteKind(
             action=Refresh,
             aspect=ROLL_UP,
-            target=place("links"),
+            target=make_item_target("links"),
             urgency=Urgency.KEPT,
-            late_duplicate=Harm.TWIN,
+            late_duplicate=LateWriteHarm.TWIN,
             perform=roll_up,
             settle=settle_comment,
-            describe=lambda action, log: f"update the roll-up of {log.item(action.item)}",
+            describe=lambda action, log: f"update the roll-up of {log.format_item(action.item)}",
             worded=worded,
             shown=lambda action, audience: (
                 layout.roll_up(action.item, audience) or "(no link to show)"
@@ -32,11 +32,13 @@ ROLLUP = Feature(
             rested=rested,
         ),
     ),
-    kept=(MaintainedAspect(ROLL_UP, lambda done: done.comment is not None, comment=True),),
-    needs=(NEEDS,),
-    last_rules=(due,),
+    maintained_aspects=(
+        MaintainedAspect(ROLL_UP, lambda done: done.comment is not None, comment=True),
+    ),
+    decision_inputs=(NEEDS,),
+    final_rules=(due,),
     follow_ups=(FollowUp(outdated, ROLL_UP),),
-    previews=(preview,),
-    sentences=SENTENCES,
-    events=EVENTS,
+    adoption_previews=(preview,),
+    log_descriptions=SENTENCES,
+    event_sources=EVENTS,
 )

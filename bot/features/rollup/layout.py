@@ -13,7 +13,7 @@ from bot.features.rollup.texts import TEXTS
 from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import TEXTS as CORE
-from bot.orchestrator.say.wording import cut, day, phrase
+from bot.orchestrator.say.wording import format_day, render_link_phrase, take_rows_that_fit
 from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.cycles import ItemPath, SuccessorFunction, find_cycles
@@ -57,7 +57,7 @@ def roll_up(
     if shown.empty:
         return proposal
     say = TEXTS[audience.language]
-    ticked = audience.tasks(item, [task for task in shown.progress.tasks if task.ticked])
+    ticked = audience.get_entry_texts(item, [task for task in shown.progress.tasks if task.ticked])
     done = shown.progress.done
     dropped = shown.progress.dropped
     parts = (
@@ -97,10 +97,10 @@ def _head(shown: RollupData, audience: Audience, say: Macros, changed: Instant) 
     counts = shown.counts()
     filled = counts["done"] * BAR // max(1, counts["total"])
     return say.head(
-        name=audience.name(shown.item),
+        name=audience.render_item_link(shown.item),
         bar="█" * filled + "░" * (BAR - filled) if any(counts.values()) else "",
         **counts,
-        changed=day(changed).replace("-", "\u2011"),  # no line breaks there
+        changed=format_day(changed).replace("-", "\u2011"),  # no line breaks there
     )
 
 
@@ -116,7 +116,7 @@ def _own_status(item: IssueId, audience: Audience, say: Macros) -> str:
                 unresolved=entry.unresolved,
                 criterion=entry.ticked is False,
             )
-            for entry, words in zip(entries, audience.tasks(item, entries), strict=True)
+            for entry, words in zip(entries, audience.get_entry_texts(item, entries), strict=True)
         )
         return _listed(say.loose_ends(), rows, len(entries), say)
     reasons = [
@@ -125,7 +125,9 @@ def _own_status(item: IssueId, audience: Audience, say: Macros) -> str:
         if STATUS_BY_REASON[one.why] is Status.BLOCKED
     ]
     if reasons:
-        return say.blocked(reasons=render_reasons(reasons, audience.name, audience.language))
+        return say.blocked(
+            reasons=render_reasons(reasons, audience.render_item_link, audience.language)
+        )
     return ""
 
 
@@ -138,12 +140,12 @@ def _waits(shown: RollupData, audience: Audience, say: Macros) -> str:
 
 def _wait(wait: Wait, audience: Audience, say: Macros) -> str:
     names = [
-        say.blocker(name=audience.name(one), dropped=is_dropped(one, audience.state))
+        say.blocker(name=audience.render_item_link(one), dropped=is_dropped(one, audience.state))
         for one in wait.blockers[:BLOCKERS]
     ]
     causes = say.some(names=Markdown(", ").join(names), more=len(wait.blockers) - len(names))
     item = _item(wait.item, audience, SHORT_TITLE) + _remarks(wait.item, audience, say)
-    return f"| {item} | {causes or '?'} | {day(wait.since)} |"
+    return f"| {item} | {causes or '?'} | {format_day(wait.since)} |"
 
 
 def _failing(shown: RollupData, audience: Audience, say: Macros) -> str:
@@ -154,13 +156,13 @@ def _failing(shown: RollupData, audience: Audience, say: Macros) -> str:
             where = (
                 _item(item, audience, SHORT_TITLE)
                 if item.number
-                else say.default_branch(repo=audience.repository(item.repo))
+                else say.default_branch(repo=audience.render_repo_name(item.repo))
             )
             yield f"- {where} · {say.some(names=names, more=more)}"
 
     if not shown.failing:
         return ""
-    kept = cut(islice(rows(), ROWS), SHARE)
+    kept = take_rows_that_fit(islice(rows(), ROWS), SHARE)
     left_out = len(shown.failing) - len(kept)
     body = "\n".join((f"{say.failing()}\n", *kept))
     return f"{body}\n\n{say.more(count=left_out)}" if left_out else body
@@ -182,7 +184,7 @@ def _cycles(shown: RollupData, audience: Audience, say: Macros) -> str:
     work = audience.work
 
     def names(path: ItemPath) -> str:
-        names = Markdown(" → ").join(map(audience.name, path[:IN_CYCLE]))
+        names = Markdown(" → ").join(map(audience.render_item_link, path[:IN_CYCLE]))
         return say.some(names=names, more=max(0, len(path) - IN_CYCLE))
 
     paths = [
@@ -217,13 +219,16 @@ def _remarks(item: IssueId, audience: Audience, say: Macros) -> Markdown:
         lines += [say.inner(done=inner.done, total=inner.total)] if inner.total else []
     for one in work.explain_status(item).reasons:
         if one.taken is not None:
-            lines += (render_taken(one.taken, audience.language), *map(audience.name, one.items))
+            lines += (
+                render_taken(one.taken, audience.language),
+                *map(audience.render_item_link, one.items),
+            )
         elif one.why is ReasonKind.OPEN_PULL:
             lines.append(render_status(Status.IN_REVIEW, audience.language))
         elif one.why is ReasonKind.ORDER and one.plan:
-            lines.append(say.by_order(plan=audience.name(one.plan)))
+            lines.append(say.by_order(plan=audience.render_item_link(one.plan)))
         elif one.why not in (ReasonKind.WAITS, ReasonKind.WAITS_FOR_DROPPED, ReasonKind.OPEN_PARTS):
-            lines.append(render_reason(one, audience.name, audience.language))
+            lines.append(render_reason(one, audience.render_item_link, audience.language))
     return Markdown("").join(Markdown(" · ") + one for one in lines)
 
 
@@ -238,29 +243,29 @@ def _ready(shown: RollupData, audience: Audience, say: Macros) -> str:
 
 def _done(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
     for items in shown.ended(Status.DONE):
-        last = max(items, key=audience.since)
-        merged = audience.state_of(last) is ItemState.MERGED
-        at = audience.since(last)
-        yield f"- {_piece(items, audience, say)} · {say.ended(merged=merged, at=day(at) if at else '')}"
+        last = max(items, key=audience.get_state_change_time)
+        merged = audience.get_item_state(last) is ItemState.MERGED
+        at = audience.get_state_change_time(last)
+        yield f"- {_piece(items, audience, say)} · {say.ended(merged=merged, at=format_day(at) if at else '')}"
 
 
 def _dropped(shown: RollupData, audience: Audience) -> Iterator[str]:
     for items in shown.ended(Status.DROPPED):
         reasons = audience.work.explain_status(items[0]).reasons
-        why = render_reasons(reasons, audience.name, audience.language)
+        why = render_reasons(reasons, audience.render_item_link, audience.language)
         yield f"- {_piece(items, audience, TEXTS[audience.language])} · {why}"
 
 
 def _piece(items: Sequence[IssueId], audience: Audience, say: Macros) -> str:
-    names = [_item(items[0], audience), *map(audience.name, items[1:BLOCKERS])]
+    names = [_item(items[0], audience), *map(audience.render_item_link, items[1:BLOCKERS])]
     return say.some(names=Markdown(", ").join(names), more=len(items) - len(names))
 
 
 def _list_open_tasks(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
     for plan, tasks in shown.open_tasks.items():
-        for task, words in zip(tasks, audience.tasks(plan, tasks), strict=True):
+        for task, words in zip(tasks, audience.get_entry_texts(plan, tasks), strict=True):
             row = say.not_found if task.unresolved else say.task
-            inner_plan = "" if plan == shown.item else f" · {audience.name(plan)}"
+            inner_plan = "" if plan == shown.item else f" · {audience.render_item_link(plan)}"
             yield f"- {row(words=shortened(words, TITLE))}{inner_plan}"
 
 
@@ -270,20 +275,20 @@ def _tasks(tasks: Iterable[str], say: Macros) -> Iterator[str]:
 
 def _related(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
     for one, link in sorted(shown.related.items(), key=lambda pair: (pair[1].relation, pair[0])):
-        known = audience.state_of(one)
+        known = audience.get_item_state(one)
         suffix = f" · {CORE[audience.language].state(value=known.value)}" if known else ""
-        title = shortened((audience.title_words(one) or "").strip(), TITLE)
-        yield f"- {say.item(name=phrase(shown.item, link, audience), title=title)}{suffix}"
+        title = shortened((audience.get_title_text(one) or "").strip(), TITLE)
+        yield f"- {say.item(name=render_link_phrase(shown.item, link, audience), title=title)}{suffix}"
 
 
 def _mentions(shown: RollupData, audience: Audience, say: Macros) -> str:
     """Names only: the words of people without the right are not repeated."""
     if not shown.mentions:
         return ""
-    names = Markdown(", ").join(map(audience.name, shown.mentions[:MENTIONS]))
+    names = Markdown(", ").join(map(audience.render_item_link, shown.mentions[:MENTIONS]))
     return say.mentions(
         names=say.some(names=names, more=max(0, len(shown.mentions) - MENTIONS)),
-        first=str(audience.short(shown.mentions[0])),
+        first=str(audience.render_short_name(shown.mentions[0])),
     )
 
 
@@ -301,7 +306,7 @@ def _graph(shown: RollupData, audience: Audience, say: Macros) -> str:
         return ""
     needed = ((one, by.item) for one in nodes for by in audience.work.find_blockers(one))
     links = [Link(one, Relation.DEPENDS_ON, blocker) for one, blocker in needed]
-    block = mermaid.drawing([*nodes], links, audience)
+    block = mermaid.render_item_flowchart([*nodes], links, audience)
     left_out = len(shown.waits) - drawn
     more_waits = f"\n\n{say.more(count=left_out)}" if left_out else ""
     return f"<details><summary>{say.graph()}</summary>\n\n{block}{more_waits}\n\n</details>"
@@ -309,8 +314,8 @@ def _graph(shown: RollupData, audience: Audience, say: Macros) -> str:
 
 def _item(item: IssueId, audience: Audience, most: int = TITLE) -> Markdown:
     """The name with the title, which is missing once it is erased."""
-    title = shortened((audience.title_words(item) or "").strip(), most)
-    return TEXTS[audience.language].item(name=audience.name(item), title=title)
+    title = shortened((audience.get_title_text(item) or "").strip(), most)
+    return TEXTS[audience.language].item(name=audience.render_item_link(item), title=title)
 
 
 def _listed(title: str, rows: Iterator[str], count: int, say: Macros) -> str:
@@ -330,7 +335,7 @@ def _first_rows(rows: Iterator[str], count: int, say: Macros, head: str = "") ->
 def _fold(title: str, rows: Iterable[str], count: int, say: Macros, head: str = "") -> str:
     if not count:
         return ""
-    kept = cut(rows, SHARE)
+    kept = take_rows_that_fit(rows, SHARE)
     body = "\n".join(filter(None, (head, *kept)))
     left_out = count - len(kept)
     more = f"\n\n{say.more(count=left_out)}" if left_out else ""

@@ -2,8 +2,8 @@
 
 from collections.abc import Iterator
 
-from bot.orchestrator.inputs.needs import Needs
-from bot.orchestrator.say.audience import other_end
+from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.say.audience import get_other_end
 from bot.record.inbound import Inbound, WorkflowRan
 from bot.state import keys, repo_settings
 from bot.state.feature_tables.runs import make_repository_item_id
@@ -13,7 +13,9 @@ from bot.vocabulary import IssueId
 
 def shown_at(item: IssueId, state: State, master: IssueId) -> bool:
     """Whether the roll-up of ``master`` may show the repository of ``item``, since work there is linked."""
-    return any(other_end(link, master).repo == item.repo for link in state.links_of.get(master, ()))
+    return any(
+        get_other_end(link, master).repo == item.repo for link in state.links_of.get(master, ())
+    )
 
 
 def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
@@ -24,4 +26,4 @@ def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
                 yield keys.make_item_key(master)
 
 
-NEEDS = Needs(_list_keys)
+NEEDS = DecisionNeeds(_list_keys)

@@ -12,9 +12,9 @@ from bot.github.writes.marker import digest
 from bot.github.writes.task import Task
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.recovery import recorded_at
+from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.proposal import Reach, proposal
+from bot.orchestrator.say.proposal import AdoptionScope, render_adoption_proposal
 from bot.record.action import Refresh
 from bot.record.inbound import SweepDue
 from bot.state import imports, repo_settings
@@ -62,7 +62,7 @@ def _may_stay_in_history(repo: RepoId, item: IssueId, audience: Audience) -> boo
     """
     state = audience.state
     if not state.is_out_of_reach(repo):
-        return audience.may_name(repo)
+        return audience.can_name_repo(repo)
     was_private = state.repositories[repo].snapshot.visibility is Visibility.PRIVATE
     return was_private and may_readers_know_if_reachable(state, repo, item.repo)
 
@@ -96,10 +96,10 @@ def _awaits_import(item: IssueId, context: Context) -> bool:
     """
     state = context.state
     now = context.now
-    if not state.imports or item != adoption.proposal(state):
+    if not state.imports or item != adoption.find_proposal_issue(state):
         return False
     at = state.repositories[item.repo].installation
-    delays = context.delays.at(now)
+    delays = context.delays.list_active(now)
     running = [
         repo
         for repo in imports.find_repos_in_first_import(state)
@@ -109,29 +109,29 @@ def _awaits_import(item: IssueId, context: Context) -> bool:
     if not any(may_readers_know(state, repo, item.repo) for repo in running):
         return False
     read = (known.at for repo in running if (known := imports.get_import_progress(state, repo)))
-    begun = recorded_at(context.history, max(state.imports[repo] for repo in running))
-    return any(is_recent(one, now, STALLED) for one in (begun, context.since, *read))
+    begun = get_entry_time(context.history, max(state.imports[repo] for repo in running))
+    return any(is_recent(one, now, STALLED) for one in (begun, context.active_since, *read))
 
 
 def _pins(item: IssueId, state: State) -> bool:
     """Proposals are not pinned, and GitHub pins nothing in pull requests."""
     known = state.items.get(item)
     is_issue = known is not None and known.kind is ItemKind.ISSUE
-    return is_issue and adoption.adopted(item.repo, state)
+    return is_issue and adoption.is_adopted(item.repo, state)
 
 
 def renderer(item: IssueId, audience: Audience) -> Render | None:
     """Where ecos only observes, one master issue shows its roll-up with the proposal, and all others nothing."""
     state = audience.state
-    if adoption.adopted(item.repo, state):
+    if adoption.is_adopted(item.repo, state):
         return (
             partial(roll_up, item, audience)
             if item in repo_settings.find_master_issues(state)
             else None
         )
-    if item != adoption.proposal(state):
+    if item != adoption.find_proposal_issue(state):
         return None
-    return partial(roll_up, item, audience, proposal=proposal(item, audience))
+    return partial(roll_up, item, audience, proposal=render_adoption_proposal(item, audience))
 
 
 def _as_before(item: IssueId, state: State, render: Render) -> str | None:
@@ -141,7 +141,7 @@ def _as_before(item: IssueId, state: State, render: Render) -> str | None:
     return text if own is not None and text is not None and digest(text) == own.text else None
 
 
-def preview(reach: Reach) -> Markdown:
+def preview(reach: AdoptionScope) -> Markdown:
     """The master issues that would get a roll-up."""
     audience = reach.audience
     masters = [
@@ -149,6 +149,6 @@ def preview(reach: Reach) -> Markdown:
         for one in repo_settings.list_masters_in_order(audience.state)
         if any(reach.shows(one, link) for link in audience.state.list_links_in_effect(one))
     ]
-    names = Markdown(", ").join(audience.name(one) for one in masters[:NAMED])
+    names = Markdown(", ").join(audience.render_item_link(one) for one in masters[:NAMED])
     more = max(0, len(masters) - NAMED)
     return TEXTS[audience.language].preview(count=len(masters), names=names, more=more)

@@ -3,8 +3,8 @@
 from bot.features.sessions.facts import SessionClosed, SessionDeleted, SessionWarned
 from bot.features.sessions.inbounds import SessionCalled, SessionDue
 from bot.features.sessions.messages import SessionEnding
-from bot.orchestrator.inputs.adoption import adopted
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.adoption import is_adopted
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Reply
@@ -27,19 +27,19 @@ PAUSE = Duration(60_000)
 
 def aged(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, SessionDue):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     name = inbound.session
     state = situation.known
     now = situation.now
     session = SESSIONS.of(state).get(name)
     if session is None or session.item != item or now < _next_time(session):
-        return NOTHING
+        return EMPTY_DECISION
     if session.closed is not None:
         return Decision((SessionDeleted(item, name),))
     if now >= session.ends_at:
         return Decision((SessionClosed(item, name),))
-    may_write = adopted(item.repo, state) and get_silence_end(item, state) <= now
+    may_write = is_adopted(item.repo, state) and get_silence_end(item, state) <= now
     notice = Reply(item, (SessionEnding(item, name, session.ends_at),))
     return Decision((SessionWarned(item, name),), (notice,) if may_write else ())
 
@@ -59,7 +59,7 @@ def _own_texts(session: Session, state: State, now: Instant) -> tuple[TextId, ..
 class AgeWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(SESSIONS.of)
+        changed = context.watch_state(SESSIONS.of)
         while True:
             for name in sorted(SESSIONS.of(context.state)):
                 await self._look_at(name)

@@ -11,13 +11,13 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.sessions import SESSIONS
 
 SHARING = Feature(
-    rows=(ROW,),
-    meanings=(MEANING,),
+    commands=(ROW,),
+    command_handlers=(MEANING,),
     folds=FOLDS,
     tables=(SESSIONS,),
-    wordings=WORDINGS,
-    sentences=SENTENCES,
+    message_renderers=WORDINGS,
+    log_descriptions=SENTENCES,
     rules=(rules.called, age.aged),
-    works=(age.AgeWatcher,),
-    events=EVENTS,
+    workers=(age.AgeWatcher,),
+    event_sources=EVENTS,
 )

@@ -17,13 +17,13 @@ from bot.features.sessions.messages import (
 from bot.features.sessions.rules import act
 from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
     Speaker,
-    holder_of,
-    item_meant,
-    other_repository,
-    right_in,
+    build_claim_holder,
+    find_other_repository,
+    get_speaker_right,
+    resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.message import Message, MistakeKind, MistakeNoted
@@ -40,38 +40,38 @@ from bot.state.feature_tables.sessions import (
 from bot.vocabulary import IssueId, Permission
 
 
-def _answer(command: Session, speaker: Speaker, situation: Situation) -> Answer:
+def _answer(command: Session, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:  # `ecos session` calls the tools
-        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="session"))
-    item = item_meant(command.issue, Slot.ISSUE, command, speaker, situation)
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="session"))
+    item = resolve_command_item(command.issue, Slot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
-        return Answer(item)
+        return CommandAnswer(item)
     needed = Permission.READ if command.verb in ASKING else Permission.TRIAGE
-    if not right_in(item.repo, speaker, situation).covers(needed):
-        return Answer(
+    if not get_speaker_right(item.repo, speaker, situation).covers(needed):
+        return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "session", needed.name.lower())
         )
     if command.verb == "list":
-        return Answer(SessionsListed(item if command.issue else None))
+        return CommandAnswer(SessionsListed(item if command.issue else None))
     if command.verb == CREATE:
-        return _create(command, item, holder_of(speaker, situation.known), situation)
+        return _create(command, item, build_claim_holder(speaker, situation.known), situation)
     known = (
         name for name, _ in list_item_sessions(item, situation.known) if command.id in (None, name)
     )
     if (name := next(known, None)) is None:
-        return Answer(SessionRefused(item, Reason.NO_SESSION))
+        return CommandAnswer(SessionRefused(item, Reason.NO_SESSION))
     if command.verb in ASKING:
-        return Answer(_shown(command, item, name, situation))
+        return CommandAnswer(_shown(command, item, name, situation))
     return _change(command, name, speaker, situation)
 
 
-def _create(command: Session, item: IssueId, by: Holder, situation: Situation) -> Answer:
+def _create(command: Session, item: IssueId, by: Holder, situation: Situation) -> CommandAnswer:
     strategy = (command.sync_strategy or Strategy.EVENTUAL).lower()
     replicas = command.replicas or "1"
     if strategy not in {*Strategy}:
-        return Answer(SessionRefused(item, Reason.BAD_STRATEGY))
+        return CommandAnswer(SessionRefused(item, Reason.BAD_STRATEGY))
     if not (replicas.isdecimal() and 1 <= int(replicas) <= MAX_SESSION_REPLICAS):
-        return Answer(SessionRefused(item, Reason.BAD_REPLICAS))
+        return CommandAnswer(SessionRefused(item, Reason.BAD_REPLICAS))
     known = list_item_sessions(item, situation.known)
     seed = f"{situation.cause}/{item.repo}/{item.number}/{len(known)}"
     name = SessionId(sha256(seed.encode()).hexdigest()[:8])
@@ -105,11 +105,13 @@ def _shown(command: Session, item: IssueId, name: SessionId, situation: Situatio
     return SessionRefused(item, Reason.BAD_TIME)
 
 
-def _change(command: Session, name: SessionId, speaker: Speaker, situation: Situation) -> Answer:
+def _change(
+    command: Session, name: SessionId, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
     session = SESSIONS.of(situation.known)[name]
     item = session.item
     verb = SessionVerb.NOTE if command.verb in NOTING else SessionVerb(command.verb)
-    call = SessionCalled(item, verb, name, holder_of(speaker, situation.known))
+    call = SessionCalled(item, verb, name, build_claim_holder(speaker, situation.known))
     if verb is SessionVerb.JOIN:
         return _done(call, SessionShown(item, name), situation)
     if verb is SessionVerb.CLOSE:
@@ -120,14 +122,14 @@ def _change(command: Session, name: SessionId, speaker: Speaker, situation: Situ
     return _done(replace(call, note_kind=NoteKind(command.verb), words=words), message, situation)
 
 
-def _done(call: SessionCalled, message: Message | None, situation: Situation) -> Answer:
+def _done(call: SessionCalled, message: Message | None, situation: Situation) -> CommandAnswer:
     done = act(call, situation.known, situation.now)
-    return Answer(done) if isinstance(done, SessionRefused) else Answer(message, done)
+    return CommandAnswer(done) if isinstance(done, SessionRefused) else CommandAnswer(message, done)
 
 
 MEANING = CommandHandler(
     Session,
     _answer,
-    elsewhere=lambda command, where, state: other_repository(command.issue, where, state),
+    elsewhere=lambda command, where, state: find_other_repository(command.issue, where, state),
     in_order=True,
 )

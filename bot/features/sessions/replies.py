@@ -14,7 +14,7 @@ from bot.features.sessions.messages import (
 )
 from bot.features.sessions.texts import TEXTS, refusal
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.wording import cut, day, minute
+from bot.orchestrator.say.wording import format_day, format_minute, take_rows_that_fit
 from bot.record.session import Note, NoteKind, SessionId, Strategy
 from bot.state.feature_tables.sessions import (
     LIMIT_WARNING_FRACTION,
@@ -47,7 +47,7 @@ def _refused(message: SessionRefused, audience: Audience) -> str:
 
 def _option(item: IssueId, audience: Audience) -> str:
     """The option that makes a command work in any thread."""
-    return f"--issue {audience.short(item)}"
+    return f"--issue {audience.render_short_name(item)}"
 
 
 def _session(message: SessionReply | SessionShown, audience: Audience) -> Session | None:
@@ -59,10 +59,10 @@ def _session(message: SessionReply | SessionShown, audience: Audience) -> Sessio
 def _head(name: SessionId, session: Session, audience: Audience) -> Markdown:
     return TEXTS[audience.language].head(
         session=name,
-        name=audience.name(session.item) + audience.title(session.item),
+        name=audience.render_item_link(session.item) + audience.render_title(session.item),
         strategy=session.strategy.value,
         closed=session.closed is not None,
-        ends=day(session.ends_at),
+        ends=format_day(session.ends_at),
     )
 
 
@@ -73,7 +73,7 @@ def _warnings(
     for what, percent in nearly_full(session, filled).items():
         yield say.nearly_full(what=what, percent=percent)
     if ends_soon(session, audience.now or audience.state.recorded_at):
-        yield say.ending(session=name, ends=day(session.ends_at))
+        yield say.ending(session=name, ends=format_day(session.ends_at))
 
 
 def _render(message: SessionReply, audience: Audience) -> str:
@@ -109,7 +109,7 @@ def _shown(message: SessionShown, audience: Audience) -> str:
     names = [one.name for one in session.participants if one.since <= until]
     parts = (
         _head(message.session, session, audience),
-        say.as_of(time=minute(until)) if message.until else "",
+        say.as_of(time=format_minute(until)) if message.until else "",
         "" if strong else say.sync(read=bool(read), unheard=contents.unheard),
         say.participants(names=names[:ROWS], more=len(names[ROWS:])),
         *_lists(contents.notes, audience),
@@ -129,7 +129,7 @@ def _lists(notes: Sequence[Note], audience: Audience) -> Iterator[str]:
     if not notes:
         yield say.no_notes()
     for name, every in lists.items():
-        rows = cut((_row(one, audience) for one in every[:ROWS]), SHARE)
+        rows = take_rows_that_fit((_row(one, audience) for one in every[:ROWS]), SHARE)
         if left_out := len(every) - len(rows):
             rows.append(say.left_out(count=left_out))
         if rows:
@@ -139,7 +139,7 @@ def _lists(notes: Sequence[Note], audience: Audience) -> Iterator[str]:
 def _row(note: Note, audience: Audience) -> str:
     text = Markdown(quoted(note.text, WIDTH))
     return TEXTS[audience.language].row(
-        kind=note.kind.value, text=text, by=note.by, at=minute(note.at)
+        kind=note.kind.value, text=text, by=note.by, at=format_minute(note.at)
     )
 
 
@@ -148,7 +148,7 @@ def _listed(message: SessionsListed, audience: Audience) -> str:
     found = sorted(
         (one.closed is not None, -one.index, name, one)
         for name, one in SESSIONS.of(audience.state).items()
-        if message.item in (None, one.item) and audience.readable(one.item)
+        if message.item in (None, one.item) and audience.can_see_item(one.item)
     )
     rows = [f"- {_head(name, one, audience)}" for _, _, name, one in found[:ROWS]]
     if found[ROWS:]:
@@ -164,7 +164,7 @@ WORDINGS = (
     MessageRenderer(
         SessionEnding,
         lambda message, to: TEXTS[to.language].ending(
-            session=message.session, ends=day(message.ends)
+            session=message.session, ends=format_day(message.ends)
         ),
     ),
 )

@@ -10,7 +10,7 @@ from bot.features.sessions.facts import (
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.sessions.messages import Reason, SessionRefused
 from bot.frozen import replace
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import Fact, OperatorAnswered
 from bot.record.inbound import Inbound
@@ -34,7 +34,7 @@ Outcome = tuple[Fact, ...] | Reason
 def called(inbound: Inbound, situation: Situation) -> Decision:
     """Answer a call; an answer without a message says that it was done."""
     if not isinstance(inbound, SessionCalled):
-        return NOTHING
+        return EMPTY_DECISION
     done = act(inbound, situation.known, situation.now)
     if isinstance(done, SessionRefused):
         return Decision((OperatorAnswered((done,)),))

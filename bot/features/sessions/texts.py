@@ -3,7 +3,7 @@
 from bot.features.sessions import facts
 from bot.features.sessions.inbounds import SessionCalled, SessionDue
 from bot.features.sessions.messages import Reason, SessionRefused
-from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.state.feature_tables import sessions
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Language
@@ -23,15 +23,15 @@ def refusal(message: SessionRefused, language: Language = Language.ENGLISH) -> M
     return TEXTS[language].refused(reason=message.reason.value, most=LIMITS.get(message.reason, 0))
 
 
-def _opened(one: facts.SessionOpened, log: LogText) -> str:
+def _opened(one: facts.SessionOpened, log: LogFormatter) -> str:
     copy = f", a copy of {one.source.session}" if one.source else ""
-    return f"{one.by} opened session {one.session} of {log.item(one.item)} ({one.strategy}){copy}"
+    return f"{one.by} opened session {one.session} of {log.format_item(one.item)} ({one.strategy}){copy}"
 
 
 SENTENCES = (
     LogDescription(
         SessionCalled,
-        lambda one, log: f"{one.by} called session {one.verb} for {log.item(one.item)}",
+        lambda one, log: f"{one.by} called session {one.verb} for {log.format_item(one.item)}",
     ),
     LogDescription(SessionDue, lambda one, log: f"session {one.session} has reached an age limit"),
     LogDescription(facts.SessionOpened, _opened),

@@ -11,9 +11,9 @@ from bot.state.feature_tables.standing_back import KEPT_ANSWERS, RIVAL, TAKE_OVE
 STANDING_BACK = Feature(
     folds=(*FOLDS, kept_answers.FOLD),
     tables=(RIVAL, TAKE_OVER, KEPT_ANSWERS),
-    wordings=(WORDING,),
-    sentences=(*SENTENCES, *kept_answers.SENTENCES),
+    message_renderers=(WORDING,),
+    log_descriptions=(*SENTENCES, *kept_answers.SENTENCES),
     rules=(stand_back, recognise_take_over, take_over, kept_answers.give_kept_answer),
-    needs=(kept_answers.NEEDS,),
-    works=(RivalWatcher, kept_answers.KeptAnswerWorker),
+    decision_inputs=(kept_answers.NEEDS,),
+    workers=(RivalWatcher, kept_answers.KeptAnswerWorker),
 )

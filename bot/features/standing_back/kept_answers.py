@@ -2,12 +2,17 @@
 
 from collections.abc import Iterator
 
-from bot.orchestrator.decide.late_lookups import look_for_answer
+from bot.orchestrator.decide.late_lookups import look_up_earlier_answer
 from bot.orchestrator.inputs import reply_limit
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+)
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.runtime.recovery import recorded_at
+from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Action, React, Reply
@@ -40,7 +45,7 @@ class KeptAnswerWorker(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(lambda state: state.applied if _list_due(state) else None)
+        changed = context.watch_state(lambda state: state.applied if _list_due(state) else None)
         offered: set[str] = set()
         while True:
             due = [answer for answer in _list_due(context.state) if answer[1] not in offered]
@@ -48,13 +53,13 @@ class KeptAnswerWorker(FeatureWorker):
                 await changed.wait()
                 continue
             decided, cause, item = min(due)
-            ripe_at = Instant(recorded_at(context.history, decided) + LATE_COMMAND_AGE)
+            ripe_at = Instant(get_entry_time(context.history, decided) + LATE_COMMAND_AGE)
             if context.now < ripe_at:
                 await changed.wait(ripe_at)
                 continue
             offer = f"kept-answer:{context.state.applied}"
             await context.propose(Received(KeptAnswerDue(item, cause)), offer)
-            await context.decided(offer)
+            await context.wait_for_decision(offer)
             if _may_answer(item, context.state):
                 offered.add(cause)
 
@@ -73,20 +78,20 @@ def _list_due(state: State) -> list[tuple[Index, str, IssueId]]:
     ]
 
 
-async def _look_for_rivals_answer(asked: Asked, asking: Asking) -> Answers:
+async def _look_for_rivals_answer(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     if not isinstance(asked.inbound, KeptAnswerDue):
         return (), ()
     kept = KEPT_ANSWERS.of(asked.state).get(asked.inbound.cause)
-    seen = await look_for_answer(kept, asked, asking) if kept else None
+    seen = await look_up_earlier_answer(kept, asked, asking) if kept else None
     return (seen,) if seen else (), ()
 
 
 def give_kept_answer(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, KeptAnswerDue) or not _may_answer(inbound.item, situation.known):
-        return NOTHING
+        return EMPTY_DECISION
     kept = KEPT_ANSWERS.of(situation.known).get(inbound.cause)
     if kept is None:
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((KeptAnswerEnded(inbound.cause),), tuple(_list_missing(kept, situation)))
 
 
@@ -97,7 +102,7 @@ def _list_missing(kept: KeptAnswer, situation: Situation) -> Iterator[Action]:
     if seen is None or (seen.earlier is not EarlierAnswer.NONE and not seen.lacks_reaction):
         return
     is_muted = get_silence_end(item, situation.known) > situation.now
-    may_reply = not is_muted and reply_limit.has_room(item, situation)
+    may_reply = not is_muted and reply_limit.has_room_for_reply(item, situation)
     for action in kept.actions:
         if seen.lacks_reaction and not isinstance(action, React):
             continue
@@ -110,12 +115,14 @@ def _drop_answer(branch: State, fact: KeptAnswerEnded, index: Index, now: Instan
         KEPT_ANSWERS.drop(branch, fact.cause, index)
 
 
-NEEDS = Needs(lambda *_: (), ask=_look_for_rivals_answer)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_look_for_rivals_answer)
 FOLD = Fold(KeptAnswerEnded, _drop_answer)
 SENTENCES = (
     LogDescription(
         KeptAnswerDue,
-        lambda due, log: f"another installation was to answer a command in {log.item(due.item)}",
+        lambda due, log: (
+            f"another installation was to answer a command in {log.format_item(due.item)}"
+        ),
     ),
     LogDescription(
         KeptAnswerEnded, lambda *_: "the answer is no longer left to another installation"

@@ -8,7 +8,7 @@ from bot.features.standing_back.facts import (
     TookOver,
 )
 from bot.features.standing_back.texts import TakeOverAnnounced
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.fact import OperatorAnswered
@@ -20,24 +20,24 @@ from bot.vocabulary import Instant
 def stand_back(inbound: Inbound, situation: Situation) -> Decision:
     """Stand back, unless this installation has taken over since the other one was seen."""
     if not isinstance(inbound, RivalSeen) or inbound.took_over < find_take_over(situation.known).at:
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((StoodBack(inbound.item, inbound.took_over, inbound.lot),))
 
 
 def recognise_take_over(inbound: Inbound, situation: Situation) -> Decision:
     """Go on after a take-over from before a restore, unless the other installation has taken over since."""
     if not isinstance(inbound, TakeOverFound) or inbound.at <= find_take_over(situation.known).at:
-        return NOTHING
+        return EMPTY_DECISION
     rival = find_rival(situation.known)
     if rival is not None and rival.took_over >= inbound.at:
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((TookOver(inbound.at, inbound.displaced),))
 
 
 def take_over(inbound: Inbound, situation: Situation) -> Decision:
     """Take over, and say so in a comment: its mark makes the other installation stand back."""
     if not isinstance(inbound, TakeOverAsked):
-        return NOTHING
+        return EMPTY_DECISION
     answered = OperatorAnswered(())
     rival = find_rival(situation.known)
     if rival is None:

@@ -26,14 +26,14 @@ WORDING = MessageRenderer(
 )
 SENTENCES = (
     LogDescription(
-        RivalSeen, lambda seen, log: f"another installation wrote in {log.item(seen.item)}"
+        RivalSeen, lambda seen, log: f"another installation wrote in {log.format_item(seen.item)}"
     ),
     LogDescription(StoodBack, lambda *_: "this installation stands back"),
     LogDescription(TakeOverAsked, lambda *_: "the operator asked this installation to take over"),
     LogDescription(
         TakeOverFound,
         lambda found, log: (
-            f"a comment in {log.item(found.item)} shows that this installation had taken over"
+            f"a comment in {log.format_item(found.item)} shows that this installation had taken over"
         ),
     ),
     LogDescription(TookOver, lambda *_: "this installation took over"),

@@ -6,7 +6,7 @@ from bot.github import changes
 from bot.github.own.lookout import Identity, Sighting
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.orchestrator.sync.sweeping import sweeps
+from bot.orchestrator.sync.sweeping import list_sweeps
 from bot.record.payload import Decided, Received
 from bot.state.feature_tables.standing_back import (
     STANDING_BACK_MESSAGE,
@@ -43,19 +43,19 @@ class RivalWatcher(FeatureWorker):
                 await self._check(sighting)
             except Outage as outage:
                 work = "checking a comment of another installation"
-                await context.rest(context.put_off(work, str(outage), failures))
+                await context.wait_for_retry(context.postpone_work(work, str(outage), failures))
                 failures += 1
             else:
                 lookout.finish(sighting)
                 failures = 0
 
-    def decided(self, decided: Decided) -> None:
+    def on_decision(self, decided: Decided) -> None:
         context = self._context
         if any(isinstance(fact, StoodBack) for fact in decided.facts):
             context.warn(STANDING_BACK_MESSAGE)
         if any(isinstance(fact, TookOver) for fact in decided.facts):
             context.warn("this installation has taken over")
-            for cause, sweep in sweeps(context.state):
+            for cause, sweep in list_sweeps(context.state):
                 context.scheduler.start(context.propose(Received(sweep), cause))
 
     def _make_identity(self) -> Identity:
@@ -95,7 +95,7 @@ class RivalWatcher(FeatureWorker):
             return
         cause = f"rival:{context.state.applied}"
         await context.propose(Received(news), cause)
-        await context.decided(cause)
+        await context.wait_for_decision(cause)
 
     def _is_new_rival(self, took_over: Instant) -> bool:
         rival = find_rival(self._context.state)

@@ -4,7 +4,7 @@ from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandSpec, Group
 from bot.features.suggestions.search import Found, Reason, Search
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, CommandHandler, Speaker
+from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import TEXTS as CORE_TEXTS
@@ -26,10 +26,10 @@ class RelatedShown(Message):
     item: IssueId
 
 
-def _answer(_: Related, speaker: Speaker, situation: Situation) -> Answer:
+def _answer(_: Related, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:
-        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="related"))
-    return Answer(RelatedShown(speaker.origin.item))
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="related"))
+    return CommandAnswer(RelatedShown(speaker.origin.item))
 
 
 def _search(message: RelatedShown, audience: Audience) -> Found:
@@ -43,12 +43,12 @@ def _render(message: RelatedShown, audience: Audience) -> str:
 
     def shown(item: IssueId) -> bool:
         """It may have been hidden or deleted during the search."""
-        return item in items and audience.readable(item)
+        return item in items and audience.can_see_item(item)
 
     rows = [
         say.similar_item(
-            name=audience.name(one),
-            title=audience.title(one),
+            name=audience.render_item_link(one),
+            title=audience.render_title(one),
             state=CORE_TEXTS[audience.language].state(value=items[one].state.value),
         )
         for one, _ in found.similar
@@ -56,12 +56,12 @@ def _render(message: RelatedShown, audience: Audience) -> str:
     ]
     parts = ["\n".join((say.similar(), "", *rows)) if rows else say.nothing_similar()]
     if found.master and found.reason and shown(found.master):
-        name = audience.name(found.master)
-        title = audience.title(found.master)
+        name = audience.render_item_link(found.master)
+        title = audience.render_title(found.master)
         if found.reason is Reason.LINKED:
             parts.append(say.own_master(name=name, title=title))
         else:
-            command = f"/ecos part of {audience.short(found.master)}"
+            command = f"/ecos part of {audience.render_short_name(found.master)}"
             words = found.reason is Reason.WORDS
             parts.append(say.likely_master(name=name, title=title, by_words=words, command=command))
     return "\n\n".join(parts)

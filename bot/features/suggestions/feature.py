@@ -5,12 +5,12 @@ from bot.features.suggestions.verdicts import FOLDS, NEEDS, SENTENCES, VERDICTS,
 from bot.orchestrator.feature import Feature
 
 SUGGESTIONS = Feature(
-    rows=(SPEC,),
-    meanings=(HANDLER,),
-    wordings=(RENDERER,),
+    commands=(SPEC,),
+    command_handlers=(HANDLER,),
+    message_renderers=(RENDERER,),
     folds=FOLDS,
     tables=(VERDICTS,),
-    sentences=SENTENCES,
+    log_descriptions=SENTENCES,
     rules=(judge,),
-    needs=(NEEDS,),
+    decision_inputs=(NEEDS,),
 )

@@ -7,7 +7,11 @@ from itertools import chain, islice
 from bot.features.suggestions.verdicts import VERDICTS
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.item_terms import age_order, item_terms, terms_of
+from bot.orchestrator.say.item_terms import (
+    extract_item_terms,
+    get_creation_sort_key,
+    list_item_terms,
+)
 from bot.record.snapshots import ItemSnapshot
 from bot.text.hidden import without_hidden
 from bot.text.tfidf import BODY, Index, Terms, terms
@@ -47,17 +51,17 @@ class Search:
     def __init__(self, audience: Audience) -> None:
         self._audience = audience
         state = audience.state
-        masters = filter(audience.readable, audience.work.masters)
-        self._masters = {*filter(audience.open, masters)}
+        masters = filter(audience.can_see_item, audience.work.masters)
+        self._masters = {*filter(audience.is_open, masters)}
         self._rejected = {one.pair for one in VERDICTS.of(state).values() if not one.accepted}
         lines = (line for plan in sorted(self._masters) for line in self._lines(state.items[plan]))
-        self._index = Index(chain(item_terms(audience), lines))
+        self._index = Index(chain(list_item_terms(audience), lines))
 
     def find(self, item: IssueId) -> Found:
         if (known := self._audience.state.items.get(item)) is None:
             return Found()
         scores: dict[IssueId, float] = {}
-        for other, score in self._index.search(terms_of(known, self._audience)):
+        for other, score in self._index.search(extract_item_terms(known, self._audience)):
             scores.setdefault(other, score)  # a master issue has the score of its best line
         others = (one for one in scores.items() if self._is_offered(item, one[0]))
         best = [*islice(others, 10 * SHOWN)]
@@ -95,11 +99,13 @@ class Search:
     def _previous(self, item: ItemSnapshot) -> IssueId | None:
         """The issue that the author opened last before ``item``, in its repository."""
         items = self._audience.state.items
-        order = age_order(item)
+        order = get_creation_sort_key(item)
         for number in range(item.id.number - 1, max(0, item.id.number - 1_000), -1):
             one = items.get(IssueId(item.id.repo, number))
             if one and one.kind is ItemKind.ISSUE and one.author.id == item.author.id:
-                recent = item.created_at - one.created_at < RECENT and age_order(one) < order
+                recent = (
+                    item.created_at - one.created_at < RECENT and get_creation_sort_key(one) < order
+                )
                 return one.id if recent else None
         return None
 

@@ -1,12 +1,12 @@
 """A person's answer to a suggestion, from the form to the state."""
 
 from bot.frozen import dataclass, replace
-from bot.orchestrator.inputs.command_answer import submitter
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.command_answer import build_submitter_provenance
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import other_end
-from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.orchestrator.say.audience import get_other_end
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Actor, FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
@@ -61,12 +61,12 @@ VERDICTS = FeatureTable("verdicts", str, Verdict, lambda _, one: one.item, moved
 
 def judge(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, SuggestionAnswered):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     link = inbound.link
     by = inbound.by
-    provenance = submitter(by, item.repo, situation)
-    if not may_link_items(situation.known, item, other_end(link, item)):
+    provenance = build_submitter_provenance(by, item.repo, situation)
+    if not may_link_items(situation.known, item, get_other_end(link, item)):
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     if not provenance.right.covers(Permission.TRIAGE):
         refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "link", "triage")
@@ -85,13 +85,11 @@ def _keep(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> 
     VERDICTS.put(branch, " ".join(_keys(fact.link)), verdict, index)
 
 
-def _describe(verdict: SuggestionAnswered | SuggestionJudged, log: LogText) -> str:
-    return (
-        f"{'accepted' if verdict.accepted else 'rejected'} the suggestion {log.link(verdict.link)}"
-    )
+def _describe(verdict: SuggestionAnswered | SuggestionJudged, log: LogFormatter) -> str:
+    return f"{'accepted' if verdict.accepted else 'rejected'} the suggestion {log.format_link(verdict.link)}"
 
 
-NEEDS = Needs(
+NEEDS = DecisionNeeds(
     keys=lambda one, _: _keys(one.link) if isinstance(one, SuggestionAnswered) else (),
     people=lambda one, _: (one.by,) if isinstance(one, SuggestionAnswered) else (),
 )
@@ -102,6 +100,7 @@ SENTENCES = (
         lambda one, log: f"on the dashboard, {one.by.login} {_describe(one, log)}",
     ),
     LogDescription(
-        SuggestionJudged, lambda one, log: f"{who(one.provenance)} {_describe(one, log)}"
+        SuggestionJudged,
+        lambda one, log: f"{format_provenance(one.provenance)} {_describe(one, log)}",
     ),
 )

@@ -11,16 +11,16 @@ from bot.commands.command import Command
 from bot.commands.row import CommandSpec, Group
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
     Speaker,
-    item_meant,
-    item_named,
+    predict_command_item,
+    resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import Audience, MessageRenderer, other_end
-from bot.orchestrator.say.reversal import REVERSALS, Act, Reversal
-from bot.orchestrator.say.wording import listed, sentence, unlinking
+from bot.orchestrator.say.audience import Audience, MessageRenderer, get_other_end
+from bot.orchestrator.say.reversal import UNDO_HANDLERS, UndoableAct, UndoHandler
+from bot.orchestrator.say.wording import render_link_sentence, render_unlink_command, truncate_list
 from bot.record.inbound import RepositorySnapshot
 from bot.record.kind import kind
 from bot.record.link import Link
@@ -39,8 +39,8 @@ class NothingUndone(Message):
     failed: ClassVar[bool] = True
 
     item: IssueId
-    late: Act | None = None
-    others: tuple[Act, ...] = ()
+    late: UndoableAct | None = None
+    others: tuple[UndoableAct, ...] = ()
 
 
 TEXTS = Texts(__file__)
@@ -50,22 +50,28 @@ def _nothing(message: NothingUndone, audience: Audience) -> str:
     say = TEXTS[audience.language]
     if message.late is not None:
         link = message.late.link
-        return say.late(by_hand=unlinking(link, audience) if link else "", what=message.late.what)
+        return say.late(
+            by_hand=render_unlink_command(link, audience) if link else "", what=message.late.what
+        )
     if message.others:
         rows = [*_choices(message.others, message.item, audience)]
-        return say.others(rows=[*map(Markdown, listed(rows, audience))])
+        return say.others(rows=[*map(Markdown, truncate_list(rows, audience))])
     return say.nothing()
 
 
-def _choices(acts: tuple[Act, ...], item: IssueId, audience: Audience) -> Iterator[Markdown]:
+def _choices(
+    acts: tuple[UndoableAct, ...], item: IssueId, audience: Audience
+) -> Iterator[Markdown]:
     """The command for each of ``acts``, and what it is about. The other item is named only where it is needed."""
     say = TEXTS[audience.language]
     count = Counter(act.what for act in acts)
     for act in acts:
         command = f"/ecos undo {act.what}"
         if act.link is not None and count[act.what] > 1:
-            command += f" {audience.short(other_end(act.link, item))}"
-        yield say.choice(command=command, link=sentence(act.link, audience) if act.link else "")
+            command += f" {audience.render_short_name(get_other_end(act.link, item))}"
+        yield say.choice(
+            command=command, link=render_link_sentence(act.link, audience) if act.link else ""
+        )
 
 
 WORDINGS = (MessageRenderer(NothingUndone, _nothing),)
@@ -110,17 +116,17 @@ ROWS = (
 )
 
 
-def _undo(command: Undo, speaker: Speaker, situation: Situation) -> Answer:
-    here = item_meant(command.source, Slot.SOURCE, command, speaker, situation)
+def _undo(command: Undo, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    here = resolve_command_item(command.source, Slot.SOURCE, command, speaker, situation)
     if isinstance(here, MistakeNoted):
-        return Answer(here)
+        return CommandAnswer(here)
     if speaker.repository is not None and speaker.repository.id != here.repo:
-        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="undo"))
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="undo"))
     other: IssueId | MistakeNoted | None = None
     if command.target is not None:
-        other = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+        other = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(other, MistakeNoted):
-        return Answer(other)
+        return CommandAnswer(other)
     acts = _acts(here, speaker, situation)
     recent = [act for act in acts if speaker.at - act.at < DAY]
     bare = command.what is None and other is None
@@ -130,23 +136,27 @@ def _undo(command: Undo, speaker: Speaker, situation: Situation) -> Answer:
         made = [act for act in acts if acts[act].offered]
         late = _last([act for act in made if act not in recent], command.what, other)
         others = () if late else tuple(act for act in made if act in recent)
-        return Answer(NothingUndone(here, late, others))
+        return CommandAnswer(NothingUndone(here, late, others))
     reversal = acts[chosen]
     if not speaker.provenance.right.covers(reversal.needed):
         needed = reversal.needed.name.lower()
-        return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED, None, f"undo {chosen.what}", needed))
+        return CommandAnswer(
+            MistakeNoted(MistakeKind.NOT_PERMITTED, None, f"undo {chosen.what}", needed)
+        )
     return reversal.take_back(chosen, speaker, situation)
 
 
-def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[Act, Reversal]:
+def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[UndoableAct, UndoHandler]:
     """Ecos's acts at ``item``, as far as they may be named there, newest first."""
     known = situation.known
     where = speaker.repository
     found = {
         act: row
-        for row in REVERSALS.rows
+        for row in UNDO_HANDLERS.rows
         for act in row.acts(item, known)
-        if not speaker.is_before(act.at)  # A late command cannot mean what ecos did after it.
+        if not speaker.is_late_and_written_before(
+            act.at
+        )  # A late command cannot mean what ecos did after it.
         if where is None
         or act.link is None
         or all(
@@ -157,13 +167,15 @@ def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[Act, Re
     return {act: found[act] for act in sorted(found, key=attrgetter("at"), reverse=True)}
 
 
-def _causes(recent: list[Act], rows: dict[Act, Reversal], state: State) -> list[Act]:
+def _causes(
+    recent: list[UndoableAct], rows: dict[UndoableAct, UndoHandler], state: State
+) -> list[UndoableAct]:
     """``recent`` without the acts that an adoption led to: they are undone with it."""
     began = max((act.at for act in recent if rows[act].enables), default=-1)
     return [act for act in recent if act.link is None or state.links[act.link].began_at > began]
 
 
-def _last(acts: list[Act], what: str | None, other: IssueId | None) -> Act | None:
+def _last(acts: list[UndoableAct], what: str | None, other: IssueId | None) -> UndoableAct | None:
     """The newest matching act. Unless a kind is named, a link is undone together with all that it led to."""
     for act in acts:
         ends = (act.link.source, act.link.target) if act.link else ()
@@ -175,9 +187,11 @@ def _last(acts: list[Act], what: str | None, other: IssueId | None) -> Act | Non
 
 def _links(command: Undo, here: IssueId, where: RepositorySnapshot, state: State) -> Iterator[Link]:
     """The links that ``command`` may take back."""
-    item = item_named(command.source, here, where, state)
+    item = predict_command_item(command.source, here, where, state)
     if item is not None:
-        yield from (act.link for row in REVERSALS.rows for act in row.acts(item, state) if act.link)
+        yield from (
+            act.link for row in UNDO_HANDLERS.rows for act in row.acts(item, state) if act.link
+        )
 
 
 MEANINGS = (CommandHandler(Undo, _undo, removes=_links),)

@@ -3,4 +3,4 @@
 from bot.features.undo.commands import MEANINGS, ROWS, WORDINGS
 from bot.orchestrator.feature import Feature
 
-UNDO = Feature(rows=ROWS, meanings=MEANINGS, wordings=WORDINGS)
+UNDO = Feature(commands=ROWS, command_handlers=MEANINGS, message_renderers=WORDINGS)

@@ -189,7 +189,7 @@ class CrashableGroup:
 
     def _leader(self) -> str | None:
         bots = {name: one.run.bot for name, one in self.members.items() if one.up}
-        leading = (name for name, bot in bots.items() if bot.shell.leading)
+        leading = (name for name, bot in bots.items() if bot.shell.is_leading)
         return max(leading, key=lambda name: bots[name].state.term, default=None)
 
     def _role(self, name: str) -> str:

@@ -22,7 +22,7 @@ from bot.errors import Outage
 from bot.frozen import replace
 from bot.lab.demo.agreement_wrapper import AgreementWrapper
 from bot.log.port import Agreement, Receipt
-from bot.orchestrator.inputs.incoming_text import lane_of
+from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.record import codec
 from bot.record.action import Reply
 from bot.record.clients import Grant, TokenChanged
@@ -95,7 +95,7 @@ class Liar(AgreementWrapper):
         )
 
     def _falsified(self, decided: Decided, real: Proposal) -> Proposal:
-        item = lane_of(self._bot.replica.inbounds[decided.cause])
+        item = get_ordering_item(self._bot.replica.inbounds[decided.cause])
         if item is None or self._forged >= FORGED_DECISIONS:
             return real
         self._forged += 1

@@ -22,7 +22,7 @@ from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
 from bot.log.history import Head
 from bot.log.reader import LedgerReader
-from bot.orchestrator.inputs.incoming_text import source_of
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.payload import make_webhook_cause
 from bot.running import Running
 from bot.system.child_process import ChildProcess
@@ -193,7 +193,9 @@ class PbftGroup:
         state = self.run.bot.state
         return any(
             state.waiting[cause].parked is None
-            and not ((source := source_of(inbound)) and state.is_suspended(source.installation))
+            and not (
+                (source := get_inbound_source(inbound)) and state.is_suspended(source.installation)
+            )
             for cause, inbound in self.run.bot.replica.inbounds.items()
         )
 

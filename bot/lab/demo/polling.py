@@ -13,12 +13,12 @@ from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.orchestrator.leader import Leader
-from bot.orchestrator.runtime.limits import Polling
+from bot.orchestrator.runtime.limits import PollingSettings
 from bot.system.clock import wall_clock
 from bot.vocabulary import Duration, Instant, Permission, RepoId
 
 INTERVAL = Duration(5_000)
-PACE = Polling(
+PACE = PollingSettings(
     active=INTERVAL,
     quiet=INTERVAL,
     active_others=Duration(12 * INTERVAL),
@@ -91,7 +91,7 @@ class Polled:
         self._noted, lag = len(self.world.journal), self.world.faults.stale_lists
         leader = bot.replica.leader
         assert isinstance(leader, Leader), "a group of PBFT does not poll"
-        issues, others = leader.worker(Poller).polled()
+        issues, others = leader.get_worker(Poller).polled()
         return issues <= self._changed + lag or bool(
             self._unlisted and others <= self._unlisted + lag
         )

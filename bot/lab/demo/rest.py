@@ -36,7 +36,7 @@ def asleep(bot: Bots, box: shell.Sandbox) -> bool:
         return False
     run, status = bot.run.bot, bot.run.bot.agreement.status()
     followed = status.waiting == 0 and status.committed == run.state.applied
-    return run.shell.leading and run.shell.idle and followed
+    return run.shell.is_leading and run.shell.idle and followed
 
 
 def unseen_thumbs(bot: app.Bot, world: World) -> bool:

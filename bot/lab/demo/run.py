@@ -110,7 +110,7 @@ class DemoRun:
         if self.polled is not None:  # the next poll is then known to come after the act
             self.clock.leap(Instant(self.clock() + 1))
         self.box.touched()
-        self.run.bot.shell.roused()  # timers are due after the leap, also if the act sent no webhook
+        self.run.bot.shell.run_due_timers()  # timers are due after the leap, also if the act sent no webhook
 
     async def approach(self, at: Instant) -> None:
         """Stop at each time before ``at`` when a claim changes: if ecos polls, it extends one that it is late for."""
@@ -120,7 +120,7 @@ class DemoRun:
             if due is None:
                 return
             self.clock.leap(due)
-            self.run.bot.shell.roused()
+            self.run.bot.shell.run_due_timers()
             await self.rest()
 
     async def rest(self) -> None:
@@ -168,7 +168,7 @@ class DemoRun:
             wakes = (self.run.bot.shell.sleeps_until, self.world.next_due())
             self.clock.leap(min((at for at in wakes if at is not None), default=self.clock()))
         self.box.touched()
-        self.run.bot.shell.roused()
+        self.run.bot.shell.run_due_timers()
 
     def _progress(self) -> tuple[int, int]:
         return self.run.bot.state.applied, len(self.world.journal)

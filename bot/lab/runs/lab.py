@@ -126,7 +126,7 @@ class Lab:
         """Put the clock of GitHub and the bot forward."""
         stage = self.stage
         stage.clock.leap(Instant(stage.clock() + milliseconds))
-        stage.run.bot.shell.roused()
+        stage.run.bot.shell.run_due_timers()
         stage.run.bot.claims.backlog.waiting.wake()
 
     def open(self, repository: str, title: str, body: str = "", by: str = USER) -> str:
@@ -266,7 +266,7 @@ async def run_lab(
             await stage.rest()
         stage.clock.leap(wall_clock())
         stage.clock.run()
-        stage.run.bot.shell.roused()
+        stage.run.bot.shell.run_due_timers()
         scripts = Scripts(folder / "scripts")
         person, profiles = Person(stage.box, REVIEWER), {PROFILE: scripts.profile()}
         yield Lab(folder, stage, git, person, scripts, profiles)

@@ -176,7 +176,7 @@ class Night:
         self._ci.slow.clear()
         self._ci.run_jobs()
         self.lab.stage.clock.leap(Instant(self.lab.stage.clock() + 2 * HOUR))
-        self.lab.stage.run.bot.shell.clock_corrected()
+        self.lab.stage.run.bot.shell.handle_clock_correction()
 
     async def _fix_main(self) -> None:
         """First all else is finished, so that the brief has no other outage."""

@@ -9,7 +9,7 @@ from bot.errors import Outage
 from bot.log.history import START, Reading
 from bot.messaging.events.record import records
 from bot.messaging.events.store import Store
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.runtime.recovery import recover_state
 from bot.record import codec
 from bot.record.clients import InboxRead
 from bot.record.payload import Payload
@@ -97,7 +97,7 @@ class Feed:
             states = (*(before for before, _, _ in self._recent), self.state())
             known = next((one for one in states if one.applied == saved), None)
             if known is None:
-                self._at = await asyncio.to_thread(recover, self._history, saved)
+                self._at = await asyncio.to_thread(recover_state, self._history, saved)
             else:
                 self._at = known
             self._saved = saved

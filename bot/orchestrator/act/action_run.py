@@ -1,6 +1,7 @@
 """Performs one action. Its attempt is in the log before its first call that writes.
 
-It sends calls by ``Task.send`` and may stop at any of them: ``Task.tries`` finds what it may have left on GitHub.
+An action sends its calls through ``Task.send`` and may be stopped at any of them. ``Task.tries`` lets a later
+attempt find what it may have left on GitHub.
 """
 
 from collections.abc import Callable
@@ -10,26 +11,26 @@ from bot.github.pacer import creates_content
 from bot.github.port import Answer, Call
 from bot.github.writes.repetition import repeatable_at
 from bot.github.writes.task import Result, Settlement, Task, TimedOutcome
-from bot.orchestrator.act.write_kind import Harm
-from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.act.write_kind import LateWriteHarm
+from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.runtime.context import Context
 from bot.record.payload import Attempting
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Instant
 
-MOVED = (301, 302, 307, 308)
-"""The redirects that GitHub answers to a write under a repository's former name. For reads they are followed."""
+REDIRECT_STATUSES = (301, 302, 307, 308)
+"""The redirects with which GitHub answers a write under a repository's former name. For reads they are followed."""
 
-SHORT_WAIT = 2_000
-"""If the pacer delays a write by more than this (ms), its action restarts later, with fresh reads and a new text."""
+MAX_PACER_WAIT_MS = 2_000
+"""If the pacer delays a write by more than this, its action restarts later, with fresh reads and a new text."""
 
 
 class Superseded(Exception):
-    """A newer refresh replaced the action, which had written nothing."""
+    """Raised when a newer refresh has replaced the running action, which had written nothing."""
 
 
-class NotYet(Exception):
-    """The pacer delays the first write until ``until``."""
+class WriteDelayed(Exception):
+    """Raised when the first write of an action must wait until the time ``until``, usually because of the pacer."""
 
     def __init__(self, until: Instant) -> None:
         self.until = until
@@ -37,41 +38,49 @@ class NotYet(Exception):
 
 @dataclass(slots=True)
 class ActionRun:
-    """The calls of one action. ``settling``: the action is done, and this is its final check."""
+    """Sends the calls of one action to GitHub, and logs the attempt before the first write."""
 
     context: Context
     task: Task
     cause: str
     settling: bool
+    """Whether the action is already done, and this is its final check."""
     background: bool
     lost: Callable[[], None]
+    """Called when GitHub redirects a call, since the repository has another name now."""
     began: bool = False
+    """Whether the start of the attempt has been proposed to the log."""
 
     async def send(self, call: Call) -> TimedOutcome:
         """Send ``call`` once. Before the first one that writes, log that the action begins."""
         if call.writes and not (self.began or self.settling):
-            await self._begin(call)
+            await self._begin_attempt(call)
             outcome = await self.context.send_now(call)
         else:
             outcome = await self.context.send(call, background=self.background)
-        if isinstance(outcome, Answer) and outcome.status in MOVED:
+        if isinstance(outcome, Answer) and outcome.status in REDIRECT_STATUSES:
             self.lost()
-        self._still_wanted()
+        self._raise_if_superseded()
         return TimedOutcome(outcome, self.context.now)
 
-    async def _begin(self, call: Call) -> None:
-        """Waits for the pacer first, so that little time passes between the log entry and ``call``."""
+    async def _begin_attempt(self, call: Call) -> None:
+        """Wait until the pacer allows ``call``, then log the start of the attempt.
+
+        It waits first, so that little time passes between the log entry and the call.
+        """
         context = self.context
         task = self.task
-        while (ready := context.outgoing.reserve(call, self.background)) is not None:
-            if ready > context.now + SHORT_WAIT:
-                raise NotYet(ready)
-            await context.scheduler.sleep_until(ready)
-            self._still_wanted()
+        while (ready_at := context.call_queue.try_reserve(call, self.background)) is not None:
+            if ready_at > context.now + MAX_PACER_WAIT_MS:
+                raise WriteDelayed(ready_at)
+            await context.scheduler.sleep_until(ready_at)
+            self._raise_if_superseded()
             if not all(
-                may_readers_know(context.state, one, task.action.item.repo) for one in task.names
+                may_readers_know(context.state, repo, task.action.item.repo) for repo in task.names
             ):
-                raise NotYet(context.now)  # the text names something that was hidden meanwhile
+                raise WriteDelayed(
+                    context.now
+                )  # the text names something that was hidden meanwhile
         await self.log_start(content=creates_content(call))
 
     async def log_start(self, *, content: bool) -> None:
@@ -79,7 +88,7 @@ class ActionRun:
         context = self.context
         task = self.task
         self.began = True
-        begun = Attempting(
+        attempting = Attempting(
             cause=self.cause,
             action=task.id,
             term=context.term,
@@ -88,29 +97,30 @@ class ActionRun:
             titles=task.titles,
             content=content,
         )
-        await context.propose(begun, self.cause)
-        self._still_wanted()
+        await context.propose(attempting, self.cause)
+        self._raise_if_superseded()
 
-    def _still_wanted(self) -> None:
+    def _raise_if_superseded(self) -> None:
         if self.task.id not in self.context.state.outbox:
             raise Superseded
 
 
-async def perform(task: Task) -> Result:
+async def perform_task(task: Task) -> Result:
     """Perform ``task`` idempotently: it has one effect, whatever earlier attempts left."""
-    return await row_of(task.action).perform(task)
+    return await get_write_kind(task.action).perform(task)
 
 
-async def settle(task: Task) -> Settlement:
-    """Check once more at ``Performed.settle_at``, and repair the effects of earlier writes that arrived late.
+async def settle_task(task: Task) -> Settlement:
+    """Make the final check of a write at ``Performed.settle_at``, and repair the effects of earlier writes
+    that arrived late.
 
-    ``task.tries`` counts all attempts, the successful one too. Idempotent. A desired state is set to what the task
-    says, which may be newer than the receipt.
+    The check is idempotent. ``task.tries`` counts all attempts, including the successful one. A desired state
+    is set to what the task says, which may be newer than the receipt.
     """
-    return await row_of(task.action).settle(task)
+    return await get_write_kind(task.action).settle(task)
 
 
-def earliest(task: Task) -> Instant:
-    """The earliest time at which :func:`perform` may repeat its write; 0 for at once."""
-    harmful = row_of(task.action).late_duplicate is Harm.TWIN
-    return repeatable_at(task) if harmful else Instant(0)
+def compute_earliest_repeat_time(task: Task) -> Instant:
+    """Return the earliest time at which :func:`perform_task` may repeat its write; 0 if it may do so at once."""
+    may_duplicate = get_write_kind(task.action).late_duplicate is LateWriteHarm.TWIN
+    return repeatable_at(task) if may_duplicate else Instant(0)

@@ -1,65 +1,72 @@
 """Decides whether to retry a write that GitHub refused: only if a possible cause of the refusal has changed.
 
-Pure. A refusal is stored with a digest of these causes: the repositories and the App's permissions there, the items,
-and for a relation the words that state it and the relations beside it. So no webhook, sweep or restart alone leads to a
-retry.
+This module is pure. A refusal is stored with a digest of these causes: the repositories and the App's
+permissions there, the items, and for a relation the words that state it and the relations beside it. So no
+webhook, sweep or restart alone leads to a retry.
 """
 
 from hashlib import sha256
 
 from bot.github.writes.task import GivenUp, Performed, Task
-from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.act.write_table import get_write_kind
 from bot.record.payload import Refused
 from bot.state.fold import refusals
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
-_PERHAPS_FOR_A_WHILE = (403, 404, 410)
-"""Possibly temporary, such as a locked conversation: any event of the item allows a retry."""
-_INVALID = 422
+_POSSIBLY_TEMPORARY_STATUSES = (403, 404, 410)
+"""The statuses of refusals that may be temporary, as for a locked conversation. Any event of the item allows
+a retry.
+"""
+_INVALID_CONTENT_STATUS = 422
 
 
-def refusal_of(task: Task, state: State, status: int) -> Refused:
-    """The record that GitHub refused ``task`` with ``status``, with a digest of the relevant state."""
-    return Refused(status, _read_set(task, state, status))
+def build_refusal(task: Task, state: State, status: int) -> Refused:
+    """Return the record that GitHub refused ``task`` with ``status``, with a digest of the relevant state."""
+    return Refused(status, _hash_refusal_grounds(task, state, status))
 
 
-def still_refused(task: Task, state: State) -> bool:
-    """Whether GitHub refused ``task``, and nothing that this may depend on has changed since."""
-    before = refusals.find_last_refusal(state, task.action)
-    if before is None or task.tries.uncertain:
+def is_still_refused(task: Task, state: State) -> bool:
+    """Return whether GitHub refused ``task``, and nothing that the refusal may depend on has changed since."""
+    previous_refusal = refusals.find_last_refusal(state, task.action)
+    if previous_refusal is None or task.tries.uncertain:
         return False
-    return refusal_of(task, state, before.status) == before
+    return build_refusal(task, state, previous_refusal.status) == previous_refusal
 
 
-def left_undone(task: Task) -> Performed | GivenUp:
-    """The result of a task that is still refused, without a call."""
-    if row_of(task.action).grounds is not None:
+def build_skipped_outcome(task: Task) -> Performed | GivenUp:
+    """Return the outcome of a task that is skipped without a call, since GitHub would still refuse it."""
+    if get_write_kind(task.action).grounds is not None:
         return Performed(status=0, as_of=task.as_of, already=True)
     return GivenUp(
         "GitHub refused it, and nothing that this may depend on has changed", uncertain=False
     )
 
 
-def _read_set(task: Task, state: State, status: int) -> str:
+def _hash_refusal_grounds(task: Task, state: State, status: int) -> str:
+    """Return a digest of everything that a refusal of ``task`` with ``status`` may depend on."""
     action = task.action
     grounds: list[object] = [task.present, task.text is None]
-    grounds += [_place(item, state) for item in action.threads]
-    besides = row_of(action).grounds
-    if besides is not None:
-        grounds += besides(action, state)
-    elif status in _PERHAPS_FOR_A_WHILE:
-        known = state.items.get(action.item)
-        grounds += [known and known.updated_at]
-    if status == _INVALID:
+    grounds += [_get_item_grounds(item, state) for item in action.threads]
+    list_extra_grounds = get_write_kind(action).grounds
+    if list_extra_grounds is not None:
+        grounds += list_extra_grounds(action, state)
+    elif status in _POSSIBLY_TEMPORARY_STATUSES:
+        snapshot = state.items.get(action.item)
+        grounds += [snapshot and snapshot.updated_at]
+    if status == _INVALID_CONTENT_STATUS:
         grounds += [task.text, task.plan]
     return sha256(repr(grounds).encode()).hexdigest()[:16]
 
 
-def _place(item: IssueId, state: State) -> object:
-    """Where ``item`` is, the App's permissions there as far as its installation says, and the item's kind and state."""
-    home = state.repositories.get(item.repo)
-    known = state.items.get(item)
-    at = home.installation if home is not None else None
-    account = state.installations.get(at) if at is not None else None
-    return home, account, known and (known.kind, known.state)
+def _get_item_grounds(item: IssueId, state: State) -> object:
+    """Return what a refusal may depend on for one item.
+
+    That is its repository, the App's permissions there as far as its installation shows them, and the item's
+    kind and state.
+    """
+    repository = state.repositories.get(item.repo)
+    snapshot = state.items.get(item)
+    installation = repository.installation if repository is not None else None
+    account = state.installations.get(installation) if installation is not None else None
+    return repository, account, snapshot and (snapshot.kind, snapshot.state)

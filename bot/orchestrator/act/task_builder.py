@@ -1,4 +1,4 @@
-"""Makes the task for an action of the outbox: where to write, what is known of earlier tries, and the text.
+"""Builds the task for an action of the outbox: where to write, what is known of earlier attempts, and the text.
 
 The text is rendered from the current state, as late as possible, since what may be shown can change.
 """
@@ -9,10 +9,10 @@ from operator import is_
 
 from bot.github.limits import MINUTE
 from bot.github.writes.task import Task, Tries
-from bot.orchestrator.act.write_kind import Harm, Urgency
-from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency
+from bot.orchestrator.act.write_table import get_write_kind
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.recovery import happened_before, recorded_at
+from bot.orchestrator.runtime.recovery import find_time_if_before_term, get_entry_time
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import (
     Action,
@@ -29,18 +29,24 @@ from bot.state.pending import PendingAction, is_beyond_clock_skew
 from bot.vocabulary import HOUR, Instant, UserId
 from bot.work.changes import get_global_inputs
 
-UPGRADE_PAUSE = 1_000
-"""Milliseconds between two checks whether the upgrade of the log has ended, or a scan's rights are known."""
+UPGRADE_POLL_INTERVAL_MS = 1_000
+"""The time between two checks whether the upgrade of the log has ended, or whether a scan's rights are known."""
 RIGHTS_TIMEOUT = 2 * HOUR
-"""After this, writes go on without a repository whose import fails. GitHub's rate limit may stop one for an hour."""
-RIGHTS_RETRY = 10 * MINUTE
-"""After a start or a sleep, such an import gets this long again."""
+"""How long writes wait for the import that finds out the rights which a scan could not see.
+
+After that, they go on without a repository whose import fails. GitHub's rate limit may stop an import for an
+hour.
+"""
+RIGHTS_TIMEOUT_AFTER_RESTART = 10 * MINUTE
+"""How long writes wait for that import again after ecos has started or the machine has slept."""
 
 LEFT_TO_RIVAL = "it is left to another installation of ecos"
 
 
-def task_of(action: ActionId, pending: PendingAction, me: UserId, context: Context) -> Task | str:
-    """The task without its text, or why it cannot be done."""
+def build_task(
+    action: ActionId, pending: PendingAction, own_user: UserId, context: Context
+) -> Task | str:
+    """Return the task for an action, still without its text, or a string that says why it cannot be done."""
     state = context.state
     repository = state.repositories.get(pending.action.item.repo)
     if repository is None:
@@ -54,65 +60,79 @@ def task_of(action: ActionId, pending: PendingAction, me: UserId, context: Conte
         action=pending.action,
         repo=repository.snapshot.name,
         installation=repository.installation,
-        me=me,
+        me=own_user,
         as_of=state.applied,
         comment=pending.comment,
         names=pending.names,
-        tries=_tries(pending, context, state.get_access_start_time(repository.installation)),
+        tries=_summarize_attempts(
+            pending, context, state.get_access_start_time(repository.installation)
+        ),
         timeouts=context.limits.timeouts,
     )
 
 
-def rested(action: Action, context: Context) -> Instant:
-    """The earliest time for ``action``. A ``DesiredAction`` action also waits while its thread is muted.
+def compute_earliest_write_time(action: Action, context: Context) -> Instant:
+    """Return the earliest time at which ``action`` may be written.
 
-    Checks do not: they notify nobody, and merging may depend on them. Nor does anything after `ecos leave`.
+    A ``DesiredAction`` also waits while its thread is muted. Checks do not, since they notify nobody and
+    merging may depend on them. Nothing waits for a mute after `ecos leave`.
     """
-    row = row_of(action)
-    waits = isinstance(action, DesiredAction) and row.urgency is not Urgency.GATE
-    silent = (
+    write_kind = get_write_kind(action)
+    obeys_mute = isinstance(action, DesiredAction) and write_kind.urgency is not Urgency.GATE
+    threads_to_check = (
         action.threads
-        if waits and not is_stopped_by_operator(action.item.repo, context.state)
+        if obeys_mute and not is_stopped_by_operator(action.item.repo, context.state)
         else ()
     )
-    held = _awaits_rights(context) or (context.upgrading and isinstance(action, DesiredAction))
+    is_held = _is_waiting_for_rights(context) or (
+        context.is_upgrading and isinstance(action, DesiredAction)
+    )
     return max(
-        row.rested(action, context),
-        *(get_silence_end(one, context.state) for one in silent),
-        Instant(context.now + UPGRADE_PAUSE if held else 0),
+        write_kind.rested(action, context),
+        *(get_silence_end(thread, context.state) for thread in threads_to_check),
+        Instant(context.now + UPGRADE_POLL_INTERVAL_MS if is_held else 0),
     )
 
 
-def _awaits_rights(context: Context) -> bool:
-    """Whether links from a scan are yet to be decided again. Until then, what ecos writes would lack them."""
+def _is_waiting_for_rights(context: Context) -> bool:
+    """Return whether links from a scan have yet to be decided again. Until then, what ecos writes would lack them."""
     imports = context.state.imports
-    due = [imports[repo] for repo in context.unknown_rights if repo in imports]
-    if not due:
+    import_indexes = [imports[repo] for repo in context.unknown_rights if repo in imports]
+    if not import_indexes:
         return False
-    began = recorded_at(context.history, max(due))
-    return context.now < max(began + RIGHTS_TIMEOUT, context.since + RIGHTS_RETRY)
+    began_at = get_entry_time(context.history, max(import_indexes))
+    return context.now < max(
+        began_at + RIGHTS_TIMEOUT, context.active_since + RIGHTS_TIMEOUT_AFTER_RESTART
+    )
 
 
-async def worded(task: Task, context: Context, inputs: Mapping[Message, object]) -> Task | None:
-    """``task`` with the text to write now, and the repositories and titles that it shows.
+async def render_task(
+    task: Task, context: Context, inputs: Mapping[Message, object]
+) -> Task | None:
+    """Return ``task`` with the text to write now, and with the repositories and titles that the text shows.
 
-    ``None`` if it must be rendered again, since what may be shown changed meanwhile.
+    Return ``None`` if it must be rendered again, since what may be shown changed meanwhile.
     """
     state = context.state
     item = task.action.item
-    where = state.repositories[item.repo].snapshot
-    audience = Audience(state, context.words, context.pages, where, context.now, prepared=inputs)
-    if not (isinstance(task.action, Refresh) and context.is_slow(item)):
-        return _worded(task, audience)
-    rendered = await context.rendered(lambda words: _worded(task, replace(audience, words=words)))
+    repository = state.repositories[item.repo].snapshot
+    audience = Audience(
+        state, context.words, context.pages, repository, context.now, prepared=inputs
+    )
+    if not (isinstance(task.action, Refresh) and context.is_slow_to_render(item)):
+        return _render_for_audience(task, audience)
+    rendered = await context.render_in_thread(
+        lambda words: _render_for_audience(task, replace(audience, words=words))
+    )
     if not all(map(is_, get_global_inputs(state), get_global_inputs(context.state))):
         return None
     context.rendered_at[task.action] = context.now
     return rendered
 
 
-def _worded(task: Task, audience: Audience) -> Task:
-    prepared = row_of(task.action).worded(task, task.action, audience)
+def _render_for_audience(task: Task, audience: Audience) -> Task:
+    """Render the text of ``task`` for ``audience``, and record which other repositories and which titles it shows."""
+    prepared = get_write_kind(task.action).worded(task, task.action, audience)
     titles = audience.titled if isinstance(task.action, Reply) else ()
     return replace(
         prepared,
@@ -122,31 +142,48 @@ def _worded(task: Task, audience: Audience) -> Task:
 
 
 def _is_written_once(action: Action) -> bool:
-    """Whether it posts a text that must not appear twice. What is kept up to date is searched for anyway."""
-    return row_of(action).late_duplicate is Harm.TWIN and not isinstance(action, DesiredAction)
+    """Return whether ``action`` posts a text that must not appear twice.
 
-
-def _tries(pending: PendingAction, context: Context, let_in: Instant) -> Tries:
-    """An unfinished attempt is an earlier leader's, so its write was sent before this term began. So was an attempt
-    dated in the future by a clock that was ahead; the time of the first attempt is then unknown.
+    A ``DesiredAction`` does not count, since ecos searches for its text on GitHub anyway.
     """
-    first = pending.first_attempt
-    last = pending.last_attempt
-    if last is not None and (pending.attempting or is_beyond_clock_skew(last, context.now)):
-        last = (
-            context.since if is_beyond_clock_skew(last, context.now) else max(last, context.since)
+    return get_write_kind(action).late_duplicate is LateWriteHarm.TWIN and not isinstance(
+        action, DesiredAction
+    )
+
+
+def _summarize_attempts(pending: PendingAction, context: Context, unsuspended_at: Instant) -> Tries:
+    """Return what is known about the earlier attempts of an action.
+
+    An unfinished attempt is an earlier leader's, so its write was sent before this term began. So was an
+    attempt that a clock which was ahead dated in the future; the time of the first attempt is then unknown.
+    """
+    first_attempt = pending.first_attempt
+    last_attempt = pending.last_attempt
+    if last_attempt is not None and (
+        pending.attempting or is_beyond_clock_skew(last_attempt, context.now)
+    ):
+        last_attempt = (
+            context.active_since
+            if is_beyond_clock_skew(last_attempt, context.now)
+            else max(last_attempt, context.active_since)
         )
-    since = pending.since or first
-    if since is not None and is_beyond_clock_skew(since, context.now):
-        since = context.since
+    failing_since = pending.since or first_attempt
+    if failing_since is not None and is_beyond_clock_skew(failing_since, context.now):
+        failing_since = context.active_since
     return Tries(
         count=pending.attempts,
-        first=None if first is None or is_beyond_clock_skew(first, context.now) else first,
-        last=last,
+        first=None
+        if first_attempt is None or is_beyond_clock_skew(first_attempt, context.now)
+        else first_attempt,
+        last=last_attempt,
         uncertain=pending.attempting or pending.uncertain,
         postponed=pending.postponed,
-        since=None if since is None else min(context.now, max(since, let_in, context.since)),
-        unlogged=happened_before(context.history, pending.cause, context.term, context.since)
+        since=None
+        if failing_since is None
+        else min(context.now, max(failing_since, unsuspended_at, context.active_since)),
+        unlogged=find_time_if_before_term(
+            context.history, pending.cause, context.term, context.active_since
+        )
         if _is_written_once(pending.action)
         else None,
     )

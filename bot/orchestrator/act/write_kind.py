@@ -1,4 +1,4 @@
-"""What defines one kind of write on GitHub: its target, urgency, time, text and calls."""
+"""Defines ``WriteKind``, which describes one kind of write on GitHub: its target, urgency, time, text and calls."""
 
 from collections.abc import Awaitable, Callable, Sequence
 from enum import IntEnum, StrEnum
@@ -8,93 +8,108 @@ from bot.frozen import dataclass
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogText
+from bot.orchestrator.say.log_text import LogFormatter
 from bot.record.action import Action, Aspect, Refresh
 from bot.state.model import State
 from bot.vocabulary import Instant
 
 
 class Urgency(IntEnum):
-    """``ANSWER``: somebody waits for it. ``MARK``: a reaction beside an answer. ``GATE``: merging may depend on it.
-    ``ONCE``: it corrects something. ``KEPT``: a later update can replace it.
-    """
+    """The priority of a write. Lower values run first."""
 
     ANSWER = 0
+    """Somebody is waiting for the write."""
     MARK = 1
+    """The write is a reaction that accompanies an answer."""
     GATE = 2
+    """Merging may depend on the write."""
     ONCE = 3
+    """The write corrects something."""
     KEPT = 4
+    """A later update can replace the write."""
 
     @property
-    def background(self) -> bool:
+    def is_background(self) -> bool:
         """Whether such writes leave a share of the rate limits to others."""
         return self not in (Urgency.ANSWER, Urgency.ONCE)
 
 
-class Harm(StrEnum):
-    """The harm of a write that takes effect late, after it was repeated: none, a second comment, or an old state."""
+class LateWriteHarm(StrEnum):
+    """The harm that a write does if it takes effect late, after it was repeated: none, a second comment, or
+    an old state.
+    """
 
     NONE = "none"
     TWIN = "twin"
     STALE = "stale"
 
 
-Wanted = TypeVar("Wanted", bound=Action)
+ActionT = TypeVar("ActionT", bound=Action)
 
 
-def place(what: str) -> Callable[[Action], str]:
-    """The target of all writes of ``what`` on one item."""
-    return lambda action: f"{what}/{action.item.repo}/{action.item.number}"
+def make_item_target(resource: str) -> Callable[[Action], str]:
+    """Return a ``WriteKind.target`` function that gives all writes of ``resource`` on one item the same target."""
+    return lambda action: f"{resource}/{action.item.repo}/{action.item.number}"
 
 
-def _as_it_is(task: Task, action: Action, audience: Audience) -> Task:
+def _render_nothing(task: Task, action: Action, audience: Audience) -> Task:
+    """Return ``task`` unchanged. This is the default for writes that have no text."""
     return task
 
 
-async def _harmless(task: Task) -> Settlement:
-    """For a write that does no harm if it takes effect late."""
+async def _settle_without_check(task: Task) -> Settlement:
+    """Settle a write without any call. This is the default, for writes that do no harm if they take effect late."""
     return Settled()
 
 
-def _at_once(action: Action, context: Context) -> Instant:
+def _allow_immediately(action: Action, context: Context) -> Instant:
+    """Return the time 0, so that the action need not wait. This is the default earliest time."""
     return Instant(0)
 
 
-def _unseen(task: Task, state: State) -> Performed | None:
-    """The receipt if there is nothing to show and nothing to remove."""
+def _skip_empty_refresh(task: Task, state: State) -> Performed | None:
+    """Return a receipt for a refresh that has nothing to show and nothing to remove; ``None`` if calls are needed."""
     action = task.action
     if not isinstance(action, Refresh) or task.tries.uncertain:
         return None
-    wanted = task.text is not None or task.present
-    own = (action.item, action.aspect) in state.own
-    return None if wanted or own else Performed(status=0, as_of=task.as_of, already=True)
+    has_content = task.text is not None or task.present
+    is_on_github = (action.item, action.aspect) in state.own
+    return (
+        None if has_content or is_on_github else Performed(status=0, as_of=task.as_of, already=True)
+    )
 
 
 @dataclass(frozen=True, slots=True)
-class WriteKind(Generic[Wanted]):
-    """How ``action`` is done; a ``Refresh`` has a row for each ``aspect``."""
+class WriteKind(Generic[ActionT]):
+    """Describes how the actions of one class are performed on GitHub. ``Refresh`` has one of these for each
+    ``aspect``.
+    """
 
-    action: type[Wanted]
-    target: Callable[[Wanted], str]
-    """Names what is written: actions with the same target are done one at a time, in the order of the log."""
+    action: type[ActionT]
+    target: Callable[[ActionT], str]
+    """Returns the name of what is written. Actions with the same target are done one at a time, in the order
+    of the log.
+    """
     urgency: Urgency
-    late_duplicate: Harm
+    late_duplicate: LateWriteHarm
     perform: Callable[[Task], Awaitable[Result]]
     """Performs the action idempotently, whatever earlier attempts left."""
-    describe: Callable[[Wanted, LogText], str]
-    """How `ecos why` describes it."""
-    settle: Callable[[Task], Awaitable[Settlement]] = _harmless
-    """Checks once more, and repairs the effects of earlier writes that arrived late."""
+    describe: Callable[[ActionT, LogFormatter], str]
+    """Returns the description of the action for `ecos why`."""
+    settle: Callable[[Task], Awaitable[Settlement]] = _settle_without_check
+    """Makes the final check of a write, and repairs the effects of earlier writes that arrived late."""
     aspect: Aspect | None = None
-    worded: Callable[[Task, Wanted, Audience], Task] = _as_it_is
-    """The task with the text to write now. Rendered right before the write, since what may be shown can change."""
-    shown: Callable[[Wanted, Audience], str | None] = lambda action, audience: None
-    """The text that `ecos receive` prints as a preview."""
-    rested: Callable[[Wanted, Context], Instant] = _at_once
-    """The earliest time for the action. A ``Desired`` action also waits while one of its threads is muted."""
-    idle: Callable[[Task, State], Performed | None] = _unseen
-    """The receipt if no call is needed."""
-    grounds: Callable[[Wanted, State], Sequence[Any]] | None = None
-    """What a refusal may depend on besides the items, as far as it is in the state."""
+    worded: Callable[[Task, ActionT, Audience], Task] = _render_nothing
+    """Returns the task with its text rendered. It is called right before the write, since what may be shown
+    can change.
+    """
+    shown: Callable[[ActionT, Audience], str | None] = lambda action, audience: None
+    """Returns the text that `ecos receive` prints as a preview."""
+    rested: Callable[[ActionT, Context], Instant] = _allow_immediately
+    """Returns the earliest time for the action. A ``DesiredAction`` also waits while one of its threads is muted."""
+    idle: Callable[[Task, State], Performed | None] = _skip_empty_refresh
+    """Returns the receipt if the action needs no call, or else ``None``."""
+    grounds: Callable[[ActionT, State], Sequence[Any]] | None = None
+    """Returns the parts of the state, besides the items, that a refusal by GitHub may depend on."""
     serial: bool = False
-    """Whether only one of these may run at a time in an installation."""
+    """Whether only one action of this kind may run at a time in an installation."""

@@ -1,6 +1,6 @@
-"""The table of writes: one row for each kind of write that ecos makes on GitHub. Features add their own.
+"""Registers a ``WriteKind`` for each kind of write that the core makes on GitHub. Features add their own.
 
-A test fails for a class of action or an aspect without a row.
+A test fails if a class of action or an aspect has none.
 """
 
 from dataclasses import replace
@@ -11,11 +11,11 @@ from bot.github.writes.reaction import reaction, unreaction
 from bot.github.writes.reply import reply, settle_reply, withdrawal
 from bot.github.writes.restoration import restoration, settle_restoration
 from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.inputs import correction, edit_conflict, reply_limit
 from bot.orchestrator.say import replies
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.log_text import LogText
+from bot.orchestrator.say.log_text import LogFormatter
 from bot.orchestrator.say.wording import TEXTS
 from bot.record.action import (
     Action,
@@ -33,88 +33,99 @@ from bot.registry import Registry, derived
 from bot.state.kept import find_maintained_comment
 
 
-def restored(task: Task, action: Restore, audience: Audience) -> Task:
-    """``task`` with the edit to restore and the notice. No notice in a muted thread, or once a doubt is settled."""
-    silent = audience.silent_until(action.item) is not None
-    silent |= action.doubted and not edit_conflict.stands(action, audience.state)
+def render_restore_task(task: Task, action: Restore, audience: Audience) -> Task:
+    """Return ``task`` with the edit to restore, and with the notice that edits crossed.
+
+    The notice is left out in a muted thread, and once a doubt about the edit is settled.
+    """
+    omits_notice = audience.get_mute_end(action.item) is not None
+    omits_notice |= action.doubted and not edit_conflict.is_latest_human_text(
+        action, audience.state
+    )
     # An edit that a newer one has superseded may replace only itself, so the thread gets the notice instead.
-    over = action.text if edit_conflict.is_superseded(action, audience.state) else action.over
+    replaced_text = (
+        action.text if edit_conflict.is_superseded(action, audience.state) else action.over
+    )
     return replace(
         task,
-        text=None if silent else str(TEXTS[audience.language].edits_crossed()),
+        text=None if omits_notice else str(TEXTS[audience.language].edits_crossed()),
         restored="" if action.text is None else audience.words(action.text),
-        over="" if over is None else audience.words(over),
+        over="" if replaced_text is None else audience.words(replaced_text),
     )
 
 
-def _restored(action: Restore) -> str:
-    """The target of a restore. A doubted one waits long and leaves the body alone, so it gets its own target."""
-    return place("doubt" if action.doubted else "body")(action)
+def _get_restore_target(action: Restore) -> str:
+    """Return the target of a ``Restore``. A doubted one waits long and leaves the body alone, so it gets its
+    own target.
+    """
+    return make_item_target("doubt" if action.doubted else "body")(action)
 
 
-def _reacted(action: React | Unreact, log: LogText) -> str:
-    item = log.item(action.item)
-    where = f"{describe_comment(action.comment)} of {item}" if action.comment else item
-    given = "react with" if isinstance(action, React) else "take back the reaction"
-    return f"{given} {action.reaction.value} to {where}"
+def _describe_reaction(action: React | Unreact, log: LogFormatter) -> str:
+    item = log.format_item(action.item)
+    location = f"{describe_comment(action.comment)} of {item}" if action.comment else item
+    verb = "react with" if isinstance(action, React) else "take back the reaction"
+    return f"{verb} {action.reaction.value} to {location}"
 
 
-def _withdrawn(action: Withdraw, log: LogText) -> str:
-    item = log.item(action.item)
+def _describe_withdrawal(action: Withdraw, log: LogFormatter) -> str:
+    item = log.format_item(action.item)
     if action.until is not None:
         return f"delete the replies that came with {item}, which may name something hidden"
     return f"delete our comment {action.comment} of {item}, which does not apply any more"
 
 
-WRITES = Registry[WriteKind[Any]](
+WRITE_KINDS = Registry[WriteKind[Any]](
     WriteKind(
         action=Reply,
-        target=place("replies"),
+        target=make_item_target("replies"),
         urgency=Urgency.ANSWER,
-        late_duplicate=Harm.TWIN,
+        late_duplicate=LateWriteHarm.TWIN,
         perform=reply,
         settle=settle_reply,
-        describe=lambda action, log: f"reply in {log.item(action.item)}",
+        describe=lambda action, log: f"reply in {log.format_item(action.item)}",
         worded=lambda task, action, audience: replace(
-            task, text=replies.reply(action.messages, audience)
+            task, text=replies.render_reply(action.messages, audience)
         ),
-        shown=lambda action, audience: replies.reply(action.messages, audience),
-        rested=lambda action, context: reply_limit.room_at(action, context.state, context.now),
-        idle=correction.needless,
+        shown=lambda action, audience: replies.render_reply(action.messages, audience),
+        rested=lambda action, context: reply_limit.compute_earliest_reply_time(
+            action, context.state, context.now
+        ),
+        idle=correction.skip_obsolete_reply,
     ),
     WriteKind(
         action=React,
-        target=place("reactions"),
+        target=make_item_target("reactions"),
         urgency=Urgency.MARK,
-        late_duplicate=Harm.NONE,
+        late_duplicate=LateWriteHarm.NONE,
         perform=reaction,
-        describe=_reacted,
+        describe=_describe_reaction,
     ),
     WriteKind(
         action=Unreact,
-        target=place("reactions"),
+        target=make_item_target("reactions"),
         urgency=Urgency.MARK,
-        late_duplicate=Harm.NONE,
+        late_duplicate=LateWriteHarm.NONE,
         perform=unreaction,
-        describe=_reacted,
+        describe=_describe_reaction,
     ),
     WriteKind(
         action=Withdraw,
-        target=place("withdrawals"),
+        target=make_item_target("withdrawals"),
         urgency=Urgency.ONCE,
-        late_duplicate=Harm.NONE,
+        late_duplicate=LateWriteHarm.NONE,
         perform=withdrawal,
-        describe=_withdrawn,
+        describe=_describe_withdrawal,
     ),
     WriteKind(
         action=CleanUp,
-        target=place("links"),  # the old roll-up is deleted before a new one is written
+        target=make_item_target("links"),  # the old roll-up is deleted before a new one is written
         urgency=Urgency.ONCE,
-        late_duplicate=Harm.NONE,
+        late_duplicate=LateWriteHarm.NONE,
         perform=clean_up,
         settle=settle_clean_up,
         describe=lambda action, log: (
-            f"delete what we had written in {log.item(action.item)} before it was moved there"
+            f"delete what we had written in {log.format_item(action.item)} before it was moved there"
         ),
         worded=lambda task, action, audience: replace(
             task, comment=find_maintained_comment(action.item, audience.state)
@@ -122,24 +133,25 @@ WRITES = Registry[WriteKind[Any]](
     ),
     WriteKind(
         action=Restore,
-        target=_restored,
+        target=_get_restore_target,
         urgency=Urgency.ONCE,
-        late_duplicate=Harm.TWIN,
+        late_duplicate=LateWriteHarm.TWIN,
         perform=restoration,
         settle=settle_restoration,
         describe=lambda action, log: (
-            f"put back what a person wrote in the body of {log.item(action.item)} while we did"
+            f"put back what a person wrote in the body of {log.format_item(action.item)} while we did"
         ),
-        worded=restored,
+        worded=render_restore_task,
     ),
 )
 
 
 @derived
-def writes() -> dict[ActionKind, WriteKind[Any]]:
-    """All rows, by the kind of their action."""
-    return {(row.action, row.aspect): row for row in WRITES.rows}
+def index_write_kinds() -> dict[ActionKind, WriteKind[Any]]:
+    """Return all registered write kinds, keyed by the class and the aspect of their action."""
+    return {(write_kind.action, write_kind.aspect): write_kind for write_kind in WRITE_KINDS.rows}
 
 
-def row_of(action: Action) -> WriteKind[Any]:
-    return writes()[get_action_kind(action)]
+def get_write_kind(action: Action) -> WriteKind[Any]:
+    """Return the ``WriteKind`` that says how ``action`` is performed."""
+    return index_write_kinds()[get_action_kind(action)]

@@ -1,6 +1,7 @@
 """Gathers everything that a decision needs from outside the log. Each input is fetched once and frozen.
 
-It reads the state only to know what to ask. The decision may read only the slice that ``wanted`` names.
+It reads the state only to know what to ask. The decision may read only the slice that ``Gathered.wanted``
+names.
 """
 
 from collections.abc import Callable
@@ -13,13 +14,22 @@ from bot.github.grant import grant_call, read_lacks
 from bot.github.port import Call, Outcome
 from bot.github.standing import stands
 from bot.orchestrator.decide import late_lookups, relation_recheck, repository_recheck
-from bot.orchestrator.decide.github_lookups import TARGET_LIMIT, LookupInputs, Questions
-from bot.orchestrator.decide.writer_rights import Rights
-from bot.orchestrator.inputs.incoming_text import has_left, is_imported, place_of
-from bot.orchestrator.inputs.needs import NEEDS, Asked, Asking
-from bot.orchestrator.inputs.needs import ask as _ask
-from bot.orchestrator.inputs.pull_clues import read_clues
-from bot.orchestrator.inputs.situation import ParsedText, ParsedTexts, hear, look_at
+from bot.orchestrator.decide.github_lookups import MAX_TARGETS, GitHubLookups, LookupInputs
+from bot.orchestrator.decide.writer_rights import PermissionCache
+from bot.orchestrator.inputs.incoming_text import (
+    get_repository_and_installation,
+    is_from_removed_source,
+    is_imported,
+)
+from bot.orchestrator.inputs.needs import DECISION_NEEDS, GatherRequest, GatherSources
+from bot.orchestrator.inputs.needs import ask_github as _ask
+from bot.orchestrator.inputs.pull_clues import read_pull_clues
+from bot.orchestrator.inputs.situation import (
+    ParsedText,
+    ParsedTexts,
+    build_text_request,
+    find_text_update,
+)
 from bot.record.detail import Detail, Details
 from bot.record.inbound import Inbound, InstallationChange, InstallationChanged
 from bot.record.observed import AppSeen, ItemSeen, Lacks, Observed, PermissionSeen, RelationSeen
@@ -38,20 +48,26 @@ from bot.vocabulary import (
 
 @dataclass(frozen=True, slots=True)
 class Gathered:
-    """The gathered inputs. ``state``: the state that was read. ``texts``: new texts that the facts will refer to."""
+    """The inputs that were gathered for one decision."""
 
     state: State
+    """The state that was read while gathering."""
     app: AppSeen
     looked: ParsedTexts
+    """The texts that were read from the side table and parsed."""
     permissions: tuple[PermissionSeen, ...] = ()
     items: tuple[ItemSeen, ...] = ()
     wanted: frozenset[str] = frozenset()
+    """The keys of the state that the decision may read."""
     overtaken: CommentId | None = None
     texts: tuple[Text, ...] = ()
+    """The new texts that the facts will refer to."""
     details: Details = field(default_factory=Details)
 
-    def observed(self, at: Instant) -> Observed:
-        """Everything that came from outside the log, as a decision made ``at`` this time stores it."""
+    def to_observed(self, at: Instant) -> Observed:
+        """Return everything that came from outside the log, in the form in which a decision made at the time
+        ``at`` stores it.
+        """
         return Observed(
             at=at,
             app=self.app,
@@ -64,137 +80,187 @@ class Gathered:
 
 @dataclass(slots=True)
 class GatherDependencies:
-    """What gathering may use: the current state, random salts, and ecos's own account once GitHub returned it.
-
-    ``rights``: a cache for the repositories that are being imported, managed by the import. If ``fetches`` is false,
-    items that an imported text names are not fetched. Without ``webhooks``, the App needs no events. ``began`` and
-    ``now``: as in ``Asked``.
-    """
+    """What gathering may use: the current state, random salts, the clock, and ecos's own account."""
 
     state: Callable[[], State]
     salt: Callable[[], bytes]
     host: str
     app: AppSeen | None = None
-    rights: dict[RepoId, Rights] = field(default_factory=dict)
+    """Ecos's own account, once GitHub has returned it."""
+    rights: dict[RepoId, PermissionCache] = field(default_factory=dict)
+    """A cache of permissions for the repositories that are being imported. The import manages it."""
     fetches: bool = True
+    """Whether the items that an imported text names are fetched."""
     webhooks: bool = True
+    """Whether ecos receives webhooks. Without them, the App needs no events."""
     began: Callable[[], Instant] = lambda: Instant(0)
+    """Returns when this leader started."""
     now: Callable[[], Instant] = lambda: Instant(0)
+    """Returns the current time."""
 
 
-async def gather(
+async def gather_inputs(
     cause: str,
     inbound: Inbound,
-    around: GatherDependencies,
-    asking: Asking,
-    targets: int = TARGET_LIMIT,
+    dependencies: GatherDependencies,
+    asking: GatherSources,
+    targets: int = MAX_TARGETS,
 ) -> Gathered:
-    """Ask for what a decision on ``inbound`` needs, and for at most ``targets`` of the items that it names.
+    """Fetch what a decision on ``inbound`` needs, including at most ``targets`` of the items that it names.
 
     Raises Outage when GitHub cannot answer now.
     """
-    app = around.app or await _identify(asking, inbound, around)
-    state = around.state()
-    look = look_at(inbound, state, app)
-    looked = await asking.look(look) if look.texts else ParsedTexts({}, {}, look)
-    inputs = LookupInputs(looked.contents, around.salt, targets, around.fetches)
-    questions = Questions(inbound, state, app, inputs)
-    if has_left(inbound, state):
-        await repository_recheck.await_return(asking, inbound, state)
-        return Gathered(state, app, looked, wanted=frozenset(questions.wanted))
-    heard_texts = [*filter(None, (hear(incoming, looked) for incoming in look.spoken))]
-    for heard in heard_texts:
-        questions.ask_about(heard)
-    for clues in read_clues(inbound, state, looked.contents, look.grammar):
-        questions.ask_about_pull(clues)
-    where, own = place_of(inbound, state)
-    if questions.is_open():
-        rights = around.rights.get(where.id) if where and is_imported(inbound) else None
-        await _answer(asking, questions, own, rights or Rights())
-    found = await _recheck_doubts(asking, inbound, state)
-    examined = any(_examined(heard.reading) for heard in heard_texts)
-    if examined and (lacks := await _lacks(asking, own)) is not None:
-        found.append(lacks if around.webhooks else Lacks(lacks.permissions))
-    commands = tuple(questions.commands)
-    awaited = tuple(questions.awaited())
-    times = around.began(), max(around.now(), state.recorded_at)
-    asked = Asked(
-        cause, inbound, commands, state, own, around.salt, app, awaited, questions.wanted, *times
+    app = dependencies.app or await _fetch_app_identity(asking, inbound, dependencies)
+    state = dependencies.state()
+    text_request = build_text_request(inbound, state, app)
+    parsed_texts = (
+        await asking.read_texts(text_request)
+        if text_request.texts
+        else ParsedTexts({}, {}, text_request)
     )
-    found += await late_lookups.look_up(heard_texts, questions.permissions, asked, asking)
-    for need in NEEDS.rows:
+    inputs = LookupInputs(parsed_texts.contents, dependencies.salt, targets, dependencies.fetches)
+    lookups = GitHubLookups(inbound, state, app, inputs)
+    if is_from_removed_source(inbound, state):
+        await repository_recheck.raise_if_repository_returned(asking, inbound, state)
+        return Gathered(state, app, parsed_texts, wanted=frozenset(lookups.read_keys))
+    read_texts = [
+        *filter(
+            None, (find_text_update(incoming, parsed_texts) for incoming in text_request.spoken)
+        )
+    ]
+    for read_text in read_texts:
+        lookups.add_text_lookups(read_text)
+    for clues in read_pull_clues(inbound, state, parsed_texts.contents, text_request.grammar):
+        lookups.add_pull_lookups(clues)
+    repository, installation = get_repository_and_installation(inbound, state)
+    if lookups.may_need_calls():
+        rights = (
+            dependencies.rights.get(repository.id) if repository and is_imported(inbound) else None
+        )
+        await _run_lookups(asking, lookups, installation, rights or PermissionCache())
+    gathered_details = await _recheck_contradictions(asking, inbound, state)
+    has_doctor_command = any(_has_doctor_command(read_text.reading) for read_text in read_texts)
+    if (
+        has_doctor_command
+        and (lacks := await _fetch_missing_grants(asking, installation)) is not None
+    ):
+        gathered_details.append(lacks if dependencies.webhooks else Lacks(lacks.permissions))
+    commands = tuple(lookups.commands)
+    awaited = tuple(lookups.list_dependencies())
+    times = dependencies.began(), max(dependencies.now(), state.recorded_at)
+    request = GatherRequest(
+        cause,
+        inbound,
+        commands,
+        state,
+        installation,
+        dependencies.salt,
+        app,
+        awaited,
+        lookups.read_keys,
+        *times,
+    )
+    gathered_details += await late_lookups.look_up_late_commands(
+        read_texts, lookups.permissions, request, asking
+    )
+    for need in DECISION_NEEDS.rows:
         if need.ask is not None:
-            details, texts = await need.ask(asked, asking)
-            found += details
-            questions.texts += texts
+            details, texts = await need.ask(request, asking)
+            gathered_details += details
+            lookups.texts += texts
     return Gathered(
         state=state,
         app=app,
-        looked=looked,
-        permissions=tuple(questions.permissions),
-        items=tuple(questions.items.values()),
-        wanted=frozenset(questions.wanted),
-        overtaken=questions.overtaken,
-        texts=tuple(questions.texts),
-        details=Details(*found),
+        looked=parsed_texts,
+        permissions=tuple(lookups.permissions),
+        items=tuple(lookups.items.values()),
+        wanted=frozenset(lookups.read_keys),
+        overtaken=lookups.overtaken,
+        texts=tuple(lookups.texts),
+        details=Details(*gathered_details),
     )
 
 
-async def _recheck_doubts(asking: Asking, inbound: Inbound, state: State) -> list[Detail]:
-    """Ask GitHub again for a visibility or a relation that ``inbound`` puts in doubt."""
-    found: list[Detail] = []
-    if (seen := await repository_recheck.visibility(asking, inbound, state)) is not None:
-        found.append(seen)
-    if (doubt := relation_recheck.question(inbound, state)) is not None:
-        found.append(await _related(asking, *doubt))
-    return found
+async def _recheck_contradictions(
+    asking: GatherSources, inbound: Inbound, state: State
+) -> list[Detail]:
+    """Ask GitHub for the current visibility or relation, if ``inbound`` contradicts the state about one."""
+    details: list[Detail] = []
+    if (
+        visibility_seen := await repository_recheck.recheck_visibility(asking, inbound, state)
+    ) is not None:
+        details.append(visibility_seen)
+    if (relation_query := relation_recheck.build_relation_query(inbound, state)) is not None:
+        details.append(await _fetch_relation(asking, *relation_query))
+    return details
 
 
-async def _identify(asking: Asking, inbound: Inbound, around: GatherDependencies) -> AppSeen:
+async def _fetch_app_identity(
+    asking: GatherSources, inbound: Inbound, dependencies: GatherDependencies
+) -> AppSeen:
     """Fetch ecos's own account, once per process."""
     (answer,) = await _ask(asking, (reader.app_call(),))
     slug = reader.read_app(answer).slug
-    state = around.state()
-    installation = _speaks(inbound, state)
+    state = dependencies.state()
+    installation = _choose_installation(inbound, state)
     if installation is None:
-        return state.app or AppSeen(slug, UserId(0), around.host)
+        return state.app or AppSeen(slug, UserId(0), dependencies.host)
     (answer,) = await _ask(asking, (reader.bot_user_call(installation, slug),))
     user = reader.read_user(answer)
     if user is None:
         raise Outage(f"GitHub shows no account {slug}[bot]")
-    around.app = AppSeen(slug, user.id, around.host)
-    return around.app
+    dependencies.app = AppSeen(slug, user.id, dependencies.host)
+    return dependencies.app
 
 
-def _speaks(inbound: Inbound, state: State) -> InstallationId | None:
-    """The installation to ask with: the event's own, unless it is suspended or the event ends it; else another."""
-    own = place_of(inbound, state)[1]
-    changed = isinstance(inbound, InstallationChanged) and (
+def _choose_installation(inbound: Inbound, state: State) -> InstallationId | None:
+    """Return the installation whose token to ask GitHub with.
+
+    That is the event's own installation, unless it is suspended or the event ends it. Otherwise it is another
+    one.
+    """
+    event_installation = get_repository_and_installation(inbound, state)[1]
+    is_ending = isinstance(inbound, InstallationChanged) and (
         inbound.suspended or inbound.change is InstallationChange.DELETED
     )
-    if own is not None and not (changed or state.is_suspended(own) or own in state.uninstalled):
-        return own
-    others = (one for one in state.installations if one != own and not is_scan_installation(one))
-    return min((one for one in others if not state.is_suspended(one)), default=None)
+    if event_installation is not None and not (
+        is_ending
+        or state.is_suspended(event_installation)
+        or event_installation in state.uninstalled
+    ):
+        return event_installation
+    others = (
+        installation
+        for installation in state.installations
+        if installation != event_installation and not is_scan_installation(installation)
+    )
+    return min(
+        (installation for installation in others if not state.is_suspended(installation)),
+        default=None,
+    )
 
 
-async def _related(asking: Asking, call: Call, target: IssueRef) -> RelationSeen:
+async def _fetch_relation(asking: GatherSources, call: Call, target: IssueRef) -> RelationSeen:
     """Ask GitHub whether a relation exists, after contradictory webhooks."""
 
-    async def send(one: Call) -> Outcome:
-        (outcome,) = await _ask(asking, (one,))
+    async def send(page_call: Call) -> Outcome:
+        (outcome,) = await _ask(asking, (page_call,))
         return outcome
 
     return RelationSeen(await stands(send, call, target))
 
 
-def _examined(reading: ParsedText) -> bool:
-    """Whether a text contains ``/ecos doctor``."""
-    return any(isinstance(one.command, Doctor) for one in reading.placed)
+def _has_doctor_command(reading: ParsedText) -> bool:
+    """Return whether a text contains ``/ecos doctor``."""
+    return any(isinstance(placed.command, Doctor) for placed in reading.placed)
 
 
-async def _lacks(asking: Asking, installation: InstallationId | None) -> Lacks | None:
-    """The permissions and events that ecos needs and does not have in ``installation``; ``None`` if it cannot know."""
+async def _fetch_missing_grants(
+    asking: GatherSources, installation: InstallationId | None
+) -> Lacks | None:
+    """Fetch the permissions and events that ecos needs and does not have in ``installation``; ``None`` if it
+    cannot know.
+    """
     if installation is None:
         return None
     if is_token_installation(installation):  # GitHub does not say what a token may do
@@ -206,29 +272,44 @@ async def _lacks(asking: Asking, installation: InstallationId | None) -> Lacks |
         return None
 
 
-async def _answer(
-    asking: Asking, questions: Questions, own: InstallationId | None, remembered: Rights
+async def _run_lookups(
+    asking: GatherSources,
+    lookups: GitHubLookups,
+    installation: InstallationId | None,
+    cached_rights: PermissionCache,
 ) -> None:
-    """Fetch the comment, the uncached rights and the repositories, then whatever depends on them."""
-    rights = questions.rights(remembered)
-    names = questions.unknown_repositories()
-    unclear = questions.unclear_comment()
-    outcomes = await _ask(asking, (*unclear, *rights.values(), *names.values()), own)
-    for outcome in outcomes[: len(unclear)]:
-        questions.learn_comment(outcome)
-    outcomes = outcomes[len(unclear) :]
-    for actor, outcome in zip(rights, outcomes, strict=False):
-        remembered.known[actor.id] = questions.learn_right(actor, outcome)
-    for name, outcome in zip(names, outcomes[len(rights) :], strict=True):
-        questions.learn_repository(name, outcome)
-    names = questions.upstream_repositories()
-    for name, outcome in zip(names, await _ask(asking, tuple(names.values()), own), strict=True):
-        questions.learn_upstream_repository(name, outcome)
-    away = questions.rights_elsewhere()
-    outcomes = await _ask(asking, tuple(away.values()), own)
-    for place, outcome in zip(away, outcomes, strict=True):
-        questions.learn_right_in(place, outcome)
-    unknown = questions.unknown_items()
-    outcomes = await _ask(asking, tuple(unknown.values()), own)
-    for ref, outcome in zip(unknown, outcomes, strict=True):
-        questions.learn_item(ref, outcome)
+    """Send the calls that ``lookups`` needs, and give it the outcomes.
+
+    The comment, the uncached permissions and the repositories are fetched first, then whatever depends on
+    them.
+    """
+    permission_calls = lookups.build_permission_calls(cached_rights)
+    repository_calls = lookups.build_repository_calls()
+    comment_calls = lookups.build_comment_calls()
+    outcomes = await _ask(
+        asking,
+        (*comment_calls, *permission_calls.values(), *repository_calls.values()),
+        installation,
+    )
+    for outcome in outcomes[: len(comment_calls)]:
+        lookups.record_comment(outcome)
+    outcomes = outcomes[len(comment_calls) :]
+    for actor, outcome in zip(permission_calls, outcomes, strict=False):
+        cached_rights.known[actor.id] = lookups.record_permission(actor, outcome)
+    for name, outcome in zip(repository_calls, outcomes[len(permission_calls) :], strict=True):
+        lookups.record_repository(name, outcome)
+    repository_calls = lookups.build_upstream_repository_calls()
+    for name, outcome in zip(
+        repository_calls,
+        await _ask(asking, tuple(repository_calls.values()), installation),
+        strict=True,
+    ):
+        lookups.record_upstream_repository(name, outcome)
+    other_permission_calls = lookups.build_other_permission_calls()
+    outcomes = await _ask(asking, tuple(other_permission_calls.values()), installation)
+    for place, outcome in zip(other_permission_calls, outcomes, strict=True):
+        lookups.record_permission_in(place, outcome)
+    item_calls = lookups.build_item_calls()
+    outcomes = await _ask(asking, tuple(item_calls.values()), installation)
+    for ref, outcome in zip(item_calls, outcomes, strict=True):
+        lookups.record_item(ref, outcome)

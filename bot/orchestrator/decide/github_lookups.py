@@ -1,6 +1,7 @@
-"""What must be asked of GitHub before one inbound can be decided, and what the answers mean.
+"""Works out what must be asked of GitHub before one inbound can be decided, and interprets the responses.
 
-Collects calls and reads their outcomes, but sends nothing. ``wanted`` lists every key of the state that is read.
+It builds calls and reads their outcomes, but sends nothing. ``GitHubLookups.read_keys`` lists every key of
+the state that is read.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -12,14 +13,19 @@ from bot.github import reader
 from bot.github.comment import comment_call, read_comment
 from bot.github.objects import ItemRead
 from bot.github.port import Call, NoToken, Outcome
-from bot.orchestrator.decide.writer_rights import Rights
+from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.orchestrator.inputs import name_lookup, upstream
-from bot.orchestrator.inputs.command_answer import KEY_HOLDER
-from bot.orchestrator.inputs.incoming_text import is_imported, item_of, place_of, spoken_in
-from bot.orchestrator.inputs.needs import NEEDS, Awaited
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
+from bot.orchestrator.inputs.incoming_text import (
+    get_inbound_item,
+    get_repository_and_installation,
+    get_repository_written_in,
+    is_imported,
+)
+from bot.orchestrator.inputs.needs import DECISION_NEEDS, AwaitedItem
 from bot.orchestrator.inputs.pull_clues import PullClues
-from bot.orchestrator.inputs.situation import ReadText
-from bot.orchestrator.inputs.state_keys import keys_read
+from bot.orchestrator.inputs.situation import TextUpdate
+from bot.orchestrator.inputs.state_keys import list_inbound_keys
 from bot.orchestrator.rules import command_table
 from bot.record.inbound import (
     Actor,
@@ -59,407 +65,567 @@ from bot.vocabulary import (
     Visibility,
 )
 
-TARGET_LIMIT = 500
-"""The most distinct items that are looked up for one text; the rest are ignored. Fewer new ones fit into an entry."""
+MAX_TARGETS = 500
+"""The maximum number of distinct items that are looked up for one text. The rest are ignored.
+
+If the items are new, fewer than this fit into one log entry.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class LookupInputs:
-    """What a decision has besides the state: the words of the texts, random salts for new ones, and how many items it
-    may look up because they are named. ``fetches``: as in ``GatherDependencies``.
-    """
+    """What the lookups for a decision use besides the state."""
 
     contents: Mapping[TextId, str]
+    """The content of each text, by its id."""
     salt: Callable[[], bytes]
-    targets: int = TARGET_LIMIT
+    """Returns a random salt for a new text."""
+    targets: int = MAX_TARGETS
+    """How many items may be looked up because they are named."""
     fetches: bool = True
+    """Whether the items that an imported text names are fetched."""
 
 
-class Questions:
-    """The open questions of one inbound and the answers so far."""
+class GitHubLookups:
+    """Tracks the permissions, repositories and items to look up on GitHub for one inbound, and the results so far."""
 
     def __init__(self, inbound: Inbound, state: State, app: AppSeen, inputs: LookupInputs) -> None:
-        self.wanted: set[str] = {*ALWAYS_READ_KEYS, *keys_read(inbound, state)}
+        self.read_keys: set[str] = {*ALWAYS_READ_KEYS, *list_inbound_keys(inbound, state)}
         self.permissions: list[PermissionSeen] = []
         self.items: dict[IssueRef, ItemSeen] = {}
         self.texts: list[Text] = []
         self.overtaken: CommentId | None = None
         self.commands: list[tuple[Command, IssueId | None]] = []
-        self._where, self._installation = place_of(inbound, state)
-        self._spoken_in = spoken_in(inbound)
-        self._own = item_of(inbound)
+        self._event_repository, self._installation = get_repository_and_installation(inbound, state)
+        self._written_in = get_repository_written_in(inbound)
+        self._event_item = get_inbound_item(inbound)
         self._comment = inbound.comment if isinstance(inbound, CommentWritten) else None
         self._state = state
         self._fetches_branches = isinstance(inbound, LookDue)
         self._inputs = inputs
-        self._scans = app.is_scanning
-        self._imported = is_imported(inbound) and not isinstance(inbound, TextDue)
+        self._is_scanning = app.is_scanning
+        self._is_imported = is_imported(inbound) and not isinstance(inbound, TextDue)
         self._refs: dict[IssueRef, Instant] = {}  # with the time of the newest text that names each
         self._actors: dict[Actor, None] = {}
-        self._repositories: dict[RepoName, RepositorySnapshot] = {}
-        self._elsewhere: dict[tuple[Actor, RepoId], None] = {}
-        self._awaited: list[tuple[Actor | None, list[IssueRef]]] = []
-        """The stated dependencies of open items, by the writer of the text or command."""
-        self._unserved: set[IssueRef] = set()
+        self._fetched_repositories: dict[RepoName, RepositorySnapshot] = {}
+        self._actors_in_other_repositories: dict[tuple[Actor, RepoId], None] = {}
+        self._stated_dependencies: list[tuple[Actor | None, list[IssueRef]]] = []
+        """The stated dependencies of open items, each list with the writer of its text or command."""
+        self._unserved_refs: set[IssueRef] = set()
         """The dependencies that are fetched even if they are known, since they send no webhooks."""
-        self._hidden: set[RepoName] = set()
-        self._pads = inputs.fetches and not is_imported(inbound)
-        self._padding: set[IssueRef] = set()
-        """The items whose answer is not used: see :meth:`_is_padded`."""
-        for one in NEEDS.rows:
-            if one.people:
-                self._actors |= dict.fromkeys(one.people(inbound, state))
+        self._hidden_repositories: set[RepoName] = set()
+        self._uses_decoy_calls = inputs.fetches and not is_imported(inbound)
+        self._decoy_refs: set[IssueRef] = set()
+        """The items that are fetched only to hide timing, and whose responses are not used: see
+        :meth:`_needs_decoy_calls`.
+        """
+        for need in DECISION_NEEDS.rows:
+            if need.people:
+                self._actors |= dict.fromkeys(need.people(inbound, state))
         if isinstance(inbound, OperatorSpoke):
-            meant = parse_line(inbound.words, name_lookup.grammar_of(state, app, None))
-            self._hear(meant, None, None)
+            command = parse_line(inbound.words, name_lookup.get_thread_grammar(state, app, None))
+            self._add_command_lookups(command, None, None)
         if isinstance(inbound, CommandSubmitted):
-            meant = parse_line(inbound.words, name_lookup.grammar_of(state, app, None))
-            self._hear(meant, inbound.item, inbound.by)
+            command = parse_line(inbound.words, name_lookup.get_thread_grammar(state, app, None))
+            self._add_command_lookups(command, inbound.item, inbound.by)
             self._actors[inbound.by] = None
-        self._actors.pop(KEY_HOLDER, None)  # GitHub has no such account
-        if self._same_second() and not _follows_known(inbound, state):
-            self._refs[self._own_ref()] = FOREVER
-        if isinstance(inbound, LookDue) and self._where is not None and inbound.item in state.items:
-            ref = IssueRef(self._where.name, inbound.item.number)
-            self._awaited.append((None, [ref]))
+        self._actors.pop(DASHBOARD_OPERATOR, None)  # GitHub has no such account
+        if self._has_same_second_conflict() and not _is_own_edit_of_stored_body(inbound, state):
+            self._refs[self._build_event_item_ref()] = FOREVER
+        if (
+            isinstance(inbound, LookDue)
+            and self._event_repository is not None
+            and inbound.item in state.items
+        ):
+            ref = IssueRef(self._event_repository.name, inbound.item.number)
+            self._stated_dependencies.append((None, [ref]))
             self._refs[ref] = FOREVER
 
-    def ask_about(self, heard: ReadText) -> None:
-        """Note what a new text requires: its author's right, and the items that it names."""
-        incoming = heard.incoming
-        reading = heard.reading
-        says = reading.claims or reading.placed or reading.unread or reading.has_order
-        if says and incoming.by.login:  # a deleted account has none
+    def add_text_lookups(self, read_text: TextUpdate) -> None:
+        """Note what must be looked up for a new text: its author's permission, and the items that it names."""
+        incoming = read_text.incoming
+        reading = read_text.reading
+        needs_permission = reading.claims or reading.placed or reading.unread or reading.has_order
+        if needs_permission and incoming.by.login:  # a deleted account has none
             self._actors[incoming.by] = None
-            written_in = self._spoken_in.id if self._spoken_in else incoming.origin.item.repo
+            written_in = self._written_in.id if self._written_in else incoming.origin.item.repo
             if written_in != incoming.origin.item.repo and written_in in self._state.repositories:
                 # The issue was transferred from there.
-                self._elsewhere[incoming.by, written_in] = None
-        at = incoming.at if self._imported else FOREVER
-        self._name([claim.mention for claim in reading.claims], self._spoken_in, at)
-        item = self._own or self._state.items.get(incoming.origin.item)
+                self._actors_in_other_repositories[incoming.by, written_in] = None
+        written_at = incoming.at if self._is_imported else FOREVER
+        self._add_mentions(
+            [claim.mention for claim in reading.claims], self._written_in, written_at
+        )
+        item = self._event_item or self._state.items.get(incoming.origin.item)
         if reading.claims and item is not None and item.state is ItemState.OPEN:
-            self._await(reading.awaited, self._spoken_in, incoming.by)
-        for one in reading.placed:
-            self._hear(one.command, incoming.origin.item, incoming.by)
+            self._add_dependencies(reading.dependency_mentions, self._written_in, incoming.by)
+        for placed in reading.placed:
+            self._add_command_lookups(placed.command, incoming.origin.item, incoming.by)
 
-    def ask_about_pull(self, clues: PullClues) -> None:
-        """Note what inferring the issues of a pull request requires: these issues, and its author's right."""
+    def add_pull_lookups(self, clues: PullClues) -> None:
+        """Note what must be looked up to infer the issues of a pull request: these issues, and its author's
+        permission.
+        """
         pull = clues.pull
         mentions = [mention for title in clues.titles.values() for mention in title]
-        self._name(mentions, None, pull.updated_at if self._imported else FOREVER)
+        self._add_mentions(mentions, None, pull.updated_at if self._is_imported else FOREVER)
         issues = [link.target for link, _ in find_inferred_proofs(self._state, pull.id)]
         links = self._state.links_of.get(pull.id, ())
-        named = [link.target for link in links if link.source == pull.id]
+        linked_items = [link.target for link in links if link.source == pull.id]
         if not self._fetches_branches:  # Otherwise the branch may turn out to name any of them.
-            named = [item for item in named if item.number == clues.branch_number]
-        issues += named[:TARGET_LIMIT]
-        self.wanted.update(map(keys.make_item_key, issues))
+            linked_items = [item for item in linked_items if item.number == clues.branch_number]
+        issues += linked_items[:MAX_TARGETS]
+        self.read_keys.update(map(keys.make_item_key, issues))
         newly_named = any(ref.number == clues.branch_number for ref in self._refs)
         if (mentions or issues or newly_named) and pull.author.login:
             self._actors[pull.author] = None
 
-    def is_open(self) -> bool:
-        """Whether there may be anything to ask: most texts name no item and contain no command."""
+    def may_need_calls(self) -> bool:
+        """Return whether there may be anything to ask GitHub. Most texts name no item and contain no command."""
         return bool(
-            self._actors or self._refs or self._awaited or self._elsewhere or self.unclear_comment()
+            self._actors
+            or self._refs
+            or self._stated_dependencies
+            or self._actors_in_other_repositories
+            or self.build_comment_calls()
         )
 
-    def rights_elsewhere(self) -> dict[tuple[Actor, RepoId], Call]:
-        """Calls for the rights of people in another repository, where their command acts or their text was written."""
-        known = ((place, self._state.repositories[place[1]]) for place in self._elsewhere)
+    def build_other_permission_calls(self) -> dict[tuple[Actor, RepoId], Call]:
+        """Return the calls for people's permissions in other repositories, where their command acts or their
+        text was written.
+        """
+        repositories = (
+            (place, self._state.repositories[place[1]])
+            for place in self._actors_in_other_repositories
+        )
         return {
             place: reader.permission_call(
                 repository.installation, repository.snapshot.name, place[0].login
             )
-            for place, repository in known
+            for place, repository in repositories
             if repository.installation is not None
         }
 
-    def learn_right_in(self, place: tuple[Actor, RepoId], outcome: Outcome) -> Permission:
+    def record_permission_in(self, place: tuple[Actor, RepoId], outcome: Outcome) -> Permission:
+        """Record and return the permission that ``outcome`` shows for the actor and the repository in ``place``."""
         actor, repo = place
-        permission = reader.read_permission(outcome, actor.id, or_unknown=self._scans)
+        permission = reader.read_permission(outcome, actor.id, or_unknown=self._is_scanning)
         if actor.bot:  # its right comes from its registration alone
-            works = is_registered_bot(actor, repo, self._state)
-            permission = Permission.TRIAGE if works else Permission.NONE
+            is_agent_here = is_registered_bot(actor, repo, self._state)
+            permission = Permission.TRIAGE if is_agent_here else Permission.NONE
         self.permissions.append(PermissionSeen(repo, actor.id, permission))
         return permission
 
-    def rights(self, remembered: Rights) -> dict[Actor, Call]:
-        """Calls for the rights that are not ``remembered``; the others are added to ``permissions``."""
-        if self._where is None or self._installation is None:
+    def build_permission_calls(self, cached_rights: PermissionCache) -> dict[Actor, Call]:
+        """Return the calls for the permissions in the event's repository that are not cached.
+
+        The cached ones are added to ``permissions`` at once.
+        """
+        if self._event_repository is None or self._installation is None:
             return {}
         for actor in [*self._actors]:
-            if not actor.bot and (right := remembered.of(actor.id)) is not None:
+            if not actor.bot and (right := cached_rights.get_permission(actor.id)) is not None:
                 del self._actors[actor]
-                self.permissions.append(PermissionSeen(self._where.id, actor.id, right))
+                self.permissions.append(PermissionSeen(self._event_repository.id, actor.id, right))
         return {
-            actor: reader.permission_call(self._installation, self._where.name, actor.login)
+            actor: reader.permission_call(
+                self._installation, self._event_repository.name, actor.login
+            )
             for actor in self._actors
         }
 
-    def learn_right(self, actor: Actor, outcome: Outcome) -> Permission:
-        assert self._where is not None
-        return self.learn_right_in((actor, self._where.id), outcome)
+    def record_permission(self, actor: Actor, outcome: Outcome) -> Permission:
+        """Record and return the permission that ``outcome`` shows for ``actor`` in the event's repository."""
+        assert self._event_repository is not None
+        return self.record_permission_in((actor, self._event_repository.id), outcome)
 
-    def unclear_comment(self) -> tuple[Call, ...]:
-        """A call to fetch the comment, if the known version has the same timestamp and another text."""
-        known = self._known_comment()
-        if known is None or self._comment is None or known.at != self._comment.updated_at:
+    def build_comment_calls(self) -> tuple[Call, ...]:
+        """Return a call to fetch the event's comment if its known version has the same timestamp but another
+        text; else none.
+        """
+        statement = self._find_stored_comment()
+        if statement is None or self._comment is None or statement.at != self._comment.updated_at:
             return ()
-        if self._words(known.text) == self._words(self._comment.body):
+        if self._get_content(statement.text) == self._get_content(self._comment.body):
             return ()
-        if self._installation is None or self._where is None or self._own is None:
+        if self._installation is None or self._event_repository is None or self._event_item is None:
             return ()
-        at = Origin(self._own.id, self._comment.id)
-        return (comment_call(self._installation, self._where.name, at),)
+        origin = Origin(self._event_item.id, self._comment.id)
+        return (comment_call(self._installation, self._event_repository.name, origin),)
 
-    def learn_comment(self, outcome: Outcome) -> None:
-        known = self._known_comment()
-        stands = read_comment(outcome)
-        if known is not None and self._comment is not None and stands == self._words(known.text):
+    def record_comment(self, outcome: Outcome) -> None:
+        """Mark the event's comment as overtaken if GitHub still shows the text that the state already has."""
+        statement = self._find_stored_comment()
+        current_text = read_comment(outcome)
+        if (
+            statement is not None
+            and self._comment is not None
+            and current_text == self._get_content(statement.text)
+        ):
             self.overtaken = self._comment.id
 
-    def unknown_repositories(self) -> dict[RepoName, Call]:
+    def build_repository_calls(self) -> dict[RepoName, Call]:
+        """Return the calls for the named repositories that the state does not know, or that need decoy calls."""
         calls = {}
         for ref in self._refs:
-            installation = self._installation_for(ref)
-            unknown = self._state.resolve_repository_name(ref.repo) is None
-            if installation is not None and (unknown or self._is_padded(ref.repo)):
+            installation = self._choose_installation(ref)
+            is_unknown = self._state.resolve_repository_name(ref.repo) is None
+            if installation is not None and (is_unknown or self._needs_decoy_calls(ref.repo)):
                 calls[ref.repo] = reader.repository_call(installation, ref.repo)
         return calls
 
-    def learn_repository(self, name: RepoName, outcome: Outcome) -> None:
-        """Note a repository if its current name belongs to the ecosystem: GitHub finds it by former names too."""
+    def record_repository(self, name: RepoName, outcome: Outcome) -> None:
+        """Record a fetched repository if its current name belongs to the ecosystem. GitHub also finds it by
+        former names.
+        """
         if self._state.resolve_repository_name(name) is not None:
             return
         repository = reader.read_repository(outcome)
-        if repository is not None and self._is_ours(repository.name):
-            self._repositories[name] = repository
+        if repository is not None and self._is_in_ecosystem(repository.name):
+            self._fetched_repositories[name] = repository
 
-    def upstream_repositories(self) -> dict[RepoName, Call]:
-        """Calls for the repositories of the upstream items that are to be read. Rights must be known by now."""
-        for by, refs in self._awaited:
-            outside = [ref for ref in refs if ref not in self._refs and not self._is_ours(ref.repo)]
-            right = by is None or any(
-                seen.user == by.id and seen.permission.covers(Permission.TRIAGE)
+    def build_upstream_repository_calls(self) -> dict[RepoName, Call]:
+        """Choose the upstream items to read, and return the calls for their repositories. Permissions must be
+        known by now.
+        """
+        for writer, refs in self._stated_dependencies:
+            outside_refs = [
+                ref for ref in refs if ref not in self._refs and not self._is_in_ecosystem(ref.repo)
+            ]
+            has_right = writer is None or any(
+                seen.user == writer.id and seen.permission.covers(Permission.TRIAGE)
                 for seen in self.permissions
             )
-            taken = len(self._unserved)
-            for ref in upstream.admitted(outside, self._state, by_right=right, taken=taken):
+            upstream_count = len(self._unserved_refs)
+            for ref in upstream.select_refs_within_limits(
+                outside_refs, self._state, has_triage_right=has_right, already_added=upstream_count
+            ):
                 self._refs[ref] = FOREVER
-            self._unserved.update(
+            self._unserved_refs.update(
                 ref for ref in refs if ref in self._refs and self._is_unserved(ref.repo)
             )
-        asked = ((ref.repo, self._installation_for(ref)) for ref in sorted(self._unserved))
+        candidates = (
+            (ref.repo, self._choose_installation(ref)) for ref in sorted(self._unserved_refs)
+        )
         return {
             name: reader.repository_call(installation, name)
-            for name, installation in asked
-            if installation is not None and name not in self._repositories
+            for name, installation in candidates
+            if installation is not None and name not in self._fetched_repositories
         }
 
-    def learn_upstream_repository(self, name: RepoName, outcome: Outcome) -> None:
-        """Outside the ecosystem only a public repository counts, and never one that took a known one's name."""
-        found = reader.read_repository(outcome)
-        known = self._state.resolve_repository_name(name)
-        same = found is not None and (known is None or known.snapshot.id == found.id)
-        if found and same and (found.visibility is Visibility.PUBLIC or self._is_ours(found.name)):
-            self._repositories[name] = found
+    def record_upstream_repository(self, name: RepoName, outcome: Outcome) -> None:
+        """Record the fetched repository of an upstream item, or mark it as hidden.
+
+        Outside the ecosystem only a public repository counts. One that has taken the name of a known
+        repository never counts.
+        """
+        fetched = reader.read_repository(outcome)
+        stored = self._state.resolve_repository_name(name)
+        is_same_repository = fetched is not None and (
+            stored is None or stored.snapshot.id == fetched.id
+        )
+        if (
+            fetched
+            and is_same_repository
+            and (fetched.visibility is Visibility.PUBLIC or self._is_in_ecosystem(fetched.name))
+        ):
+            self._fetched_repositories[name] = fetched
         elif not isinstance(outcome, NoToken):
-            self._hidden.add(name)
+            self._hidden_repositories.add(name)
 
-    def awaited(self) -> Iterator[Awaited]:
-        """The stated dependencies of open items, as far as they were found."""
-        for ref in dict.fromkeys(ref for _, refs in self._awaited for ref in refs):
-            home = self._repository(ref.repo)
+    def list_dependencies(self) -> Iterator[AwaitedItem]:
+        """Yield the stated dependencies of open items, as far as they were found."""
+        for ref in dict.fromkeys(ref for _, refs in self._stated_dependencies for ref in refs):
+            repository = self._find_repository(ref.repo)
             seen = self.items.get(ref)
-            installation = self._installation_for(ref)
-            if home is not None and installation is not None and ref in self._refs:
-                known = self._state.items.get(IssueId(home.id, ref.number))
-                if (item := (seen.item if seen else None) or known) is not None:
-                    yield Awaited(item, home.name, installation)
+            installation = self._choose_installation(ref)
+            if repository is not None and installation is not None and ref in self._refs:
+                stored_item = self._state.items.get(IssueId(repository.id, ref.number))
+                if (item := (seen.item if seen else None) or stored_item) is not None:
+                    yield AwaitedItem(item, repository.name, installation)
 
-    def unknown_items(self) -> dict[IssueRef, Call]:
-        """Calls for the unknown items. Adds the key of every known one to ``wanted``."""
+    def build_item_calls(self) -> dict[IssueRef, Call]:
+        """Return the calls for the named items that must be fetched.
+
+        The key of every item whose repository was found is added to ``read_keys``.
+        """
         calls = {}
-        for ref, at in self._refs.items():
-            repository = self._repository(ref.repo)
+        for ref, named_at in self._refs.items():
+            repository = self._find_repository(ref.repo)
             if repository is None:
                 self.items[ref] = ItemSeen(ref, None, None)
                 continue
             item = IssueId(repository.id, ref.number)
-            self.wanted.add(keys.make_item_key(item))
+            self.read_keys.add(keys.make_item_key(item))
             if item in self._state.moved:
-                self.wanted.add(keys.make_item_key(self._state.moved[item]))
+                self.read_keys.add(keys.make_item_key(self._state.moved[item]))
                 continue
-            installation = self._installation_for(ref)
-            if installation is not None and (ref in self._unserved or self._must_fetch(item, at)):
+            installation = self._choose_installation(ref)
+            if installation is not None and (
+                ref in self._unserved_refs or self._must_fetch(item, named_at)
+            ):
                 calls[ref] = reader.item_call(installation, IssueRef(repository.name, ref.number))
-            elif ref.repo in self._repositories:  # known, but not by this name
+            elif ref.repo in self._fetched_repositories:  # known, but not by this name
                 self.items[ref] = ItemSeen(ref, None, repository)
-        asked = {ref.repo for ref in calls}
+        called_repositories = {ref.repo for ref in calls}
         for ref in self._refs:
-            installation = self._installation_for(ref)
-            if installation is not None and ref.repo not in asked and self._is_padded(ref.repo):
+            installation = self._choose_installation(ref)
+            if (
+                installation is not None
+                and ref.repo not in called_repositories
+                and self._needs_decoy_calls(ref.repo)
+            ):
                 calls[ref] = reader.item_call(installation, ref)
-                asked.add(ref.repo)
-                self._padding.add(ref)
+                called_repositories.add(ref.repo)
+                self._decoy_refs.add(ref)
         return calls
 
-    def learn_item(self, ref: IssueRef, outcome: Outcome) -> None:
-        if ref in self._padding:
+    def record_item(self, ref: IssueRef, outcome: Outcome) -> None:
+        """Record in ``items`` what GitHub returned for ``ref``, unless the call was a decoy."""
+        if ref in self._decoy_refs:
             return
-        found = reader.read_item(outcome)
-        repository = self._repository(ref.repo)
-        wanted = repository and IssueRef(repository.name.folded(), ref.number)
-        stands = found and IssueRef(found.repository.folded(), found.number)
-        if found is None or repository is None:
+        fetched = reader.read_item(outcome)
+        repository = self._find_repository(ref.repo)
+        requested_ref = repository and IssueRef(repository.name.folded(), ref.number)
+        actual_ref = fetched and IssueRef(fetched.repository.folded(), fetched.number)
+        if fetched is None or repository is None:
             self.items[ref] = ItemSeen(ref, None, repository)
             return
-        id_ = IssueId(repository.id, ref.number)
-        item = known = self._state.items.get(id_) if ref in self._unserved else None
-        if stands != wanted:
+        item_id = IssueId(repository.id, ref.number)
+        item = stored_item = self._state.items.get(item_id) if ref in self._unserved_refs else None
+        if actual_ref != requested_ref:
             # The item was transferred, and the readers may not know its new repository.
             # An upstream item still gets its new state, so that it can end.
-            item = known and replace(known, state=found.state, updated_at=found.updated_at)
-        elif known is None or (known.state, known.updated_at) != (found.state, found.updated_at):
-            item = self._snapshot(id_, found)
-        self.items[ref] = ItemSeen(ref, item, repository, found.marks.not_planned)
+            item = stored_item and replace(
+                stored_item, state=fetched.state, updated_at=fetched.updated_at
+            )
+        elif stored_item is None or (stored_item.state, stored_item.updated_at) != (
+            fetched.state,
+            fetched.updated_at,
+        ):
+            item = self._build_snapshot(item_id, fetched)
+        self.items[ref] = ItemSeen(ref, item, repository, fetched.marks.not_planned)
 
-    def _hear(self, command: Command | Mistake, here: IssueId | None, by: Actor | None) -> None:
-        """Note what a ``command`` by ``by`` in the thread of ``here`` requires; both are ``None`` on the terminal."""
-        self._name(mentions_of(command), None, FOREVER)
+    def _add_command_lookups(
+        self, command: Command | Mistake, thread: IssueId | None, writer: Actor | None
+    ) -> None:
+        """Note what must be looked up for a ``command`` by ``writer`` in ``thread``. Both are ``None`` on the
+        terminal.
+        """
+        self._add_mentions(mentions_of(command), None, FOREVER)
         if isinstance(command, Mistake):
             return
-        self.commands.append((command, here))
-        self._await(command_table.awaited(command), None, by)
-        self.wanted.update(command_table.reads(command, here, self._where, self._state))
-        if by is not None:
-            places = command_table.elsewhere(command, here, self._where, self._state)
-            self._elsewhere |= {(by, repo): None for repo in places}
+        self.commands.append((command, thread))
+        self._add_dependencies(command_table.list_added_dependencies(command), None, writer)
+        self.read_keys.update(
+            command_table.list_command_keys(command, thread, self._event_repository, self._state)
+        )
+        if writer is not None:
+            repos = command_table.list_other_affected_repos(
+                command, thread, self._event_repository, self._state
+            )
+            self._actors_in_other_repositories |= {(writer, repo): None for repo in repos}
 
-    def _name(
-        self, mentions: Iterable[Mention], where: RepositorySnapshot | None, at: Instant
+    def _add_mentions(
+        self,
+        mentions: Iterable[Mention],
+        written_in: RepositorySnapshot | None,
+        written_at: Instant,
     ) -> None:
+        """Note the items that ``mentions`` name, up to the limit.
+
+        An item outside the ecosystem is not looked up here, but its key is read if the state knows it.
+        """
         for mention in mentions:
-            ref = name_lookup.resolve(mention, where or self._where, self._state)
+            ref = name_lookup.resolve_mention(
+                mention, written_in or self._event_repository, self._state
+            )
             if ref is None or len(self._refs) >= self._inputs.targets:
                 continue
-            if name_lookup.foreign(mention, where or self._where, self._state) is None:
-                self._refs[ref] = max(at, self._refs.get(ref, at))
-            elif (found := name_lookup.find(ref, self._state)) and found[1] in self._state.items:
-                self.wanted.add(keys.make_item_key(found[1]))
+            if (
+                name_lookup.find_foreign_ref(
+                    mention, written_in or self._event_repository, self._state
+                )
+                is None
+            ):
+                self._refs[ref] = max(written_at, self._refs.get(ref, written_at))
+            elif (resolved := name_lookup.look_up_ref(ref, self._state)) and resolved[
+                1
+            ] in self._state.items:
+                self.read_keys.add(keys.make_item_key(resolved[1]))
 
-    def _await(
-        self, mentions: Iterable[Mention], where: RepositorySnapshot | None, by: Actor | None
+    def _add_dependencies(
+        self,
+        mentions: Iterable[Mention],
+        written_in: RepositorySnapshot | None,
+        writer: Actor | None,
     ) -> None:
-        where = where or self._where
+        """Note the items that ``mentions`` name as dependencies that ``writer`` has stated."""
+        written_in = written_in or self._event_repository
         state = self._state
         refs = (
-            name_lookup.foreign(one, where, state) or name_lookup.resolve(one, where, state)
-            for one in mentions
+            name_lookup.find_foreign_ref(mention, written_in, state)
+            or name_lookup.resolve_mention(mention, written_in, state)
+            for mention in mentions
         )
-        if found := [*dict.fromkeys(filter(None, refs))]:
-            self._awaited.append((by, found))
+        if unique_refs := [*dict.fromkeys(filter(None, refs))]:
+            self._stated_dependencies.append((writer, unique_refs))
 
-    def _is_ours(self, name: RepoName) -> bool:
-        return name_lookup.is_ours(name, self._where, self._state)
+    def _is_in_ecosystem(self, name: RepoName) -> bool:
+        return name_lookup.is_in_ecosystem(name, self._event_repository, self._state)
 
-    def _is_padded(self, name: RepoName) -> bool:
-        """Whether ``name`` is hidden from the thread or does not exist. Either way ecos asks for the repository and
-        then an item, even if it knows the answers: else the delay of its reply would show which of the two it is.
+    def _needs_decoy_calls(self, name: RepoName) -> bool:
+        """Return whether the repository ``name`` is hidden from the thread or does not exist.
+
+        Either way ecos asks for the repository and then for an item, even if it knows the answers. Otherwise
+        the delay of its reply would reveal which of the two it is.
         """
-        if not self._pads or self._where is None or not self._is_ours(name):
+        if (
+            not self._uses_decoy_calls
+            or self._event_repository is None
+            or not self._is_in_ecosystem(name)
+        ):
             return False
-        found = self._repository(name)
-        return found is None or not may_name_repository(
-            found, self._where, self._state.policy, self._state.repositories
+        repository = self._find_repository(name)
+        return repository is None or not may_name_repository(
+            repository, self._event_repository, self._state.policy, self._state.repositories
         )
 
     def _is_unserved(self, name: RepoName) -> bool:
-        if not self._inputs.fetches and self._is_ours(name):
+        """Return whether ecos is not installed in the repository ``name``, so that its items must be fetched."""
+        if not self._inputs.fetches and self._is_in_ecosystem(name):
             return False
-        if (known := self._state.resolve_repository_name(name)) is not None:
-            return known.installation is None
-        return name in self._repositories or not self._is_ours(name)
+        if (repository := self._state.resolve_repository_name(name)) is not None:
+            return repository.installation is None
+        return name in self._fetched_repositories or not self._is_in_ecosystem(name)
 
-    def _known_comment(self) -> Statement | None:
-        if self._own is None or self._comment is None:
+    def _find_stored_comment(self) -> Statement | None:
+        """Return what the state has for the event's comment, if anything."""
+        if self._event_item is None or self._comment is None:
             return None
-        return self._state.statements.get(Origin(self._own.id, self._comment.id))
+        return self._state.statements.get(Origin(self._event_item.id, self._comment.id))
 
-    def _same_second(self) -> bool:
-        """Whether the order of two changes is unknown, since GitHub's times are whole seconds. Then GitHub is asked."""
-        own = self._own
-        before = self._state.items.get(own.id) if own else None
-        if own is None or before is None or before == own or before.updated_at != own.updated_at:
+    def _has_same_second_conflict(self) -> bool:
+        """Return whether the event's item differs from the stored one, although both have the same timestamp.
+
+        GitHub's times are whole seconds, so the order of the two changes is unknown, and GitHub must be
+        asked.
+        """
+        event_item = self._event_item
+        stored_item = self._state.items.get(event_item.id) if event_item else None
+        if (
+            event_item is None
+            or stored_item is None
+            or stored_item == event_item
+            or stored_item.updated_at != event_item.updated_at
+        ):
             return False
-        return before.state is not own.state or self._changed(before, own)
+        return stored_item.state is not event_item.state or self._has_different_text(
+            stored_item, event_item
+        )
 
-    def _changed(self, before: ItemSnapshot, own: ItemSnapshot) -> bool:
-        words = self._words
-        return words(before.title) != words(own.title) or words(before.body) != words(own.body)
+    def _has_different_text(self, stored_item: ItemSnapshot, event_item: ItemSnapshot) -> bool:
+        get_content = self._get_content
+        return get_content(stored_item.title) != get_content(event_item.title) or get_content(
+            stored_item.body
+        ) != get_content(event_item.body)
 
-    def _words(self, text: TextId | None) -> str:
+    def _get_content(self, text: TextId | None) -> str:
+        """Return the content of ``text``, or an empty string if there is none."""
         return self._inputs.contents.get(text, "") if text is not None else ""
 
-    def _own_ref(self) -> IssueRef:
-        assert self._own is not None
-        assert self._where is not None
-        return IssueRef(self._where.name, self._own.id.number)
+    def _build_event_item_ref(self) -> IssueRef:
+        assert self._event_item is not None
+        assert self._event_repository is not None
+        return IssueRef(self._event_repository.name, self._event_item.id.number)
 
-    def _must_fetch(self, item: IssueId, at: Instant) -> bool:
-        """An item is not fetched if its repository was listed after ``at``, when the text was written."""
-        if self._own is not None and item == self._own.id:
-            return self._same_second()
-        unlisted = self._inputs.fetches and at >= get_items_known_until(self._state, item.repo)
-        return item not in self._state.items and unlisted
+    def _must_fetch(self, item: IssueId, named_at: Instant) -> bool:
+        """Return whether ``item`` must be fetched from GitHub.
 
-    def _repository(self, name: RepoName) -> RepositorySnapshot | None:
-        if name in self._hidden or name in self._repositories:
-            return self._repositories.get(name)
-        known = self._state.resolve_repository_name(name)
-        if known is not None:
-            return known.snapshot
-        if self._where is not None and name.folded() == self._where.name.folded():
-            return self._where
+        An unknown item is not fetched if its repository was listed after ``named_at``, the time at which the
+        text was written.
+        """
+        if self._event_item is not None and item == self._event_item.id:
+            return self._has_same_second_conflict()
+        may_be_unlisted = self._inputs.fetches and named_at >= get_items_known_until(
+            self._state, item.repo
+        )
+        return item not in self._state.items and may_be_unlisted
+
+    def _find_repository(self, name: RepoName) -> RepositorySnapshot | None:
+        """Return the repository called ``name``, whether fetched, stored or the event's own; ``None`` if
+        hidden or unknown.
+        """
+        if name in self._hidden_repositories or name in self._fetched_repositories:
+            return self._fetched_repositories.get(name)
+        stored = self._state.resolve_repository_name(name)
+        if stored is not None:
+            return stored.snapshot
+        if (
+            self._event_repository is not None
+            and name.folded() == self._event_repository.name.folded()
+        ):
+            return self._event_repository
         return None
 
-    def _installation_for(self, ref: IssueRef) -> InstallationId | None:
+    def _choose_installation(self, ref: IssueRef) -> InstallationId | None:
+        """Return the installation whose token is used to look up ``ref``, or ``None`` if there is none."""
         owner = ref.repo.owner.casefold()
-        near = self._where is not None and owner == self._where.name.owner.casefold()
-        own = self._installation if near else name_lookup.installation_of(owner, self._state)
-        if own is not None or ref not in self._unserved:
-            return own
-        return self._installation or upstream.reader_of(self._state, scans=self._scans)
+        is_same_owner = (
+            self._event_repository is not None
+            and owner == self._event_repository.name.owner.casefold()
+        )
+        installation = (
+            self._installation
+            if is_same_owner
+            else name_lookup.find_owner_installation(owner, self._state)
+        )
+        if installation is not None or ref not in self._unserved_refs:
+            return installation
+        return self._installation or upstream.pick_reading_installation(
+            self._state, scans=self._is_scanning
+        )
 
-    def _snapshot(self, id_: IssueId, found: ItemRead) -> ItemSnapshot:
-        """The fetched item as a snapshot. Bodies of other items are not read: their own webhooks bring them."""
-        body = self._body_of_own(found) if self._own and self._own.id == id_ else None
-        return found.snapshot(id_.repo, self._store_title(id_, found.title), body)
+    def _build_snapshot(self, item_id: IssueId, fetched: ItemRead) -> ItemSnapshot:
+        """Return the snapshot of a fetched item. Only the event's item gets a body, since other items'
+        webhooks bring theirs.
+        """
+        body = (
+            self._choose_current_body(fetched)
+            if self._event_item and self._event_item.id == item_id
+            else None
+        )
+        return fetched.snapshot(item_id.repo, self._store_title(item_id, fetched.title), body)
 
-    def _store_title(self, item: IssueId, words: str) -> TextId:
-        """Return the id of a fetched title: that of the known or the webhook's one if it has the same ``words``."""
-        if self._own is not None and self._own.id == item:
-            for version in (self._state.items.get(item, self._own), self._own):
-                if self._words(version.title) == words:
+    def _store_title(self, item: IssueId, content: str) -> TextId:
+        """Return the id of a fetched title, and store it as a new text if needed.
+
+        For the event's item, the id of the stored title or of the webhook's title is reused if it has the
+        same ``content``.
+        """
+        if self._event_item is not None and self._event_item.id == item:
+            for version in (self._state.items.get(item, self._event_item), self._event_item):
+                if self._get_content(version.title) == content:
                     return version.title
-        title = make_salted_text(words, self._inputs.salt(), Place(item.repo, item.number))
+        title = make_salted_text(content, self._inputs.salt(), Place(item.repo, item.number))
         self.texts.append(title)
         return title.id
 
-    def _body_of_own(self, found: ItemRead) -> TextId | None:
-        """Which of the two known bodies GitHub shows. A third version will arrive with its own webhook."""
-        assert self._own is not None
-        before = self._state.items.get(self._own.id)
-        stands = found.body or ""
-        if before is not None and self._words(before.body) == stands:
-            return before.body
-        return self._own.body
+    def _choose_current_body(self, fetched: ItemRead) -> TextId | None:
+        """Return the stored body of the event's item if GitHub still shows it, or else the webhook's body.
+
+        A third version will arrive with its own webhook.
+        """
+        assert self._event_item is not None
+        stored_item = self._state.items.get(self._event_item.id)
+        current_body = fetched.body or ""
+        if stored_item is not None and self._get_content(stored_item.body) == current_body:
+            return stored_item.body
+        return self._event_item.body
 
 
-def _follows_known(inbound: Inbound, state: State) -> bool:
-    """Whether ``inbound`` is ecos's edit of the known description, so that their order is certain."""
+def _is_own_edit_of_stored_body(inbound: Inbound, state: State) -> bool:
+    """Return whether ``inbound`` is ecos's edit of the stored description, so that their order is certain."""
     if not isinstance(inbound, ItemWritten) or not inbound.relayed:
         return False
     return state.items[inbound.item.id].body == inbound.replaced

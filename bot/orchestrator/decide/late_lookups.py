@@ -1,7 +1,7 @@
 """Asks GitHub what has happened since a late command was written.
 
-The state cannot say: while ecos catches up, it may lack later changes, and it does not know the time of each.
-All functions raise Outage.
+The state cannot tell: while ecos catches up, it may lack later changes, and it does not know the time of
+each. All functions may raise Outage.
 """
 
 from collections.abc import Callable, Sequence
@@ -19,13 +19,13 @@ from bot.github.reconcile import date_of
 from bot.github.thumbs import Reaction, reactions_call
 from bot.github.writes.marker import FAILURE_MARK, marker_of, read_counted, reply_marker
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.command_answer import Subject, item_named
-from bot.orchestrator.inputs.incoming_text import place_of
-from bot.orchestrator.inputs.needs import Asked, Asking, ask
-from bot.orchestrator.inputs.situation import ReadText
-from bot.orchestrator.inputs.text_parsing import reading_of
-from bot.orchestrator.rules.command_table import subject_of
-from bot.orchestrator.rules.late_command import list_watched
+from bot.orchestrator.inputs.command_answer import CommandSubject, predict_command_item
+from bot.orchestrator.inputs.incoming_text import get_repository_and_installation
+from bot.orchestrator.inputs.needs import GatherRequest, GatherSources, ask_github
+from bot.orchestrator.inputs.situation import TextUpdate
+from bot.orchestrator.inputs.text_parsing import parse_content
+from bot.orchestrator.rules.command_table import get_command_subject
+from bot.orchestrator.rules.late_command import list_watched_items
 from bot.record import action
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Origin
@@ -52,52 +52,62 @@ from bot.vocabulary import (
 )
 
 T = TypeVar("T")
-_EVENTS = {"reopened": Hindrance.REOPENED, "renamed": Hindrance.EDITED}
-_PLACE_OF_REPLY = 1
-"""Among the actions for a command, its reply follows 👀."""
+_HINDRANCE_BY_EVENT = {"reopened": Hindrance.REOPENED, "renamed": Hindrance.EDITED}
+_REPLY_ORDINAL = 1
+"""The position of the reply among the actions for a command. It follows the 👀 reaction."""
 
 
-async def look_up(
-    texts: Sequence[ReadText], rights: Sequence[PermissionSeen], asked: Asked, asking: Asking
+async def look_up_late_commands(
+    texts: Sequence[TextUpdate],
+    rights: Sequence[PermissionSeen],
+    request: GatherRequest,
+    asking: GatherSources,
 ) -> list[ReadLate]:
-    """Return what the late commands in ``texts`` must know. One that has an answer already counts as late.
+    """Return, for each of the ``texts`` that has late commands, what has happened since it was written.
 
-    A command that is in time, and was written after the start, costs no request.
+    A command that has an answer already counts as late. A command that is in time, and was written after the
+    start, costs no request.
     """
-    found = [await _look_up_text(heard, rights, asked, asking) for heard in texts]
-    return [late for late in found if late is not None]
+    results = [await _look_up_text(read_text, rights, request, asking) for read_text in texts]
+    return [late for late in results if late is not None]
 
 
 async def _look_up_text(
-    heard: ReadText, rights: Sequence[PermissionSeen], asked: Asked, asking: Asking
+    read_text: TextUpdate,
+    rights: Sequence[PermissionSeen],
+    request: GatherRequest,
+    asking: GatherSources,
 ) -> ReadLate | None:
-    incoming = heard.incoming
-    state = asked.state
-    where, installation = place_of(asked.inbound, state)
-    if not heard.reading.placed or where is None or installation is None:
+    """Return what has happened since the commands of one text were written; ``None`` if it has no late
+    command to answer.
+    """
+    incoming = read_text.incoming
+    state = request.state
+    repository, installation = get_repository_and_installation(request.inbound, state)
+    if not read_text.reading.placed or repository is None or installation is None:
         return None
-    is_before_start = incoming.written_at < asked.began and not incoming.edited
-    if asked.now - incoming.written_at < LATE_COMMAND_AGE and not is_before_start:
+    is_before_start = incoming.written_at < request.began and not incoming.edited
+    if request.now - incoming.written_at < LATE_COMMAND_AGE and not is_before_start:
         return None
     has_rights = any(
-        (seen.user, seen.repo) == (incoming.by.id, where.id)
+        (seen.user, seen.repo) == (incoming.by.id, repository.id)
         and seen.permission.covers(Permission.TRIAGE)
         for seen in rights
     )
-    if asked.app.as_user and not has_rights:
+    if request.app.as_user and not has_rights:
         return None  # It gets no answer.
-    thread = _Item(
+    thread = _ItemHistoryReader(
         id=incoming.origin.item,
-        home=where,
+        home=repository,
         installation=installation,
         since=incoming.written_at,
-        asked=asked,
+        asked=request,
         asking=asking,
     )
-    call = reactions_call(installation, where.name, incoming.origin)
+    call = reactions_call(installation, repository.name, incoming.origin)
     reactions = await thread.send(call) if call else None
     github_time = date_of(reactions) if reactions else None  # The laptop's clock may be wrong.
-    age = max(0, (github_time or asked.now) - incoming.written_at)
+    age = max(0, (github_time or request.now) - incoming.written_at)
     if age < LATE_COMMAND_AGE and not is_before_start:
         return None
     earlier = await thread.read_earlier_answer(reactions)
@@ -107,120 +117,141 @@ async def _look_up_text(
         lacks_reaction = earlier is not EarlierAnswer.NONE
     if age < LATE_COMMAND_AGE and earlier is EarlierAnswer.NONE:
         return None
-    found = await _find_changes(heard, thread) if has_rights else ()
+    later_changes = await _find_changes(read_text, thread) if has_rights else ()
     replies = await thread.list_replies() if earlier is EarlierAnswer.FAILED else []
     counted = tuple(digest for reply in replies for digest in read_counted(reply))
-    hours = Duration(age - age % HOUR)
+    rounded_age = Duration(age - age % HOUR)
     return ReadLate(
         origin=incoming.origin,
-        age=hours,
+        age=rounded_age,
         earlier=earlier,
-        changes=found,
+        changes=later_changes,
         lacks_reaction=lacks_reaction,
         counted=counted,
     )
 
 
-async def look_for_answer(kept: KeptAnswer, asked: Asked, asking: Asking) -> ReadLate | None:
-    """Ask GitHub what any installation has given of the answer ``kept``. Return ``None`` if its command is gone."""
-    where, installation = place_of(asked.inbound, asked.state)
-    if where is None or installation is None:
+async def look_up_earlier_answer(
+    kept_answer: KeptAnswer, request: GatherRequest, asking: GatherSources
+) -> ReadLate | None:
+    """Ask GitHub how much of ``kept_answer`` any installation has already posted. Return ``None`` if its
+    command is gone.
+    """
+    repository, installation = get_repository_and_installation(request.inbound, request.state)
+    if repository is None or installation is None:
         return None
-    origin = kept.origin
-    thread = _Item(
+    origin = kept_answer.origin
+    thread = _ItemHistoryReader(
         id=origin.item,
-        home=where,
+        home=repository,
         installation=installation,
         since=Instant(0),
-        asked=asked,
+        asked=request,
         asking=asking,
     )
     if origin.comment:
-        shown = await thread.send(comment_call(installation, where.name, origin))
-        if read_comment(shown) is None:
+        comment_outcome = await thread.send(comment_call(installation, repository.name, origin))
+        if read_comment(comment_outcome) is None:
             return None
-    call = reactions_call(installation, where.name, origin)
+    call = reactions_call(installation, repository.name, origin)
     earlier = await thread.read_earlier_answer(await thread.send(call) if call else None)
     if earlier is not EarlierAnswer.NONE:
         return ReadLate(origin, Duration(0), earlier)
     markers = {marker_of(reply) for reply in await thread.list_replies()}
-    if markers.isdisjoint(map(reply_marker, kept.replies)):
+    if markers.isdisjoint(map(reply_marker, kept_answer.replies)):
         return ReadLate(origin, Duration(0))
     return ReadLate(origin, Duration(0), EarlierAnswer.RAN, lacks_reaction=True)
 
 
-async def _find_changes(heard: ReadText, thread: "_Item") -> tuple[Change, ...]:
+async def _find_changes(read_text: TextUpdate, thread: "_ItemHistoryReader") -> tuple[Change, ...]:
+    """Return the changes, since the text was written, to the items that its commands depend on."""
     state = thread.asked.state
-    where = thread.home
-    commands = (placed.command for placed in heard.reading.placed)
-    subjects = [subject_of(command) for command in commands if isinstance(command, Command)]
+    thread_repository = thread.home
+    commands = (placed.command for placed in read_text.reading.placed)
+    subjects = [
+        get_command_subject(command) for command in commands if isinstance(command, Command)
+    ]
     watched: dict[IssueId, set[Hindrance]] = {}
-    found: list[Change] = []
+    found_changes: list[Change] = []
     for subject in subjects:
-        named = (item_named(mention, thread.id, where, state) for mention in subject.items)
-        wanted = {*subject.hindered_by, *subject.inspects}
-        if wanted:
-            for item in filter(None, named):
-                for other in list_watched(item, subject, state):
-                    watched.setdefault(other, set()).update(wanted)
-        if await thread.is_revoked(subject, heard.incoming.origin):
-            found.append(Change(thread.id, Hindrance.OVERRULED))
+        named_items = (
+            predict_command_item(mention, thread.id, thread_repository, state)
+            for mention in subject.items
+        )
+        relevant = {*subject.hindered_by, *subject.inspects}
+        if relevant:
+            for item in filter(None, named_items):
+                for other in list_watched_items(item, subject, state):
+                    watched.setdefault(other, set()).update(relevant)
+        if await thread.is_revoked(subject, read_text.incoming.origin):
+            found_changes.append(Change(thread.id, Hindrance.OVERRULED))
     for item, hindrances in watched.items():
         if item == thread.id:
-            found += await thread.list_changes(hindrances)
+            found_changes += await thread.list_changes(hindrances)
             continue
-        home = state.repositories.get(item.repo)
-        if home and home.installation and may_readers_know(state, item.repo, where.id):
-            other_item = _Item(
+        repository = state.repositories.get(item.repo)
+        if (
+            repository
+            and repository.installation
+            and may_readers_know(state, item.repo, thread_repository.id)
+        ):
+            other_item = _ItemHistoryReader(
                 id=item,
-                home=home.snapshot,
-                installation=home.installation,
+                home=repository.snapshot,
+                installation=repository.installation,
                 since=thread.since,
                 asked=thread.asked,
                 asking=thread.asking,
             )
-            found += await other_item.list_changes(hindrances)
-    return tuple(found)
+            found_changes += await other_item.list_changes(hindrances)
+    return tuple(found_changes)
 
 
 @dataclass(frozen=True, slots=True)
-class _Item:
-    """An item on GitHub, of which the changes after ``since`` matter."""
+class _ItemHistoryReader:
+    """Reads from GitHub what has happened to one item after the time ``since``."""
 
     id: IssueId
     home: RepositorySnapshot
+    """The item's repository."""
     installation: InstallationId
     since: Instant
-    asked: Asked
-    asking: Asking
+    asked: GatherRequest
+    asking: GatherSources
 
     @property
     def ref(self) -> IssueRef:
         return IssueRef(self.home.name, self.id.number)
 
     async def send(self, call: Call) -> Outcome:
-        (outcome,) = await ask(self.asking, (call,), self.installation)
+        (outcome,) = await ask_github(self.asking, (call,), self.installation)
         return outcome
 
     async def read_earlier_answer(self, outcome: Outcome | None) -> EarlierAnswer:
-        """Look for 👀 with 🚀 or 😕. After a restore, those of ecos may look like its user's."""
+        """Return how a command was answered before, judging by its reactions in ``outcome``: 👀 with 🚀 or 😕.
+
+        After a backup was restored, ecos's reactions may look like its user's. So those of anybody who may
+        write count too.
+        """
         if outcome is None or reader.spoken(outcome, "reactions").status != 200:
             return EarlierAnswer.NONE
         reactions = reader.parsed(outcome, list[Reaction], "reactions")
         for eyes in reactions:
             if eyes.content != action.Reaction.EYES.value or eyes.user is None:
                 continue
-            given = {reaction.content for reaction in reactions if reaction.user == eyes.user}
-            has_failed = action.Reaction.CONFUSED.value in given
-            if not has_failed and action.Reaction.ROCKET.value not in given:
+            user_reactions = {
+                reaction.content for reaction in reactions if reaction.user == eyes.user
+            }
+            has_failed = action.Reaction.CONFUSED.value in user_reactions
+            if not has_failed and action.Reaction.ROCKET.value not in user_reactions:
                 continue
             if eyes.user.id == self.asked.app.user or await self._may_write(eyes.user):
                 return EarlierAnswer.FAILED if has_failed else EarlierAnswer.RAN
         return EarlierAnswer.NONE
 
     async def read_earlier_reply(self) -> EarlierAnswer:
-        """Look for the reply that ecos has posted itself for this cause."""
-        marker = reply_marker(action.make_action_id(self.asked.cause, _PLACE_OF_REPLY))
+        """Return how a command was answered before, judging by the reply that ecos itself has posted for this cause."""
+        marker = reply_marker(action.make_action_id(self.asked.cause, _REPLY_ORDINAL))
         for comment in await self._list_later_comments():
             body = comment.body or ""
             if (
@@ -232,7 +263,7 @@ class _Item:
         return EarlierAnswer.NONE
 
     async def list_replies(self) -> list[str]:
-        """List the later comments of this installation and of any other."""
+        """Return the bodies of the later comments that this or any other installation of ecos wrote."""
         writers = self.asked.app.user, OTHER_STAND_IN_USER_ID
         comments = await self._list_later_comments()
         return [
@@ -241,60 +272,83 @@ class _Item:
             if comment.user and comment.user.id in writers
         ]
 
-    async def is_revoked(self, subject: Subject, origin: Origin) -> bool:
-        """Whether a later comment in this thread, of somebody who may write, revokes the command at ``origin``."""
+    async def is_revoked(self, subject: CommandSubject, origin: Origin) -> bool:
+        """Return whether a later comment in this thread, by somebody who may write, revokes the command at
+        ``origin``.
+        """
         if subject.revoked_by is None:
             return False
-        grammar = name_lookup.grammar_of(self.asked.state, self.asked.app, self.home)
+        grammar = name_lookup.get_thread_grammar(self.asked.state, self.asked.app, self.home)
         for comment in await self._list_later_comments():
             if (instant(comment.created_at), comment.id) <= (self.since, origin.comment):
                 continue
-            placed = reading_of(comment.body or "", grammar, plan=False).placed
+            placed = parse_content(comment.body or "", grammar, plan=False).placed
             revokes = any(subject.revoked_by(line.command) for line in placed)
             if revokes and await self._may_write(comment.user):
                 return True
         return False
 
-    async def list_changes(self, wanted: set[Hindrance]) -> list[Change]:
-        """List those of the ``wanted`` changes that happened. What ecos did itself is none."""
+    async def list_changes(self, relevant: set[Hindrance]) -> list[Change]:
+        """Return those of the ``relevant`` changes that have happened to the item. What ecos did itself does
+        not count.
+        """
         outcome = await self.send(reader.item_call(self.installation, self.ref))
-        shown = reader.if_present(outcome, Json, "an item")
-        if shown is None:
+        item_json = reader.if_present(outcome, Json, "an item")
+        if item_json is None:
             return []
-        item = parse(shown, ChangedItem, "an item")
-        read = reader.item_from(item)
-        if read.updated_at <= self.since:
+        item = parse(item_json, ChangedItem, "an item")
+        parsed = reader.item_from(item)
+        if parsed.updated_at <= self.since:
             return []
         happened = set[Hindrance]()
-        is_closed_since = read.state is not ItemState.OPEN and (read.closed_at or 0) > self.since
-        if is_closed_since and not self._is_ecos(shown.get("closed_by")):
+        is_closed_since = (
+            parsed.state is not ItemState.OPEN and (parsed.closed_at or 0) > self.since
+        )
+        if is_closed_since and not self._is_ecos(item_json.get("closed_by")):
             happened.add(Hindrance.CLOSED)
-        if wanted.intersection(_EVENTS.values()):
-            happened |= await self._read_events()
-        if Hindrance.EDITED in wanted and await self._is_edited(item.node_id):
+        if relevant.intersection(_HINDRANCE_BY_EVENT.values()):
+            happened |= await self._fetch_event_hindrances()
+        if Hindrance.EDITED in relevant and await self._is_edited(item.node_id):
             happened.add(Hindrance.EDITED)
-        if Hindrance.PUSHED in wanted and item.pull_request and await self._has_new_head():
+        if Hindrance.PUSHED in relevant and item.pull_request and await self._has_new_head():
             happened.add(Hindrance.PUSHED)
-        return [Change(self.id, what) for what in Hindrance if what in happened & wanted]
+        return [
+            Change(self.id, hindrance)
+            for hindrance in Hindrance
+            if hindrance in happened & relevant
+        ]
 
     async def _list_later_comments(self) -> list[ChangedComment]:
         call = listing.changed_since(changes.thread_call(self.installation, self.ref), self.since)
-        read = partial(changes.entries, shape=ChangedComment, what="comments")
-        return [listed.read for listed in await self._list(call, read)]
+        parse_page = partial(changes.entries, shape=ChangedComment, what="comments")
+        return [listed.read for listed in await self._fetch_all_pages(call, parse_page)]
 
-    async def _read_events(self) -> set[Hindrance]:
-        read = partial(changes.entries, shape=IssueEvent, what="issue events")
-        events = await self._list(changes.events_call(self.installation, self.ref), read)
-        later = (event.read for event in events if instant(event.read.created_at) > self.since)
-        return {_EVENTS[event.event] for event in later if event.event in _EVENTS}
+    async def _fetch_event_hindrances(self) -> set[Hindrance]:
+        """Return whether the item was reopened or renamed after ``since``, as a set of hindrances."""
+        parse_page = partial(changes.entries, shape=IssueEvent, what="issue events")
+        events = await self._fetch_all_pages(
+            changes.events_call(self.installation, self.ref), parse_page
+        )
+        later_events = (
+            event.read for event in events if instant(event.read.created_at) > self.since
+        )
+        return {
+            _HINDRANCE_BY_EVENT[event.event]
+            for event in later_events
+            if event.event in _HINDRANCE_BY_EVENT
+        }
 
     async def _is_edited(self, node: str) -> bool:
+        """Return whether somebody other than ecos last edited the item's body, and did so after ``since``."""
         outcome = await self.send(changes.editors_call(self.installation, [node]))
         edit = changes.read_editors(outcome).get(node)
         return edit is not None and edit.at > self.since and not self._is_ecos(edit.by)
 
     async def _has_new_head(self) -> bool:
-        """GitHub does not say when a commit was pushed. So a head is new unless ecos saw it by the time ``since``."""
+        """Return whether the pull request got a new head commit after ``since``.
+
+        GitHub does not say when a commit was pushed. So a head counts as new unless ecos saw it by that time.
+        """
         outcome = await self.send(changes.pull_call(self.installation, self.ref))
         pull = reader.if_present(outcome, Pull, "a pull request")
         if pull is None or pull.head is None:
@@ -302,9 +356,12 @@ class _Item:
         state = self.asked.state
         return state.heads.get(self.id) != pull.head.sha or state.headed[self.id] > self.since
 
-    async def _list(self, call: Call, read: Callable[[Outcome], Sequence[T]]) -> Sequence[T]:
+    async def _fetch_all_pages(
+        self, call: Call, parse_page: Callable[[Outcome], Sequence[T]]
+    ) -> Sequence[T]:
+        """Return the entries of all pages of a list, or none if this GitHub server does not offer it."""
         try:
-            return await listing.whole(self.send, call, read)
+            return await listing.whole(self.send, call, parse_page)
         except reader.NotOffered:
             return ()
 

@@ -1,7 +1,7 @@
-"""Asks GitHub about a relation when two webhooks of the same second contradict each other, since their order is
-unknown.
+"""Asks GitHub about a relation when two webhooks of the same second contradict each other, since their order
+is unknown.
 
-Pure: it says what to ask and what the answer means.
+This module is pure: it only says what to ask, and what the answer means.
 """
 
 from bot.github.port import Call
@@ -13,25 +13,32 @@ from bot.state.views import get_issue_ref
 from bot.vocabulary import Instant, IssueRef
 
 
-def reported_at(changed: RelationChanged) -> Instant:
-    """GitHub's time of the change."""
+def get_change_time(changed: RelationChanged) -> Instant:
+    """Return GitHub's time of the change of a relation: the later of the update times of its two issues."""
     return max(end.updated_at for end in changed.ends)
 
 
-def contradicts(changed: RelationChanged, state: State) -> bool:
-    """Whether an earlier webhook of the same second said the opposite."""
+def contradicts_earlier_webhook(changed: RelationChanged, state: State) -> bool:
+    """Return whether an earlier webhook of the same second said the opposite about the relation."""
     record = state.links.get(changed.link)
-    known = record.native if record is not None else NO_NATIVE_RELATION
-    return known.heard_at == reported_at(changed) and (known.by is not None) is not changed.present
+    native = record.native if record is not None else NO_NATIVE_RELATION
+    return (
+        native.heard_at == get_change_time(changed)
+        and (native.by is not None) is not changed.present
+    )
 
 
-def question(inbound: Inbound, state: State) -> tuple[Call, IssueRef] | None:
-    """The call to make, and which issue must be in the answer if the relation exists."""
-    if not isinstance(inbound, RelationChanged) or not contradicts(inbound, state):
+def build_relation_query(inbound: Inbound, state: State) -> tuple[Call, IssueRef] | None:
+    """Return the call that settles a contradicted relation, and the issue that its response names if the
+    relation exists.
+
+    Return ``None`` if there is no contradiction, or if ecos cannot ask.
+    """
+    if not isinstance(inbound, RelationChanged) or not contradicts_earlier_webhook(inbound, state):
         return None
     source = get_issue_ref(state, inbound.link.source)
     target = get_issue_ref(state, inbound.link.target)
-    home = state.repositories.get(inbound.link.source.repo)
-    if source is None or target is None or home is None or home.installation is None:
+    repository = state.repositories.get(inbound.link.source.repo)
+    if source is None or target is None or repository is None or repository.installation is None:
         return None
-    return standing_call(home.installation, source, inbound.link.relation), target
+    return standing_call(repository.installation, source, inbound.link.relation), target

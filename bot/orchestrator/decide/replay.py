@@ -9,8 +9,8 @@ from dataclasses import replace
 from enum import StrEnum
 
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.situation import freeze, look_at
-from bot.orchestrator.inputs.text_parsing import read
+from bot.orchestrator.inputs.situation import build_situation_if_current, build_text_request
+from bot.orchestrator.inputs.text_parsing import fetch_and_parse_texts
 from bot.orchestrator.rules.ruleset import RULES_VERSION, decide
 from bot.record import codec
 from bot.record.entry import CommittedEntry
@@ -23,7 +23,9 @@ from bot.state.slice import build_slice
 from bot.vocabulary import Index
 
 
-class Outcome(StrEnum):
+class ReplayOutcome(StrEnum):
+    """How a replayed decision compares with the one in the log."""
+
     SAME = "same"
     """Facts and actions are those of the log, byte for byte."""
     DIFFERS = "differs"
@@ -35,16 +37,19 @@ class Outcome(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Replayed:
-    """The result for the decision at ``index``. ``now``: how it would be decided today, if that differs."""
+class ReplayResult:
+    """The result of replaying the decision at ``index``."""
 
     index: Index
     cause: str
-    outcome: Outcome
+    outcome: ReplayOutcome
     now: Decided | None = None
+    """The decision as the current rules make it, if that differs."""
 
 
-def replay(entries: Iterable[CommittedEntry], words: TextLookup) -> Iterator[Replayed]:
+def replay_decisions(
+    entries: Iterable[CommittedEntry], words: TextLookup
+) -> Iterator[ReplayResult]:
     """Decide again every decision among ``entries``, which must start at the beginning of the log and have no gaps."""
     state = State()
     inbounds: dict[str, Inbound] = {}
@@ -53,45 +58,50 @@ def replay(entries: Iterable[CommittedEntry], words: TextLookup) -> Iterator[Rep
         if isinstance(payload, Received):
             inbounds[committed.entry.key] = payload.inbound
         if isinstance(payload, Decided):
-            yield _replayed(
+            yield _replay_decision(
                 payload, committed.entry.index, inbounds.get(payload.cause), state, words
             )
         state = evolve.fold_decoded_entry(state, committed, payload)
-        _forget(inbounds, payload, state)
+        _forget_decided_inbound(inbounds, payload, state)
 
 
-def _replayed(
+def _replay_decision(
     decided: Decided, index: Index, inbound: Inbound | None, state: State, words: TextLookup
-) -> Replayed:
+) -> ReplayResult:
+    """Make one logged decision again, and compare the result with it."""
     if inbound is None or not evolve.is_decision_current(state, decided):
-        return Replayed(index, decided.cause, Outcome.VOID)
+        return ReplayResult(index, decided.cause, ReplayOutcome.VOID)
     if decided.rules != RULES_VERSION:
-        return Replayed(index, decided.cause, Outcome.OTHER_RULES)
-    again, whole = _again(decided, inbound, state, words)
-    if codec.to_bytes(again) == codec.to_bytes(decided):
-        return Replayed(index, decided.cause, Outcome.SAME)
-    outcome = Outcome.DIFFERS if whole else Outcome.TEXT_ERASED
-    return Replayed(index, decided.cause, outcome, again)
+        return ReplayResult(index, decided.cause, ReplayOutcome.OTHER_RULES)
+    new_decision, has_all_texts = _decide_again(decided, inbound, state, words)
+    if codec.to_bytes(new_decision) == codec.to_bytes(decided):
+        return ReplayResult(index, decided.cause, ReplayOutcome.SAME)
+    outcome = ReplayOutcome.DIFFERS if has_all_texts else ReplayOutcome.TEXT_ERASED
+    return ReplayResult(index, decided.cause, outcome, new_decision)
 
 
-def _again(
+def _decide_again(
     decided: Decided, inbound: Inbound, state: State, words: TextLookup
 ) -> tuple[Decided, bool]:
-    """The decision as the rules make it today, and whether every text was available."""
+    """Return the decision as the current rules make it, and whether every text was still available."""
     observed = decided.observed
-    known = build_slice(state, (one.key for one in decided.based_on))
-    look = look_at(inbound, known, observed.app)
-    looked = read(look, words)
-    situation = freeze(decided.cause, inbound, observed, known, looked)
+    state_slice = build_slice(state, (key_read.key for key_read in decided.based_on))
+    text_request = build_text_request(inbound, state_slice, observed.app)
+    parsed_texts = fetch_and_parse_texts(text_request, words)
+    situation = build_situation_if_current(
+        decided.cause, inbound, observed, state_slice, parsed_texts
+    )
     assert situation is not None, "every text of the look that is there was read"
     decision = decide(inbound, situation)
-    again = replace(
+    new_decision = replace(
         decided, policy=state.policy_hash, facts=decision.facts, actions=decision.actions
     )
-    return again, len(looked.contents) == len(look.texts)
+    return new_decision, len(parsed_texts.contents) == len(text_request.texts)
 
 
-def _forget(inbounds: dict[str, Inbound], payload: Payload | None, state: State) -> None:
+def _forget_decided_inbound(
+    inbounds: dict[str, Inbound], payload: Payload | None, state: State
+) -> None:
     """Drop the inbound of a cause once it is decided."""
     match payload:
         case Decided(cause) | Parked(cause) | Unparked(cause):

@@ -5,9 +5,9 @@ from collections.abc import Awaitable, Callable
 from bot.errors import Outage
 from bot.github import reader
 from bot.github.port import Call, Outcome
-from bot.orchestrator.inputs.admission import selection_for
-from bot.orchestrator.inputs.incoming_text import has_left, is_imported
-from bot.orchestrator.inputs.needs import Asking, ask
+from bot.orchestrator.inputs.admission import get_repository_selection
+from bot.orchestrator.inputs.incoming_text import is_from_removed_source, is_imported
+from bot.orchestrator.inputs.needs import GatherSources, ask_github
 from bot.record.inbound import Inbound, RepositoryChanged, Webhook
 from bot.record.observed import VisibilitySeen
 from bot.record.policy import Policy
@@ -16,22 +16,27 @@ from bot.state.model import Repository, State
 from bot.vocabulary import InstallationId, RepoName
 
 
-async def await_return(asking: Asking, inbound: Inbound, state: State) -> None:
-    """For a webhook from a removed repository: if the repository is back, raise Outage until a survey records it."""
+async def raise_if_repository_returned(
+    asking: GatherSources, inbound: Inbound, state: State
+) -> None:
+    """Raise Outage if a webhook comes from a removed repository that ecos serves again.
+
+    So the webhook is retried until a survey has recorded the repository.
+    """
     assert isinstance(inbound, Webhook), "nothing else comes from a repository that left"
-    home = inbound.source.repository
+    repository = inbound.source.repository
     installation = inbound.source.installation
-    if home is None or installation is None or installation not in state.installations:
+    if repository is None or installation is None or installation not in state.installations:
         return
-    namesake = state.find_repository_by_name(home.name)
-    if namesake is not None and namesake.snapshot.id != home.id:
+    namesake = state.find_repository_by_name(repository.name)
+    if namesake is not None and namesake.snapshot.id != repository.id:
         return
 
     async def send(call: Call) -> Outcome:
-        return (await ask(asking, (call,)))[0]
+        return (await ask_github(asking, (call,)))[0]
 
-    if await is_served(send, installation, home.name, state.policy):
-        raise Outage(f"{home.name} has returned to the App, and ecos has not listed it yet")
+    if await is_served(send, installation, repository.name, state.policy):
+        raise Outage(f"{repository.name} has returned to the App, and ecos has not listed it yet")
 
 
 async def is_served(
@@ -41,10 +46,12 @@ async def is_served(
     policy: Policy,
 ) -> bool:
     """Ask GitHub whether ``installation`` reaches the repository, and ``policy`` selects it. Raises Outage."""
-    found = reader.read_installation(await send(reader.repository_installation_call(name)))
-    if found is None or found.id != installation:
+    actual_installation = reader.read_installation(
+        await send(reader.repository_installation_call(name))
+    )
+    if actual_installation is None or actual_installation.id != installation:
         return False
-    if (selection := selection_for(policy, installation)) is None:
+    if (selection := get_repository_selection(policy, installation)) is None:
         return True
     return reader.read_selected(await send(reader.repository_call(installation, name)), selection)
 
@@ -52,36 +59,51 @@ async def is_served(
 async def may_be_out_of_reach(
     send: Callable[[Call], Awaitable[Outcome]], installation: InstallationId, name: RepoName
 ) -> bool:
-    """Ask whether a user's token lacks the whole repository; a 404 for something in it then says nothing.
+    """Ask GitHub whether a user's token cannot see the repository at all. Raises Outage.
 
-    Raises Outage.
+    If so, a 404 for something in the repository says nothing about that thing.
     """
     if not is_token_installation(installation):
         return False
     return reader.read_repository(await send(reader.repository_call(installation, name))) is None
 
 
-async def visibility(asking: Asking, inbound: Inbound, state: State) -> VisibilitySeen | None:
-    """Fetch the repository's visibility, if a webhook about something else contradicts the state."""
-    known = _disputed(inbound, state)
-    if known is None or known.installation is None:
+async def recheck_visibility(
+    asking: GatherSources, inbound: Inbound, state: State
+) -> VisibilitySeen | None:
+    """Fetch the visibility of a webhook's repository, if a webhook about something else contradicts the state
+    about it.
+    """
+    stored = _find_disputed_repository(inbound, state)
+    if stored is None or stored.installation is None:
         return None
-    (outcome,) = await ask(
-        asking, (reader.repository_call(known.installation, known.snapshot.name),)
+    (outcome,) = await ask_github(
+        asking, (reader.repository_call(stored.installation, stored.snapshot.name),)
     )
-    found = reader.read_repository(outcome)
-    return VisibilitySeen(found.visibility) if found and found.id == known.snapshot.id else None
+    fetched = reader.read_repository(outcome)
+    return (
+        VisibilitySeen(fetched.visibility) if fetched and fetched.id == stored.snapshot.id else None
+    )
 
 
-def is_outdated(inbound: Inbound, asked: State, now: State) -> bool:
-    """Whether the state ``now`` needs other lookups than the state ``asked`` did."""
-    left = has_left(inbound, asked) is not has_left(inbound, now)
-    return left or _disputed(inbound, asked) != _disputed(inbound, now)
+def are_lookups_outdated(inbound: Inbound, gathered_state: State, current_state: State) -> bool:
+    """Return whether ``inbound`` needs other lookups in ``current_state`` than it did in ``gathered_state``."""
+    removal_changed = is_from_removed_source(inbound, gathered_state) is not is_from_removed_source(
+        inbound, current_state
+    )
+    return removal_changed or _find_disputed_repository(
+        inbound, gathered_state
+    ) != _find_disputed_repository(inbound, current_state)
 
 
-def _disputed(inbound: Inbound, state: State) -> Repository | None:
+def _find_disputed_repository(inbound: Inbound, state: State) -> Repository | None:
+    """Return the stored repository if the webhook reports another visibility for it, or else ``None``."""
     if not isinstance(inbound, Webhook) or isinstance(inbound, RepositoryChanged):
         return None
-    shown = None if is_imported(inbound) else inbound.source.repository
-    known = state.repositories.get(shown.id) if shown else None
-    return known if shown and known and known.snapshot.visibility is not shown.visibility else None
+    reported = None if is_imported(inbound) else inbound.source.repository
+    stored = state.repositories.get(reported.id) if reported else None
+    return (
+        stored
+        if reported and stored and stored.snapshot.visibility is not reported.visibility
+        else None
+    )

@@ -1,4 +1,7 @@
-"""The rights of the writers in a repository that is being imported. Each is asked for once, or taken from one list."""
+"""Caches the permissions of the authors of texts in a repository that is being imported.
+
+Each permission is fetched once, or taken from the list of collaborators.
+"""
 
 from collections.abc import Awaitable, Callable
 
@@ -13,47 +16,52 @@ from bot.vocabulary import Permission, UserId, Visibility
 
 
 @dataclass(slots=True)
-class Rights:
-    """``others``: the right of everybody who is not ``known``; ``None`` if GitHub must be asked about each."""
+class PermissionCache:
+    """The known permissions of users in one repository."""
 
     known: dict[UserId, Permission] = field(default_factory=dict)
     others: Permission | None = None
+    """The permission of everybody who is not in ``known``; ``None`` if GitHub must be asked about each of them."""
 
-    def of(self, user: UserId) -> Permission | None:
+    def get_permission(self, user: UserId) -> Permission | None:
+        """Return the permission of ``user``, or ``None`` if GitHub must be asked."""
         return self.known.get(user, self.others)
 
 
-async def rights_in(
-    home: Repository,
+async def fetch_permissions(
+    stored_repository: Repository,
     writer: Actor,
     send: Callable[[Call], Awaitable[Outcome]],
     *,
     probe: bool = False,
-) -> Rights:
-    """Ask for the list of collaborators. Raises Outage.
+) -> PermissionCache:
+    """Fetch the permissions in a repository from its list of collaborators. Raises Outage.
 
-    If it is refused, a scan or a ``probe`` asks for the right of one ``writer``, to learn whether any can be seen.
+    If GitHub refuses the list, a scan or a ``probe`` asks for the permission of one ``writer``, to learn
+    whether any permission can be seen.
     """
-    repository = home.snapshot
-    installation = home.installation
+    repository = stored_repository.snapshot
+    installation = stored_repository.installation
     assert installation is not None, "only what is installed is imported"
     call = collaborators_call(installation, repository.name)
     outcome = await send(call)
     try:
-        listed = read_collaborators(outcome)
+        collaborators = read_collaborators(outcome)
     except reader.NotOffered:
         if not (probe or is_scan_installation(installation)):
-            return Rights()
+            return PermissionCache()
         outcome = await send(reader.permission_call(installation, repository.name, writer.login))
         right = reader.read_permission(outcome, writer.id, or_unknown=True)
         if right is Permission.UNKNOWN:
-            return Rights({repository.owner: Permission.ADMIN}, right)
-        return Rights({writer.id: right})
-    known = {user: right for user, right in listed.items() if right is not None}
+            return PermissionCache({repository.owner: Permission.ADMIN}, right)
+        return PermissionCache({writer.id: right})
+    permissions = {user: right for user, right in collaborators.items() if right is not None}
     # An App may not see all members of an organization. A personal account is in its own list.
-    sees_all = is_scan_installation(installation) or repository.owner in known
-    if not sees_all or len(known) < len(listed) or reader.next_page(call, outcome):
-        return Rights(known)
-    known.setdefault(repository.owner, Permission.ADMIN)  # even if a server does not list the owner
-    public = repository.visibility is Visibility.PUBLIC
-    return Rights(known, Permission.READ if public else Permission.NONE)
+    sees_all = is_scan_installation(installation) or repository.owner in permissions
+    if not sees_all or len(permissions) < len(collaborators) or reader.next_page(call, outcome):
+        return PermissionCache(permissions)
+    permissions.setdefault(
+        repository.owner, Permission.ADMIN
+    )  # even if a server does not list the owner
+    is_public = repository.visibility is Visibility.PUBLIC
+    return PermissionCache(permissions, Permission.READ if is_public else Permission.NONE)

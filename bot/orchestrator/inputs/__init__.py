@@ -1,1 +1,3 @@
-"""What a decision reads and returns: texts, names, keys of the state, and the frozen ``Situation``. Pure."""
+"""Defines what a decision reads and returns: texts, names, keys of the state, and the frozen ``Situation``.
+It is pure.
+"""

@@ -1,4 +1,5 @@
-"""Which webhooks are handled: those of the policy's owners or, without a policy, of the first installation's owner.
+"""Decides which webhooks are handled: those of the policy's owners or, without a policy, of the first
+installation's owner.
 
 If the policy selects repositories, only webhooks from those are handled.
 """
@@ -7,7 +8,7 @@ from collections.abc import Iterable
 
 from bot.github.reader import InstallationRead
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.incoming_text import source_of
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
 from bot.record.inbound import (
     Actor,
     Inbound,
@@ -20,22 +21,30 @@ from bot.state.imports import is_token_installation
 from bot.state.model import State
 from bot.vocabulary import DeliveryId, InstallationId
 
-SURVEYED = DeliveryId("survey")
-"""In place of a delivery, for what a survey found."""
+SURVEY_DELIVERY = DeliveryId("survey")
+"""The placeholder delivery id of the inbounds that a survey makes."""
 
 
-def admitted(inbound: Inbound, state: State, shown: RepositoryCandidate | None = None) -> bool:
-    """Whether the event belongs to the ecosystem. ``shown``: its repository, as its webhook describes it."""
-    return _is_of_an_owner(inbound, state) and (
-        shown is None or is_selected(state.policy.selection, shown) or _is_followed(inbound, state)
+def is_admitted(
+    inbound: Inbound, state: State, candidate: RepositoryCandidate | None = None
+) -> bool:
+    """Return whether the event belongs to the ecosystem. ``candidate`` is its repository, as its webhook
+    describes it.
+    """
+    return _is_from_served_owner(inbound, state) and (
+        candidate is None
+        or is_selected(state.policy.selection, candidate)
+        or _is_deleted_or_still_served(inbound, state)
     )
 
 
-def selection_for(
+def get_repository_selection(
     policy: Policy, installation: InstallationId | None
 ) -> RepositorySelection | None:
-    """``None``: every repository. Without ``select`` an App has those that it is installed in, and a user's token,
-    which reaches all, gets the defaults.
+    """Return which repositories ecos serves in ``installation``; ``None`` means all of them.
+
+    Without ``select`` in the policy, an App serves the repositories that it is installed in. A user's token,
+    which reaches all repositories, gets the default selection.
     """
     if (
         policy.selection is None
@@ -46,70 +55,98 @@ def selection_for(
     return policy.selection
 
 
-def awaits_survey(inbound: Inbound, state: State) -> bool:
-    """Whether ``inbound`` adds repositories that may not be selected: it has only their names."""
+def must_await_survey(inbound: Inbound, state: State) -> bool:
+    """Return whether ``inbound`` adds repositories that the policy may not select.
+
+    The event has only their names, so a survey must find out.
+    """
     return (
         state.policy.selection is not None
         and isinstance(inbound, InstallationChanged)
         and bool(inbound.added)
-        and inbound.source.delivery != SURVEYED
+        and inbound.source.delivery != SURVEY_DELIVERY
     )
 
 
-def reselects(inbound: Inbound, state: State) -> bool:
-    """Whether a survey may select other repositories after ``inbound``."""
-    changed = isinstance(inbound, RepositoryChanged) and inbound.readers is None
-    return (changed and state.policy.selection is not None) or awaits_survey(inbound, state)
+def may_change_selection(inbound: Inbound, state: State) -> bool:
+    """Return whether a survey may select other repositories after ``inbound``."""
+    is_repository_change = isinstance(inbound, RepositoryChanged) and inbound.readers is None
+    return (is_repository_change and state.policy.selection is not None) or must_await_survey(
+        inbound, state
+    )
 
 
-def _is_followed(inbound: Inbound, state: State) -> bool:
-    """Whether the repository of ``inbound`` is deleted, or still served: only a survey removes it."""
-    source = source_of(inbound)
-    known = state.repositories.get(source.repository.id) if source and source.repository else None
-    deleted = isinstance(inbound, RepositoryChanged) and inbound.change is RepositoryChange.DELETED
-    return deleted or (known is not None and known.installation is not None)
+def _is_deleted_or_still_served(inbound: Inbound, state: State) -> bool:
+    """Return whether ``inbound`` deletes its repository, or ecos still serves it. Only a survey ends the service."""
+    source = get_inbound_source(inbound)
+    repository = (
+        state.repositories.get(source.repository.id) if source and source.repository else None
+    )
+    is_deleted = (
+        isinstance(inbound, RepositoryChanged) and inbound.change is RepositoryChange.DELETED
+    )
+    return is_deleted or (repository is not None and repository.installation is not None)
 
 
-def _is_of_an_owner(inbound: Inbound, state: State) -> bool:
-    """While no owner is known, any owner is admitted."""
-    listed = name_lookup.served(state)
-    source = source_of(inbound)
-    if source is not None and _is_known(source.installation, listed, state):
+def _is_from_served_owner(inbound: Inbound, state: State) -> bool:
+    """Return whether ``inbound`` comes from an owner of the ecosystem. While no owner is known, any owner is
+    admitted.
+    """
+    owners = name_lookup.list_served_owners(state)
+    source = get_inbound_source(inbound)
+    if source is not None and _is_served_installation(source.installation, owners, state):
         return True
     if isinstance(inbound, InstallationChanged):
-        return not listed or (
-            inbound.account.login.casefold() in listed and not _is_taken(inbound.account, state)
+        return not owners or (
+            inbound.account.login.casefold() in owners
+            and not _is_login_of_other_account(inbound.account, state)
         )
     repository = source.repository if source else None
-    return not listed or repository is None or repository.name.owner.casefold() in listed
+    return not owners or repository is None or repository.name.owner.casefold() in owners
 
 
-def of_the_ecosystem(
+def filter_ecosystem_installations(
     installations: Iterable[InstallationRead], state: State
 ) -> tuple[InstallationRead, ...]:
-    """The installations of the ecosystem's owners, oldest first. The default owner is the oldest one's."""
-    by_age = sorted({one.id: one for one in installations}.values(), key=lambda one: one.id)
-    first = {one.account.login.casefold() for one in by_age[:1]}
-    owners = name_lookup.served(state)
-    listed = owners or first
+    """Return those ``installations`` that belong to the ecosystem's owners, oldest first.
+
+    If no owner is known, the owner of the oldest installation is the default.
+    """
+    by_age = sorted(
+        {installation.id: installation for installation in installations}.values(),
+        key=lambda installation: installation.id,
+    )
+    default_owners = {installation.account.login.casefold() for installation in by_age[:1]}
+    owners = name_lookup.list_served_owners(state)
+    admitted_owners = owners or default_owners
     return tuple(
-        one
-        for one in by_age
-        if (one.account.login.casefold() in listed and not _is_taken(one.account, state))
-        or _is_known(one.id, owners, state)
+        installation
+        for installation in by_age
+        if (
+            installation.account.login.casefold() in admitted_owners
+            and not _is_login_of_other_account(installation.account, state)
+        )
+        or _is_served_installation(installation.id, owners, state)
     )
 
 
-def _is_taken(account: Actor, state: State) -> bool:
-    """Whether another known account had this login last: it was renamed, and the event for that has not arrived yet."""
+def _is_login_of_other_account(account: Actor, state: State) -> bool:
+    """Return whether the state has this login for another account.
+
+    That account was renamed, and the event for the renaming has not arrived yet.
+    """
     login = account.login.casefold()
     return any(
-        known.login.casefold() == login and known.id != account.id
-        for known in state.installations.values()
+        other_account.login.casefold() == login and other_account.id != account.id
+        for other_account in state.installations.values()
     )
 
 
-def _is_known(installation: InstallationId | None, owners: frozenset[str], state: State) -> bool:
-    """Whether the installation is known and its owner, who may have another login today, belongs to the ecosystem."""
-    known = state.installations.get(installation) if installation is not None else None
-    return known is not None and known.login.casefold() in owners
+def _is_served_installation(
+    installation: InstallationId | None, owners: frozenset[str], state: State
+) -> bool:
+    """Return whether the installation is known and its owner, who may have another login by now, belongs to
+    the ecosystem.
+    """
+    account = state.installations.get(installation) if installation is not None else None
+    return account is not None and account.login.casefold() in owners

@@ -1,7 +1,8 @@
-"""Adoption: whether ecos may write on its own initiative in a repository, or only observes and answers commands.
+"""Tells whether ecos is adopted in a repository, which means that it may write there on its own initiative.
 
-Pure. Unless the policy or a feature's table allows writing, ecos observes: one comment shows what it would do.
-Refreshes are still decided there, but write nothing yet.
+Unless the policy or a feature's table allows writing, ecos only observes and answers commands, and one
+comment shows what it would do. Refreshes are still decided in such a repository, but they write nothing yet.
+All functions are pure.
 """
 
 from bot.registry import Registry
@@ -11,55 +12,70 @@ from bot.state.model import Repository, State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, IssueId, RepoId
 
-ALLOWED = Registry[FeatureTable[InstallationId, Index]]()
+ADOPTION_TABLES = Registry[FeatureTable[InstallationId, Index]]()
+"""The features' tables that say in which installations ecos is adopted, and since which log entry."""
 
 
-def adopted(repo: RepoId, state: State) -> bool:
-    """Whether ecos is adopted in ``repo``, where it must be installed."""
-    known = state.repositories.get(repo)
-    return known is not None and _adopted(known, state)
+def is_adopted(repo: RepoId, state: State) -> bool:
+    """Return whether ecos is adopted in ``repo``, where it must be installed."""
+    repository = state.repositories.get(repo)
+    return repository is not None and _is_repository_adopted(repository, state)
 
 
-def changed(before: State, after: State) -> bool:
-    """Whether an adoption began or ended somewhere."""
+def has_adoption_changed(before: State, after: State) -> bool:
+    """Return whether an adoption began or ended anywhere between the two states."""
     if before.tables is after.tables:
         return False
-    stopped = ADOPTION_STOPS.of(before) is not ADOPTION_STOPS.of(after)
-    return stopped or any(table.of(before) is not table.of(after) for table in ALLOWED.rows)
-
-
-def last_change(state: State) -> Index | None:
-    """The last entry by which an adoption began or ended somewhere."""
-    began = (since for table in ALLOWED.rows for since in table.of(state).values())
-    return max((*began, *(one.since for one in ADOPTION_STOPS.of(state).values())), default=None)
-
-
-def listed(owner: str, state: State) -> bool:
-    """Whether the policy says that ``owner`` has adopted ecos, under its current or a former login."""
-    named = {one.casefold() for one in state.policy.adopted}
-    accounts = (one for one in state.installations.values() if one.login == owner)
-    return owner.casefold() in named or any(
-        not named.isdisjoint(account.former) for account in accounts
+    has_stop_changed = ADOPTION_STOPS.of(before) is not ADOPTION_STOPS.of(after)
+    return has_stop_changed or any(
+        table.of(before) is not table.of(after) for table in ADOPTION_TABLES.rows
     )
 
 
-def proposal(state: State) -> IssueId | None:
-    """Where ecos shows what it would do: the first master issue where it is installed and was never adopted."""
+def find_last_adoption_change(state: State) -> Index | None:
+    """Return the index of the last log entry by which an adoption began or ended anywhere, or None."""
+    start_indexes = (since for table in ADOPTION_TABLES.rows for since in table.of(state).values())
+    return max(
+        (*start_indexes, *(stop.since for stop in ADOPTION_STOPS.of(state).values())), default=None
+    )
+
+
+def is_adopted_in_policy(owner: str, state: State) -> bool:
+    """Return whether the policy says that ``owner`` has adopted ecos, under its current or a former login."""
+    adopted_logins = {login.casefold() for login in state.policy.adopted}
+    accounts = (
+        installation for installation in state.installations.values() if installation.login == owner
+    )
+    return owner.casefold() in adopted_logins or any(
+        not adopted_logins.isdisjoint(account.former) for account in accounts
+    )
+
+
+def find_proposal_issue(state: State) -> IssueId | None:
+    """Return the issue on which ecos shows what it would do if it were adopted, or None.
+
+    This is the first master issue in a repository where ecos is installed and was never adopted.
+    """
     for item in repo_settings.list_masters_in_order(state):
-        known = state.repositories[item.repo]
-        observes = known.installation is not None and not _adopted(known, state)
-        if observes and find_adoption_stop(item.repo, state) is None:
+        repository = state.repositories[item.repo]
+        only_observes = repository.installation is not None and not _is_repository_adopted(
+            repository, state
+        )
+        if only_observes and find_adoption_stop(item.repo, state) is None:
             return item
     return None
 
 
-def adopted_by(owner: str, installation: InstallationId | None, state: State) -> bool:
-    """Whether a command or the policy allows ecos to write there. The operator's stop overrides the policy."""
-    if any(installation in table.of(state) for table in ALLOWED.rows):
+def is_adopted_by_owner(owner: str, installation: InstallationId | None, state: State) -> bool:
+    """Return whether a command or the policy allows ecos to write in this installation of ``owner``.
+
+    A stop by the operator overrides the policy.
+    """
+    if any(installation in table.of(state) for table in ADOPTION_TABLES.rows):
         return True
     stop = None if installation is None else ADOPTION_STOPS.of(state).get(installation)
-    return listed(owner, state) and not (stop and stop.by_operator)
+    return is_adopted_in_policy(owner, state) and not (stop and stop.by_operator)
 
 
-def _adopted(known: Repository, state: State) -> bool:
-    return adopted_by(known.snapshot.name.owner, known.installation, state)
+def _is_repository_adopted(repository: Repository, state: State) -> bool:
+    return is_adopted_by_owner(repository.snapshot.name.owner, repository.installation, state)

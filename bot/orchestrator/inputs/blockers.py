@@ -1,52 +1,54 @@
-"""Notes where a text states blockers, so that the model of work knows of those that lead to no link."""
+"""Records where a text states blockers, so that the model of work also knows the blockers that lead to no link."""
 
 from collections.abc import Sequence
 from operator import attrgetter
 
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.situation import ReadText
+from bot.orchestrator.inputs.situation import TextUpdate
 from bot.record.inbound import RepositorySnapshot
 from bot.record.link import Evidence, StatedBlocker
 from bot.record.text import Span
 from bot.state.model import State
 
-MOST_BLOCKERS = 200
-"""The most blockers of one text that are logged. The rest count as one that is unresolved."""
+MAX_BLOCKERS_PER_TEXT = 200
+"""The maximum number of blockers that are logged for one text. The rest count as a single unresolved blocker."""
 
 
-def note_blockers(
-    heard: ReadText, evidence: Sequence[Evidence], where: RepositorySnapshot, known: State
+def list_stated_blockers(
+    update: TextUpdate, evidence: Sequence[Evidence], where: RepositorySnapshot, state: State
 ) -> tuple[StatedBlocker, ...]:
     """List the blockers that a text written in ``where`` states, each with its piece of ``evidence``, if any."""
-    text = heard.incoming.text
-    item = heard.incoming.origin.item
-    claims = [claim for claim in heard.reading.claims if claim.waits]
-    if text is None or not (claims or heard.reading.unknown_blockers):
+    text = update.incoming.text
+    item = update.incoming.origin.item
+    claims = [claim for claim in update.reading.claims if claim.waits]
+    if text is None or not (claims or update.reading.unknown_blockers):
         return ()
-    ends = {piece.words.end for piece in evidence}
+    evidence_ends = {piece.words.end for piece in evidence}
     # Two names for one item share their evidence.
     end_by_item = {
-        named: piece.words.end
+        linked_item: piece.words.end
         for piece in evidence
-        for named in (piece.link.source, piece.link.target)
+        for linked_item in (piece.link.source, piece.link.target)
     }
     blockers = []
-    for unknown in heard.reading.unknown_blockers:
+    for unknown in update.reading.unknown_blockers:
         # A text that is read again keeps the evidence of a name that is hidden by now.
-        kept_end = unknown.end if unknown.end in ends else 0
+        kept_end = unknown.end if unknown.end in evidence_ends else 0
         blockers.append(
             StatedBlocker(Span(text, unknown.start, unknown.end), unknown.either, kept_end)
         )
     for claim in claims:
-        found = name_lookup.look_up(claim.mention, where, known)
-        if found is not None and found[1] == item:
+        resolved = name_lookup.look_up_mention(claim.mention, where, state)
+        if resolved is not None and resolved[1] == item:
             continue
         words = Span(text, claim.mention.start, claim.mention.end)
-        shared_end = end_by_item.get(found[1], 0) if found else 0
+        shared_end = end_by_item.get(resolved[1], 0) if resolved else 0
         blockers.append(
-            StatedBlocker(words, claim.either, claim.end if claim.end in ends else shared_end)
+            StatedBlocker(
+                words, claim.either, claim.end if claim.end in evidence_ends else shared_end
+            )
         )
     blockers.sort(key=attrgetter("words"))
-    if len(blockers) > MOST_BLOCKERS:
-        blockers[MOST_BLOCKERS:] = [StatedBlocker(blockers[MOST_BLOCKERS].words)]
+    if len(blockers) > MAX_BLOCKERS_PER_TEXT:
+        blockers[MAX_BLOCKERS_PER_TEXT:] = [StatedBlocker(blockers[MAX_BLOCKERS_PER_TEXT].words)]
     return tuple(blockers)

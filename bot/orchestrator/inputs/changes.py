@@ -1,13 +1,18 @@
-"""What one decision changes, and who can see it. From this ecos finds what it must update on GitHub.
+"""Computes what one decision changes and who can see it, so that ecos knows what to update on GitHub.
 
-Pure. A ``LastRule`` says what to check, never what to write: that is determined when the action runs.
+All functions are pure. A ``LastRule`` says what to check, never what to write: that is determined when the
+action runs.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.inputs.visibility import Readers, ends, readers
+from bot.orchestrator.inputs.visibility import (
+    ReaderVisibility,
+    build_reader_visibility,
+    get_link_repos,
+)
 from bot.record.action import Action
 from bot.record.inbound import Inbound, InstallationChanged, RepositoryChanged, SweepDue, WorkFailed
 from bot.record.link import Link
@@ -17,97 +22,116 @@ from bot.state.feature_tables.branches import BRANCHES, is_on_side_branch
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId
 
-Needed = frozenset[RepoId]
+RequiredRepos = frozenset[RepoId]
 """The repositories that a reader must know of to see something."""
 
 
 @dataclass(frozen=True, slots=True)
-class Moved:
-    """A change at ``item``, visible only to readers who know of all of ``needed``.
-
-    ``face``: its title or state may have changed. ``waits``: its dependencies changed.
-    ``reported``: readers must also know
-    of one of the repositories that the event is about.
-    """
+class VisibleChange:
+    """A change at one item, with the repositories that a reader must know of to see it."""
 
     item: IssueId
-    needed: Needed
+    needed: RequiredRepos
+    """The change is visible only to readers who know of all of these repositories."""
     face: bool = False
+    """Whether the item's title or state may have changed."""
     waits: bool = False
+    """Whether the item's dependencies changed."""
     reported: bool = False
+    """Whether readers must also know of one of the repositories that the event is about."""
 
 
 @dataclass(frozen=True, slots=True)
-class Changes:
-    """What one decision changes, for the rules that keep something up to date on GitHub.
-
-    ``faces``: the items whose title or state changed. ``moved``: the changes to items and links that readers may see.
-    ``again``: items where everything that is kept there must be checked.
-    """
+class DecisionChanges:
+    """Everything that one decision changes, as input for the rules that keep something up to date on GitHub."""
 
     before: State
     after: State
-    readers: Readers
+    readers: ReaderVisibility
     faces: frozenset[IssueId]
-    moved: tuple[Moved, ...]
+    """The items whose title or state changed."""
+    moved: tuple[VisibleChange, ...]
+    """The changes to items and links that readers may see."""
     again: tuple[IssueId, ...]
+    """The items at which everything that ecos maintains must be checked again."""
 
-    def shows(self, moved: Moved, where: IssueId) -> bool:
-        """Whether the readers of ``where`` can see the change. A hidden change must have no effect there."""
-        heard = not moved.reported or self.readers.hear(where.repo)
-        return heard and self.readers.know(moved.needed, where.repo)
+    def is_visible_at(self, change: VisibleChange, where: IssueId) -> bool:
+        """Return whether the readers of the item ``where`` can see ``change``.
 
-    def waits_at(self, item: IssueId) -> Iterator[Link]:
-        """The dependency links of ``item`` in both directions, before or after the decision."""
+        A hidden change must have no effect there.
+        """
+        knows_of_event = not change.reported or self.readers.can_see_event(where.repo)
+        return knows_of_event and self.readers.can_see_all(change.needed, where.repo)
+
+    def list_dependency_links(self, item: IssueId) -> Iterator[Link]:
+        """Yield the dependency links from and to ``item`` that exist before or after the decision."""
         for link in {*self.before.links_of.get(item, ()), *self.after.links_of.get(item, ())}:
             if link.relation is Relation.DEPENDS_ON:
                 yield link
 
 
-LastRule = Callable[[Inbound, Situation, Changes], Iterable[Action]]
-"""Called after all else is decided, with the situation before. Returns what to do on GitHub about the changes."""
+LastRule = Callable[[Inbound, Situation, DecisionChanges], Iterable[Action]]
+"""A rule that runs after all else is decided, and returns the actions on GitHub that the changes call for.
+
+It gets the situation from before the decision.
+"""
 
 
-def changes(inbound: Inbound, before: State, after: State) -> Changes:
-    """A new ``updated_at`` alone is no change."""
+def compute_changes(inbound: Inbound, before: State, after: State) -> DecisionChanges:
+    """Compute what the decision on ``inbound`` changed, by comparing the states before and after it.
+
+    A new ``updated_at`` alone does not count as a change.
+    """
     items = {
         *table.find_changed_keys(before.items, after.items),
         *BRANCHES.find_changed_keys(before, after),
     }
-    faces = frozenset([item for item in items if _face(before, item) != _face(after, item)])
-    swept = inbound.items if isinstance(inbound, SweepDue) else ()
+    changed_items = frozenset(
+        [
+            item
+            for item in items
+            if _get_item_appearance(before, item) != _get_item_appearance(after, item)
+        ]
+    )
+    items_to_recheck = inbound.items if isinstance(inbound, SweepDue) else ()
     if isinstance(inbound, WorkFailed) and inbound.item is not None:
-        swept = (inbound.item,)
-    return Changes(
+        items_to_recheck = (inbound.item,)
+    return DecisionChanges(
         before=before,
         after=after,
-        readers=readers(inbound, before, after),
-        faces=faces,
-        moved=tuple(_moved(inbound, before, after, faces)),
-        again=(*swept, *_spoken_in_again(before, after)),
+        readers=build_reader_visibility(inbound, before, after),
+        faces=changed_items,
+        moved=tuple(_list_visible_changes(inbound, before, after, changed_items)),
+        again=(*items_to_recheck, *_list_items_with_changed_mute(before, after)),
     )
 
 
-def _moved(
-    inbound: Inbound, before: State, after: State, faces: frozenset[IssueId]
-) -> Iterator[Moved]:
-    for item in faces:
-        yield Moved(item, frozenset((item.repo,)), face=True)
+def _list_visible_changes(
+    inbound: Inbound, before: State, after: State, changed_items: frozenset[IssueId]
+) -> Iterator[VisibleChange]:
+    """Yield a change for each of ``changed_items``, and for both ends of each link that looks different now.
+
+    If a repository or an installation changed, the ends of all links are included.
+    """
+    for item in changed_items:
+        yield VisibleChange(item, frozenset((item.repo,)), face=True)
     for link in table.find_changed_keys(before.links, after.links):
-        if _look(before, link) != _look(after, link):
-            yield Moved(link.source, ends(link), waits=link.relation is Relation.DEPENDS_ON)
-            yield Moved(link.target, ends(link))
+        if _get_link_appearance(before, link) != _get_link_appearance(after, link):
+            yield VisibleChange(
+                link.source, get_link_repos(link), waits=link.relation is Relation.DEPENDS_ON
+            )
+            yield VisibleChange(link.target, get_link_repos(link))
     if isinstance(inbound, (RepositoryChanged, InstallationChanged)):
         # Any linked item may show the repository's name, or have readers who may now know more or less.
         yield from {
-            Moved(item, ends(link), face=True, reported=True)
+            VisibleChange(item, get_link_repos(link), face=True, reported=True)
             for link in before.links
             for item in (link.source, link.target)
         }
 
 
-def _spoken_in_again(before: State, after: State) -> Sequence[IssueId]:
-    """The muted items whose mute ended or changed: updates were held back there."""
+def _list_items_with_changed_mute(before: State, after: State) -> Sequence[IssueId]:
+    """Return the muted items whose mute ended or changed, since updates were held back there."""
     return sorted(
         item
         for item in silence.find_items_with_changed_silence(before, after)
@@ -115,16 +139,19 @@ def _spoken_in_again(before: State, after: State) -> Sequence[IssueId]:
     )
 
 
-def _face(state: State, item: IssueId) -> object:
-    seen = state.items.get(item)
-    return seen and (seen.title, seen.state, _reached(state, item))
+def _get_item_appearance(state: State, item: IssueId) -> object:
+    """Return a comparable value for what readers see of ``item``: its title, its state and any side branch."""
+    snapshot = state.items.get(item)
+    return snapshot and (snapshot.title, snapshot.state, _get_side_branches(state, item))
 
 
-def _reached(state: State, item: IssueId) -> object:
+def _get_side_branches(state: State, item: IssueId) -> object:
+    """Return the branches of ``item`` if it is a pull request whose change is on a side branch, or else None."""
     return BRANCHES.of(state)[item] if is_on_side_branch(item, state) else None
 
 
-def _look(state: State, link: Link) -> object:
+def _get_link_appearance(state: State, link: Link) -> object:
+    """Return a comparable value for what readers see of ``link``, or None if the link is not in effect."""
     record = state.links.get(link)
     if record is None or not record.is_in_effect:
         return None

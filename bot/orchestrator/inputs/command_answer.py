@@ -1,4 +1,4 @@
-"""The types for handling a command: its speaker, its handler and its answer."""
+"""Defines the types for handling a command (its speaker, handler and answer), and helpers that handlers share."""
 
 from collections.abc import Callable, Iterable, Iterator
 from typing import Generic, TypeVar
@@ -23,76 +23,84 @@ from bot.text.mentions import Mention
 from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId, TextId, UserId
 
 OPERATOR = UserId(0)
-"""The person at the terminal of ecos's own machine: no GitHub account, and every right."""
-KEY_HOLDER = Actor(OPERATOR, "operator")
-"""The same person on the dashboard, with the key that the terminal printed."""
+"""The user id of the person at the terminal of ecos's own machine, who has every right and no GitHub account."""
+DASHBOARD_OPERATOR = Actor(OPERATOR, "operator")
+"""The operator as a user of the dashboard, signed in with the key that the terminal printed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Speaker:
-    """Who gives a command, with what right, when, in which text, and where.
-
-    ``origin`` and ``repository`` are absent on the terminal, where everything may be named. ``shown``: as in
-    ``CommandSubmitted``. ``late``: if the command is read long after it was written.
-    """
+    """The person who gives a command, with their right and with the time, text and place of the command."""
 
     provenance: Provenance
     at: Instant
     text: TextId
     origin: Origin | None = None
+    """The description or comment that contains the command. It is None on the terminal."""
     repository: RepositorySnapshot | None = None
+    """The repository of the thread. It is None on the terminal, where every item may be named."""
     shown: TextId | None = None
+    """The version of the draft or the wait that the dashboard showed, as in ``CommandSubmitted``."""
     late: ReadLate | None = None
+    """What happened meanwhile, if the command is read long after it was written."""
 
     @property
     def was_answered(self) -> bool:
-        """Whether ecos has finished its answer already: another installation, or this one before a restore."""
+        """Whether ecos has already finished answering the command, in another installation or before a restore."""
         late = self.late
         return not (late is None or late.earlier is EarlierAnswer.NONE or late.lacks_reaction)
 
     @property
     def has_run(self) -> bool:
-        """Whether an earlier answer, finished or not, said that the command ran."""
+        """Whether an earlier answer of ecos, finished or not, said that the command ran."""
         return self.late is not None and self.late.earlier is EarlierAnswer.RAN
 
-    def is_before(self, later: Instant) -> bool:
-        """Whether the command is read late, and was written before the time ``later``."""
+    def is_late_and_written_before(self, later: Instant) -> bool:
+        """Return whether the command is read late and was written before the time ``later``."""
         return self.late is not None and self.at < later
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
-    """``message`` is ``None`` if the effect needs no reply. ``in_silence``: reply even in a muted thread.
-
-    ``failed``: the command did not do what it asks for. A message that is ``failed`` implies this.
-    ``is_for_other_ledgers``: it failed only for what this ledger lacks, so another ledger has to run it.
-    """
+class CommandAnswer:
+    """The result of handling one command: a message for the reply, and the facts to record."""
 
     message: Message | None
+    """The content of the reply, or None if the command's effect needs no reply."""
     facts: tuple[Fact, ...] = ()
     in_silence: bool = False
+    """Whether to reply even in a muted thread."""
     failed: bool = False
+    """Whether the command did not do what it asks for. A message that is ``failed`` implies this."""
     is_for_other_ledgers: bool = False
+    """Whether the command failed only because this ledger lacks something, so that another ledger has to run it."""
 
 
 @dataclass(frozen=True, slots=True)
-class Subject:
-    """What a command refers to. If it is read late, it runs only if that has not changed."""
+class CommandSubject:
+    """Describes what a command refers to. A command that is read late runs only if its subject has not changed."""
 
     items: tuple[Mention | None, ...] = ()
-    """``None`` is the thread's item."""
+    """The items that the command refers to. None stands for the item of the thread."""
     hindered_by: tuple[Hindrance, ...] = ()
-    """The changes of ``items`` after which it does not run."""
+    """The kinds of changes to ``items`` after which a late command does not run."""
     inspects: tuple[Hindrance, ...] = ()
-    """The changes that its handler judges itself, in ``Speaker.late``."""
+    """The kinds of changes that the command's handler judges itself. It finds them in ``Speaker.late``."""
     matter: str = ""
-    """What it sets at ``items``, or ``undoes``. It does not run once a later command has done the opposite."""
+    """The name of what the command sets or undoes at ``items``.
+
+    The command does not run once a later command has done the opposite.
+    """
     undoes: bool = False
+    """Whether the command undoes ``matter`` instead of setting it."""
     lasts: Duration | None = None
+    """How long the command's effect lasts. A command that is read later than this does not run."""
     is_lasting: bool = False
-    """Whether its effect outlasts the closing of ``items``, so that a restored ledger needs it."""
+    """Whether the command's effect outlasts the closing of ``items``, so that a restored ledger needs it."""
     revoked_by: Callable[[object], bool] | None = None
-    """For a command that no other can undo: whether a later one in the thread, which has yet to run, revokes it."""
+    """Tells whether a later command in the thread, which has yet to run, revokes this one.
+
+    It is meant for a command that no other command can undo.
+    """
 
 
 AnyCommand = TypeVar("AnyCommand", bound=Command)
@@ -100,44 +108,50 @@ AnyCommand = TypeVar("AnyCommand", bound=Command)
 
 @dataclass(frozen=True, slots=True)
 class CommandHandler(Generic[AnyCommand]):
-    """``answer`` carries out a ``command`` that the speaker may give.
-
-    ``reads``: the state keys that it reads in an item's thread, besides those of the items that it names.
-    ``elsewhere``: the other repositories that it affects, where the speaker's right is checked too. ``removes``: the
-    links that it may remove, as far as they are known in advance. ``in_order``: it sees the effects of earlier
-    ``in_order`` commands in the same text. ``awaits``: the dependencies that it adds.
-    """
+    """Says how one class of command is carried out, and what the decision needs to know in advance."""
 
     command: type[AnyCommand]
-    answer: Callable[[AnyCommand, Speaker, Situation], Answer]
+    answer: Callable[[AnyCommand, Speaker, Situation], CommandAnswer]
+    """Carries out the command. The caller has checked that the speaker may give it."""
     reads: Callable[[AnyCommand, IssueId | None, State], Iterable[str]] = lambda *_: ()
+    """Returns the state keys that the command reads in an item's thread, besides those of the items that it names."""
     elsewhere: Callable[[AnyCommand, RepositorySnapshot | None, State], Iterable[RepoId]] = (
         lambda *_: ()
     )
+    """Returns the other repositories that the command affects. The speaker's right is checked there too."""
     removes: Callable[[AnyCommand, IssueId, RepositorySnapshot, State], Iterable[Link]] = (
         lambda *_: ()
     )
+    """Returns the links that the command may remove, as far as they are known in advance."""
     in_order: bool = False
+    """Whether the command sees the effects of earlier ``in_order`` commands in the same text."""
     awaits: Callable[[AnyCommand], Iterable[Mention]] = lambda _: ()
+    """Returns the mentions of the dependencies that the command adds."""
     regroups: Callable[[AnyCommand], Iterable[Mention | None]] = lambda _: ()
-    """The items whose parts, parents or originals it may change; ``None`` is the thread's item."""
-    subject: Callable[[AnyCommand], Subject] = lambda _: Subject()
+    """Returns the items whose parts, parents or originals the command may change. None is the thread's item."""
+    subject: Callable[[AnyCommand], CommandSubject] = lambda _: CommandSubject()
+    """Returns what the command refers to, which decides whether it still runs if it is read late."""
 
 
-def submitter(by: Actor, repo: RepoId, situation: Situation) -> Provenance:
-    """Who sent a form of the dashboard, with their right in ``repo``."""
-    right = Permission.ADMIN if by == KEY_HOLDER else situation.right(by.id, repo)
-    return Provenance(by.id, by.login, right)
+def build_submitter_provenance(sender: Actor, repo: RepoId, situation: Situation) -> Provenance:
+    """Return the provenance of the person who sent a form of the dashboard, with their right in ``repo``."""
+    right = (
+        Permission.ADMIN
+        if sender == DASHBOARD_OPERATOR
+        else situation.get_permission(sender.id, repo)
+    )
+    return Provenance(sender.id, sender.login, right)
 
 
-def right_in(repo: RepoId, speaker: Speaker, situation: Situation) -> Permission:
-    """The speaker's right in ``repo``; on the terminal every right."""
+def get_speaker_right(repo: RepoId, speaker: Speaker, situation: Situation) -> Permission:
+    """Return the speaker's right in ``repo``. A speaker on the terminal has every right."""
     if speaker.repository is None or speaker.repository.id == repo:
         return speaker.provenance.right
-    return situation.right(speaker.provenance.by, repo)
+    return situation.get_permission(speaker.provenance.by, repo)
 
 
-def holder_of(speaker: Speaker, state: State) -> Holder:
+def build_claim_holder(speaker: Speaker, state: State) -> Holder:
+    """Return the speaker as the holder of a claim: the terminal, a registered agent or a person."""
     if speaker.origin is None:
         return TERMINAL_HOLDER
     login = speaker.provenance.login
@@ -145,51 +159,59 @@ def holder_of(speaker: Speaker, state: State) -> Holder:
     return Holder(agent.name, login) if agent else Holder("", login, speaker.provenance.by)
 
 
-def other_repository(
+def find_other_repository(
     mention: Mention | None, where: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
-    """The repository of ``mention``, if it is not ``where`` and may be known there."""
-    found = name_lookup.look_up(mention, where, state) if mention else None
+    """Yield the repository of ``mention`` if it differs from ``where`` and the readers of ``where`` may know of it."""
+    resolved = name_lookup.look_up_mention(mention, where, state) if mention else None
     if (
-        found
+        resolved
         and where
-        and found[1].repo != where.id
-        and may_readers_know(state, found[1].repo, where.id)
+        and resolved[1].repo != where.id
+        and may_readers_know(state, resolved[1].repo, where.id)
     ):
-        yield found[1].repo
+        yield resolved[1].repo
 
 
-def item_named(
-    mention: Mention | None, here: IssueId, where: RepositorySnapshot, state: State
+def predict_command_item(
+    mention: Mention | None, thread_item: IssueId, where: RepositorySnapshot, state: State
 ) -> IssueId | None:
-    """What :func:`item_meant` will find in a thread, as far as it is known before the command is carried out."""
-    if mention is None:
-        return here
-    found = name_lookup.look_up(mention, where, state)
-    return found[1] if found else None
+    """Return the item that :func:`resolve_command_item` will find in a thread, as far as that is known in advance.
 
-
-def item_meant(
-    mention: Mention | None, slot: Slot, command: Command, speaker: Speaker, situation: Situation
-) -> IssueId | MistakeNoted:
-    """The item that ``command`` names in ``slot``; without a name, the thread's item.
-
-    An item that may not be named here gets the same answer as one that does not exist. So does one that is out of
-    reach, unless the command has run already: then it gets no answer, and its effect must not be lost.
+    This is for use before the command is carried out. Without a mention, the item is ``thread_item``.
     """
     if mention is None:
-        lacking = MistakeNoted(MistakeKind.MISSING_ARGUMENT, None, row_of(command).name, slot.value)
-        return speaker.origin.item if speaker.origin else lacking
-    found = name_lookup.look_up(mention, speaker.repository, situation.known)
-    none = MistakeNoted(MistakeKind.NO_SUCH_ITEM, Span(speaker.text, mention.start, mention.end))
-    if found is None or found[1] not in situation.known.items:
-        return none
-    repository, item = found
+        return thread_item
+    resolved = name_lookup.look_up_mention(mention, where, state)
+    return resolved[1] if resolved else None
+
+
+def resolve_command_item(
+    mention: Mention | None, slot: Slot, command: Command, speaker: Speaker, situation: Situation
+) -> IssueId | MistakeNoted:
+    """Return the item that ``command`` names in ``slot``, or the mistake to report. The default is the thread's item.
+
+    An item that may not be named in this thread gets the same answer as one that does not exist. So does an
+    item that is out of reach, unless the command has run already: then the command gets no answer, and its
+    effect must not be lost.
+    """
+    if mention is None:
+        missing_argument = MistakeNoted(
+            MistakeKind.MISSING_ARGUMENT, None, row_of(command).name, slot.value
+        )
+        return speaker.origin.item if speaker.origin else missing_argument
+    resolved = name_lookup.look_up_mention(mention, speaker.repository, situation.known)
+    no_such_item = MistakeNoted(
+        MistakeKind.NO_SUCH_ITEM, Span(speaker.text, mention.start, mention.end)
+    )
+    if resolved is None or resolved[1] not in situation.known.items:
+        return no_such_item
+    repository, item = resolved
     if situation.known.is_out_of_reach(item.repo) and not speaker.has_run:
-        return none
-    here = speaker.repository
-    if here and not may_name_repository(
-        repository.snapshot, here, situation.known.policy, situation.known.repositories
+        return no_such_item
+    thread_repository = speaker.repository
+    if thread_repository and not may_name_repository(
+        repository.snapshot, thread_repository, situation.known.policy, situation.known.repositories
     ):
-        return none
+        return no_such_item
     return item

@@ -1,10 +1,13 @@
-"""Tracks which commands of a comment are mistakes, and what ecos removes once they are corrected. Pure."""
+"""Tracks which commands of a comment are mistakes, and what ecos removes once they are corrected.
+
+All functions are pure.
+"""
 
 from collections.abc import Collection, Iterator
 from hashlib import sha256
 
 from bot.github.writes.task import Performed, Task
-from bot.orchestrator.inputs.situation import ReadText
+from bot.orchestrator.inputs.situation import TextUpdate
 from bot.record.action import Action, React, Reaction, Reply, Unreact
 from bot.record.comment import CommentKind, split_comment_id
 from bot.record.link import Origin
@@ -12,64 +15,83 @@ from bot.state.model import State
 from bot.vocabulary import CommentId, IssueId
 
 
-def digest(origin: Origin, key: str) -> str:
-    """Identifies a command of a text without its words."""
+def compute_command_digest(origin: Origin, key: str) -> str:
+    """Return a short hash that identifies a command within a text without revealing its words."""
     return sha256(f"{origin.item}/{origin.comment}/{key}".encode()).hexdigest()[:16]
 
 
-def mistaken(heard: ReadText, wrong: Collection[str], known: State) -> tuple[str, ...]:
-    """The commands of a text that are mistakes now: the new ones in ``wrong``, and older ones that are still there."""
-    origin = heard.incoming.origin
-    old = before(origin, known)
-    if heard.stands:  # Otherwise a newer version of the text has been checked already.
-        old = old.intersection(digest(origin, key) for key in heard.keys)
-    return tuple(sorted(old.union(wrong)))
+def list_current_mistakes(
+    update: TextUpdate, new_mistakes: Collection[str], state: State
+) -> tuple[str, ...]:
+    """Return the digests of the commands in a text that are mistakes now.
+
+    These are ``new_mistakes``, and the older mistakes that the text still contains.
+    """
+    origin = update.incoming.origin
+    old_mistakes = get_recorded_mistakes(origin, state)
+    if update.stands:  # Otherwise a newer version of the text has been checked already.
+        old_mistakes = old_mistakes.intersection(
+            compute_command_digest(origin, key) for key in update.keys
+        )
+    return tuple(sorted(old_mistakes.union(new_mistakes)))
 
 
-def corrected_in(item: IssueId, state: State) -> Iterator[CommentId]:
-    """The replies in the thread of ``item`` that explain nothing but mistakes which were corrected since."""
+def find_obsolete_replies(item: IssueId, state: State) -> Iterator[CommentId]:
+    """Yield the replies in the thread of ``item`` that only explain mistakes which have since been corrected."""
     for reply in state.spoken.get(item, ()):
-        if reply.mistaken and not _standing(item, state).intersection(reply.mistaken):
+        if reply.mistaken and not _get_thread_mistakes(item, state).intersection(reply.mistaken):
             yield reply.comment
 
 
-def unreact(origin: Origin, now: Collection[str], known: State) -> Iterator[Unreact]:
-    """Remove the reaction that no longer applies after an edit."""
-    wrong = before(origin, known)
-    if bool(wrong) is not bool(now):
-        for face in react(origin, Reaction.CONFUSED if wrong else Reaction.ROCKET):
-            yield Unreact(face.item, face.comment, face.reaction)
+def remove_outdated_reaction(
+    origin: Origin, current_mistakes: Collection[str], state: State
+) -> Iterator[Unreact]:
+    """Yield the action that removes ecos's earlier reaction, if it no longer applies after an edit."""
+    old_mistakes = get_recorded_mistakes(origin, state)
+    if bool(old_mistakes) is not bool(current_mistakes):
+        for reaction_action in add_reaction(
+            origin, Reaction.CONFUSED if old_mistakes else Reaction.ROCKET
+        ):
+            yield Unreact(reaction_action.item, reaction_action.comment, reaction_action.reaction)
 
 
-def react(origin: Origin, reaction: Reaction) -> tuple[React, ...]:
-    """The action that adds ``reaction``; none for a review, where GitHub's REST API has no reactions."""
+def add_reaction(origin: Origin, reaction: Reaction) -> tuple[React, ...]:
+    """Return the action that adds ``reaction`` to the text at ``origin``.
+
+    A review gets no action, since GitHub's REST API has no reactions for reviews.
+    """
     if origin.comment and split_comment_id(origin.comment)[0] is CommentKind.REVIEW:
         return ()
     return (React(origin.item, origin.comment or None, reaction),)
 
 
-def outdated(action: Action, state: State) -> bool:
-    """Whether ``action`` is a reply that only explains mistakes that were corrected since."""
+def is_obsolete_reply(action: Action, state: State) -> bool:
+    """Return whether ``action`` is a reply that only explains mistakes which have since been corrected."""
     if not isinstance(action, Reply) or not action.mistaken:
         return False
-    return not _standing(action.item, state).intersection(action.mistaken)
+    return not _get_thread_mistakes(action.item, state).intersection(action.mistaken)
 
 
-def needless(task: Task, state: State) -> Performed | None:
-    """The receipt of a reply that was outdated before it was written."""
-    if task.tries.uncertain or not outdated(task.action, state):
+def skip_obsolete_reply(task: Task, state: State) -> Performed | None:
+    """Return a receipt that marks ``task`` as done if its reply became obsolete before it was written, or else None."""
+    if task.tries.uncertain or not is_obsolete_reply(task.action, state):
         return None
     return Performed(status=0, as_of=task.as_of, already=True)
 
 
-def before(origin: Origin, known: State) -> frozenset[str]:
-    """The commands of the text that were mistakes until now."""
-    every = known.mistaken.get(origin.item, ())
+def get_recorded_mistakes(origin: Origin, state: State) -> frozenset[str]:
+    """Return the digests of the commands in the text at ``origin`` that were mistakes until now."""
+    records = state.mistaken.get(origin.item, ())
     return frozenset(
-        command for one in every if one.comment == origin.comment for command in one.commands
+        command
+        for record in records
+        if record.comment == origin.comment
+        for command in record.commands
     )
 
 
-def _standing(item: IssueId, state: State) -> frozenset[str]:
-    """The commands in all comments of ``item`` that are mistakes now."""
-    return frozenset(command for one in state.mistaken.get(item, ()) for command in one.commands)
+def _get_thread_mistakes(item: IssueId, state: State) -> frozenset[str]:
+    """Return the digests of the commands in all comments of ``item`` that are mistakes now."""
+    return frozenset(
+        command for record in state.mistaken.get(item, ()) for command in record.commands
+    )

@@ -1,4 +1,4 @@
-"""What a rule returns: the facts that it found, and the actions to take. It never acts itself."""
+"""Defines the result of a rule: the facts that it found, and the actions to take. A rule never acts itself."""
 
 from bot.frozen import dataclass
 from bot.record.action import Action
@@ -7,13 +7,15 @@ from bot.record.fact import Fact
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """``facts`` are folded in order; ``actions`` are performed in order within a thread."""
+    """The facts that a rule found, and the actions that it asks for."""
 
     facts: tuple[Fact, ...] = ()
+    """The facts to record. They are folded into the state in this order."""
     actions: tuple[Action, ...] = ()
+    """The actions to take on GitHub. Within one thread they are performed in this order."""
 
     def __add__(self, other: "Decision") -> "Decision":
         return Decision(self.facts + other.facts, self.actions + other.actions)
 
 
-NOTHING = Decision()
+EMPTY_DECISION = Decision()

@@ -18,11 +18,14 @@ from bot.state.model import State
 from bot.text.markdown.blocks import with_plain_ends
 from bot.vocabulary import Instant, TextId, UserId
 
-Contents = Mapping[TextId, str]
+TextContents = Mapping[TextId, str]
 
 
-def seen(inbound: Inbound, known: State, me: UserId) -> tuple[BodySeen, ...]:
-    """The edit that ``inbound`` reports. The first edit of an item is preceded by the body known before."""
+def list_body_edits(inbound: Inbound, state: State, own_user: UserId) -> tuple[BodySeen, ...]:
+    """Return the facts that record the edit of a body which ``inbound`` reports, if the edit must be stored.
+
+    The first edit of an item is preceded by a fact for the body that was known before.
+    """
     if not isinstance(inbound, ItemWritten):
         return ()
     if inbound.moved_from is not None:
@@ -33,151 +36,212 @@ def seen(inbound: Inbound, known: State, me: UserId) -> tuple[BodySeen, ...]:
     if inbound.relayed:  # it counts as a person's edit right after the one that it is based on
         return (BodySeen(inbound.item.id, inbound.item.body, Instant(inbound.item.updated_at + 1)),)
     item = inbound.item
-    ours = inbound.source.sender.id == me
-    before = known.items.get(item.id)
-    noted = item.id in known.bodies
-    written = noted or maintains_part_of_body(item.id, known)
-    if before is None or not (ours or (written and inbound.rewritten)):
+    is_own_edit = inbound.source.sender.id == own_user
+    known_item = state.items.get(item.id)
+    has_stored_edits = item.id in state.bodies
+    is_maintained = has_stored_edits or maintains_part_of_body(item.id, state)
+    if known_item is None or not (is_own_edit or (is_maintained and inbound.rewritten)):
         return ()
-    edit = BodySeen(item.id, item.body, item.updated_at, ours, inbound.replaced if ours else None)
-    if noted:
+    edit = BodySeen(
+        item.id, item.body, item.updated_at, is_own_edit, inbound.replaced if is_own_edit else None
+    )
+    if has_stored_edits:
         return (edit,)
     # if a webhook newer than this edit has shown that body already, the order of the two is unknown
-    older = before.updated_at <= item.updated_at
-    first = BodySeen(item.id, before.body, item.created_at if older else item.updated_at)
-    return first, edit
+    is_known_body_older = known_item.updated_at <= item.updated_at
+    earlier_body = BodySeen(
+        item.id, known_item.body, item.created_at if is_known_body_older else item.updated_at
+    )
+    return earlier_body, edit
 
 
-def texts(inbound: Inbound, known: State, me: UserId) -> Iterator[TextId]:
-    """The texts that must be read to find out whether an edit was lost."""
-    if not (news := seen(inbound, known, me)):
+def list_texts_to_compare(inbound: Inbound, state: State, own_user: UserId) -> Iterator[TextId]:
+    """Yield the texts that must be read to find out whether an edit was lost."""
+    if not (new_edits := list_body_edits(inbound, state, own_user)):
         return
-    item = news[0].item
-    named = [
-        text for one in (*known.bodies.get(item, ()), *news) for text in (one.text, one.replaced)
+    item = new_edits[0].item
+    text_ids = [
+        text
+        for edit in (*state.bodies.get(item, ()), *new_edits)
+        for text in (edit.text, edit.replaced)
     ]
-    named += [text for one in known.restores.get(item, ()) for text in (one.text, one.over)]
-    yield from (text for text in named if text is not None)
+    text_ids += [
+        text for restore in state.restores.get(item, ()) for text in (restore.text, restore.over)
+    ]
+    yield from (text for text in text_ids if text is not None)
 
 
 @dataclass(frozen=True, slots=True)
 class _Edit:
-    """An edit with its words; ``None`` for erased ones, which match nothing."""
+    """One edit of a body, together with the content of its texts."""
 
     seen: BodySeen
     words: str | None
+    """The body after the edit. It is None if the text was erased, and then matches nothing."""
     replaced: str | None
+    """The body that the edit replaced, or None if that is unknown or erased."""
 
     @property
     def at(self) -> Instant:
+        """GitHub's time of the edit."""
         return self.seen.at
 
 
-def lost(inbound: Inbound, known: State, me: UserId, contents: Contents) -> tuple[Restore, ...]:
-    """The edits to put back, or to mention in the thread, once ``inbound`` is known too."""
-    if not (news := seen(inbound, known, me)):
+def find_lost_edits(
+    inbound: Inbound, state: State, own_user: UserId, contents: TextContents
+) -> tuple[Restore, ...]:
+    """Return the actions that restore people's overwritten edits, or mention them in the thread.
+
+    The edit that ``inbound`` reports is considered together with the stored edits.
+    """
+    if not (new_edits := list_body_edits(inbound, state, own_user)):
         return ()
-    item = news[0].item
+    item = new_edits[0].item
     edits = [
-        _Edit(one, _words(one.text, contents), one.replaced and _words(one.replaced, contents))
-        for one in sorted((*known.bodies.get(item, ()), *news), key=attrgetter("at"))
+        _Edit(
+            body_seen,
+            _get_normalized_content(body_seen.text, contents),
+            body_seen.replaced and _get_normalized_content(body_seen.replaced, contents),
+        )
+        for body_seen in sorted((*state.bodies.get(item, ()), *new_edits), key=attrgetter("at"))
     ]
-    ours = [one for one in edits if one.seen.ours and not one.seen.planned]
-    planned = [(one.replaced, one.words) for one in edits if one.seen.planned]
-    if not ours or (ours[-1].replaced, ours[-1].words) in planned:
+    own_edits = [edit for edit in edits if edit.seen.ours and not edit.seen.planned]
+    planned = [(edit.replaced, edit.words) for edit in edits if edit.seen.planned]
+    if not own_edits or (own_edits[-1].replaced, own_edits[-1].words) in planned:
         return ()
-    stands = ours[-1].words
-    at = ours[-1].at
-    people = [one for one in edits if not one.seen.ours and one.at <= at]
-    if stands is None or all(one.words != stands for one in people):
+    current_words = own_edits[-1].words
+    last_write_time = own_edits[-1].at
+    human_edits = [edit for edit in edits if not edit.seen.ours and edit.at <= last_write_time]
+    if current_words is None or all(edit.words != current_words for edit in human_edits):
         return ()  # the edit that ecos read before it wrote is not known yet
-    before = known.restores.get(item, ())
-    put = _meant(before, contents)
-    found = _replaced(stands, people, ours, put)
-    passed = _passed_over(people, ours, put) if found is None else None
-    wanted = []
-    if passed is not None:
+    earlier_restores = state.restores.get(item, ())
+    deliberate_restores = _list_deliberate_restores(earlier_restores, contents)
+    overwritten_edit = _find_overwritten_edit(
+        current_words, human_edits, own_edits, deliberate_restores
+    )
+    superseded_edit = (
+        _find_superseded_lost_edit(human_edits, own_edits, deliberate_restores)
+        if overwritten_edit is None
+        else None
+    )
+    restores = []
+    if superseded_edit is not None:
         # ``over`` is its own text, so that it is never put back; the thread gets a notice unless the text is still
         # there
-        wanted.append(Restore(item, passed.seen.text, passed.seen.text))
-    gone = found or people[-1]
-    if gone.words not in (None, stands):
-        crossed = any(stands == text for _, text in put)
-        over = ours[-1].seen.text
-        wanted.append(Restore(item, gone.seen.text, over, crossed, doubted=found is None))
-    return tuple(one for one in wanted if not any(_same(one, decided) for decided in before))
+        restores.append(Restore(item, superseded_edit.seen.text, superseded_edit.seen.text))
+    lost_edit = overwritten_edit or human_edits[-1]
+    if lost_edit.words not in (None, current_words):
+        crossed = any(current_words == text for _, text in deliberate_restores)
+        over = own_edits[-1].seen.text
+        restores.append(
+            Restore(item, lost_edit.seen.text, over, crossed, doubted=overwritten_edit is None)
+        )
+    return tuple(
+        restore
+        for restore in restores
+        if not any(_is_same_restore(restore, decided) for decided in earlier_restores)
+    )
 
 
-def _replaced(
-    stands: str, people: list[_Edit], ours: list[_Edit], put: list[tuple[str | None, str | None]]
+def _find_overwritten_edit(
+    current_words: str,
+    human_edits: list[_Edit],
+    own_edits: list[_Edit],
+    deliberate_restores: list[tuple[str | None, str | None]],
 ) -> _Edit | None:
-    """The newest edit by ``people``, if a write of ecos reports replacing it and the body now differs.
+    """Return the newest edit by a person, if a write of ecos reports replacing it and the body now differs from it.
 
-    GitHub's times are in seconds, so there may be ties. An edit that ecos replaced to restore another is ignored.
+    GitHub's times are in seconds, so several edits may tie for the newest. An edit that ecos replaced in
+    order to restore another edit is ignored.
     """
-    newest = [one for one in people if one.at == people[-1].at]
-    tied = any(one.words == stands for one in newest)
-    edits = {
-        one.replaced
-        for one in ours
-        if one.at >= newest[-1].at and not (tied and (one.replaced, one.words) in put)
+    newest = [edit for edit in human_edits if edit.at == human_edits[-1].at]
+    is_tied = any(edit.words == current_words for edit in newest)
+    replaced_words = {
+        write.replaced
+        for write in own_edits
+        if write.at >= newest[-1].at
+        and not (is_tied and (write.replaced, write.words) in deliberate_restores)
     }
     # Restoring what a restore has just replaced on purpose would make ecos undo its own writes in a loop.
-    edits -= {over for over, text in put if tied and text == stands}
-    found = [one for one in newest if one.words != stands and one.words in edits - {None}]
-    return found[-1] if found else None
+    replaced_words -= {
+        over for over, text in deliberate_restores if is_tied and text == current_words
+    }
+    overwritten = [
+        edit
+        for edit in newest
+        if edit.words != current_words and edit.words in replaced_words - {None}
+    ]
+    return overwritten[-1] if overwritten else None
 
 
-def _passed_over(
-    people: list[_Edit], ours: list[_Edit], put: list[tuple[str | None, str | None]]
+def _find_superseded_lost_edit(
+    human_edits: list[_Edit],
+    own_edits: list[_Edit],
+    deliberate_restores: list[tuple[str | None, str | None]],
 ) -> _Edit | None:
-    """An edit that ecos overwrote with an older text, which somebody then edited before the first webhook came."""
-    kept = {text for _, text in put}
-    writes = [one for one in ours if (one.replaced, one.words) not in put]
-    for nth, edit in enumerate(people[:-1]):
-        older = {one.words for one in people[:nth]}
-        again = {None, *kept, *(one.words for one in people[nth + 1 :])}
-        if edit.words not in again and any(
-            one.at >= edit.at and one.replaced == edit.words != one.words and one.words in older
-            for one in writes
+    """Return an edit that ecos overwrote with an older text, which somebody then edited before the first
+    webhook came.
+    """
+    restored_words = {text for _, text in deliberate_restores}
+    writes = [
+        write for write in own_edits if (write.replaced, write.words) not in deliberate_restores
+    ]
+    for position, edit in enumerate(human_edits[:-1]):
+        older_words = {earlier.words for earlier in human_edits[:position]}
+        words_not_lost = {
+            None,
+            *restored_words,
+            *(later.words for later in human_edits[position + 1 :]),
+        }
+        if edit.words not in words_not_lost and any(
+            write.at >= edit.at
+            and write.replaced == edit.words != write.words
+            and write.words in older_words
+            for write in writes
         ):
             return edit
     return None
 
 
-def _meant(
-    restores: tuple[Restore, ...], contents: Contents
+def _list_deliberate_restores(
+    restores: tuple[Restore, ...], contents: TextContents
 ) -> list[tuple[str | None, str | None]]:
-    """The restores that ecos made on purpose, as the words before and after."""
+    """Return the restores that ecos made on purpose, each as a pair of the body before and the body after."""
     return [
-        (_words(one.over, contents), _words(one.text, contents))
-        for one in restores
-        if not one.doubted
+        (
+            _get_normalized_content(restore.over, contents),
+            _get_normalized_content(restore.text, contents),
+        )
+        for restore in restores
+        if not restore.doubted
     ]
 
 
-def _same(wanted: Restore, decided: Restore) -> bool:
-    """Whether ``wanted`` repeats ``decided``. For a doubted restore, the thread gets one notice for each edit."""
-    if (wanted.text, wanted.doubted) != (decided.text, decided.doubted):
+def _is_same_restore(candidate: Restore, decided: Restore) -> bool:
+    """Return whether the restore ``candidate`` repeats the earlier restore ``decided``.
+
+    For a doubted restore, the thread gets one notice for each edit.
+    """
+    if (candidate.text, candidate.doubted) != (decided.text, decided.doubted):
         return False
-    return wanted.doubted or wanted.over == decided.over
+    return candidate.doubted or candidate.over == decided.over
 
 
-def stands(restore: Restore, state: State) -> bool:
-    """Whether ``restore.text`` is still the last text that a person wrote there."""
-    people = [one for one in state.bodies.get(restore.item, ()) if not one.is_made_by_ecos]
-    return bool(people) and people[-1].text == restore.text
+def is_latest_human_text(restore: Restore, state: State) -> bool:
+    """Return whether ``restore.text`` is still the last text that a person wrote in the item's body."""
+    human_edits = [edit for edit in state.bodies.get(restore.item, ()) if not edit.is_made_by_ecos]
+    return bool(human_edits) and human_edits[-1].text == restore.text
 
 
 def is_superseded(restore: Restore, state: State) -> bool:
     """Tell whether a person edited the body in a later second than the edit that ``restore`` would put back."""
-    people = [edit for edit in state.bodies.get(restore.item, ()) if not edit.ours]
-    times = [edit.at for edit in people if edit.text == restore.text]
-    return bool(times) and people[-1].at > times[-1]
+    human_edits = [edit for edit in state.bodies.get(restore.item, ()) if not edit.ours]
+    times = [edit.at for edit in human_edits if edit.text == restore.text]
+    return bool(times) and human_edits[-1].at > times[-1]
 
 
-def _words(text: TextId | None, contents: Contents) -> str | None:
-    """The text with normalized line ends; ``None`` if it was erased."""
+def _get_normalized_content(text: TextId | None, contents: TextContents) -> str | None:
+    """Return the content of ``text`` with normalized line ends, or None if it was erased. No text counts as empty."""
     if text is None:
         return ""
     return with_plain_ends(contents[text]) if text in contents else None

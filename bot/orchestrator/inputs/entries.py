@@ -1,10 +1,10 @@
-"""Turns the outline of a description into the entries that the log keeps: positions and items, without words."""
+"""Turns the outline of a description into the plan entries that the log stores: positions and items, but no words."""
 
 from collections.abc import Iterable, Iterator
 
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.situation import ReadText, Situation
+from bot.orchestrator.inputs.situation import Situation, TextUpdate
 from bot.record.fact import EntriesRead, Fact, PlanEntry, PlanOrdering, PlanStep
 from bot.record.inbound import (
     ItemSnapshot,
@@ -18,55 +18,57 @@ from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, UserId
 
 
-def note_entries(
-    heard: ReadText, where: RepositorySnapshot, situation: Situation
+def record_plan_entries(
+    update: TextUpdate, where: RepositorySnapshot, situation: Situation
 ) -> Iterator[Fact]:
-    """Note what a description lists, if that changed."""
-    known = situation.known
-    plan = known.items.get(heard.incoming.origin.item)
+    """Yield a fact with the plan entries that a description lists, if they differ from those in the state."""
+    state = situation.known
+    plan = state.items.get(update.incoming.origin.item)
     if plan is None:
         return
-    outline = heard.reading.outline or Outline()
+    outline = update.reading.outline or Outline()
     fact = resolve_outline(
-        outline, replace(plan, body=heard.incoming.text), where, known, situation.me
+        outline, replace(plan, body=update.incoming.text), where, state, situation.own_user
     )
-    if convert_to_plan_entries(fact) != PLAN_ENTRIES.of(known).get(plan.id):
+    if convert_to_plan_entries(fact) != PLAN_ENTRIES.of(state).get(plan.id):
         yield fact
 
 
 def resolve_outline(
-    outline: Outline, plan: ItemSnapshot, where: RepositorySnapshot, known: State, me: UserId
+    outline: Outline, plan: ItemSnapshot, where: RepositorySnapshot, state: State, own_user: UserId
 ) -> EntriesRead:
     """Look up the items in the ``outline`` of the body of ``plan``.
 
     Items that do not exist yet are included: they count once they are linked.
     """
-    resolver = _Resolver(plan.id, where, known)
+    resolver = _OutlineResolver(plan.id, where, state)
     return EntriesRead(
         item=plan.id,
         text=plan.body,
         entries=tuple(map(resolver.resolve_entry, outline.entries)),
         criteria=tuple(PlanEntry(entry.start, entry.ticked) for entry in outline.criteria),
         order=tuple(map(resolver.resolve_ordering, outline.order)),
-        by_bot=plan.author.id != me and is_unregistered_bot(plan.author, plan.id.repo, known),
+        by_bot=plan.author.id != own_user and is_unregistered_bot(plan.author, plan.id.repo, state),
     )
 
 
 @dataclass(frozen=True, slots=True)
-class _Resolver:
+class _OutlineResolver:
+    """Resolves the mentions in the outline of one plan to the ids of items."""
+
     plan: IssueId
     where: RepositorySnapshot
     known: State
 
     def resolve_entry(self, entry: Entry) -> PlanEntry:
         # Other owners' items are followed only as dependencies. Listed as work, they count as plain text.
-        stands = [
+        own_mentions = [
             mention
             for mention in entry.stands
-            if name_lookup.foreign(mention, self.where, self.known) is None
+            if name_lookup.find_foreign_ref(mention, self.where, self.known) is None
         ]
-        items = self._find_items(stands)
-        is_unresolved = entry.unknown or self._misses_any(stands)
+        items = self._find_items(own_mentions)
+        is_unresolved = entry.unknown or self._has_unresolved_mention(own_mentions)
         return PlanEntry(
             start=entry.start,
             end=entry.end,
@@ -79,7 +81,8 @@ class _Resolver:
             in_passing=entry.in_passing and bool(items or is_unresolved),
             citing=entry.citing,
             unresolved=is_unresolved,
-            requires_unresolved=entry.requires_unknown or self._misses_any(entry.requires),
+            requires_unresolved=entry.requires_unknown
+            or self._has_unresolved_mention(entry.requires),
             step=entry.step,
             finished=entry.finished,
         )
@@ -96,8 +99,13 @@ class _Resolver:
         )
 
     def _find_items(self, mentions: Iterable[Mention]) -> tuple[IssueId, ...]:
-        found = (name_lookup.look_up(mention, self.where, self.known) for mention in mentions)
-        return tuple(dict.fromkeys(item for _, item in filter(None, found) if item != self.plan))
+        """Return the distinct items that ``mentions`` resolve to, without the plan itself."""
+        resolved = (
+            name_lookup.look_up_mention(mention, self.where, self.known) for mention in mentions
+        )
+        return tuple(dict.fromkeys(item for _, item in filter(None, resolved) if item != self.plan))
 
-    def _misses_any(self, mentions: Iterable[Mention]) -> bool:
-        return not all(name_lookup.look_up(mention, self.where, self.known) for mention in mentions)
+    def _has_unresolved_mention(self, mentions: Iterable[Mention]) -> bool:
+        return not all(
+            name_lookup.look_up_mention(mention, self.where, self.known) for mention in mentions
+        )

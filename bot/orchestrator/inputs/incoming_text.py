@@ -1,7 +1,8 @@
-"""Which texts an inbound contains, who is responsible for them, and whether they are new.
+"""Finds which texts an inbound contains, who is responsible for them, and whether they are new.
 
-Pure; it never parses a text. Texts of bots are "mute": they confirm nothing, give no commands, and void what a person
-had written there before. Registered agents count as people. Texts of ecos are skipped.
+All functions are pure, and none parses a text. Texts of bots are "mute": they confirm nothing, give no
+commands, and void what a person had written there before. Registered agents count as people. Texts of ecos
+itself are skipped.
 """
 
 from typing import assert_never
@@ -52,61 +53,75 @@ from bot.vocabulary import InstallationId, Instant, IssueId, ItemKind, RepoId, T
 
 @dataclass(frozen=True, slots=True)
 class IncomingText:
-    """``by`` wrote ``text``, which is at ``origin`` since ``at``; ``before`` is the text that was known there.
-
-    ``commands``: commands that ``by`` added are carried out. ``edited``: ``by`` changed a text; ``replaced`` is the
-    text before, if GitHub sent it. ``late``: a newer version arrived first. ``owed``: the words arrived earlier with
-    somebody else's webhook, and only this one names their author. ``unrecorded``: the state has no statement or entries
-    for it, and it is not an edit of a comment; it can be ignored if it has no links or commands. ``newer``: the comment
-    changed after its known version. ``displaced``: a bot's edit replaced this description of a person's pull request
-    by ``bot_text``, which does not count.
-    ``listed``: it was edited, and none of its commands has been read before.
-    ``created``: when its first version was written, if the commands count from then.
-    """
+    """A description or comment that an inbound contains, with its writer and how it relates to the known version."""
 
     origin: Origin
     text: TextId | None
     before: TextId | None
+    """The text that was known at ``origin`` until now."""
     by: Actor
+    """The account that wrote ``text``."""
     at: Instant
+    """The time since which ``text`` is at ``origin``."""
     commands: bool
+    """Whether the commands that the writer added are carried out."""
     late: bool = False
+    """Whether a newer version of the text arrived first."""
     owed: bool = False
+    """Whether the words arrived earlier with somebody else's webhook, and only this one names their author."""
     edited: bool = False
+    """Whether the writer changed an existing text."""
     replaced: TextId | None = None
+    """The text before the edit, if GitHub sent it."""
     by_agent: bool = False
+    """Whether the writer is the bot account of a registered agent."""
     unrecorded: bool = False
+    """Whether the state has no statement or entries for the text, and it is not an edit of a comment.
+
+    Such a text can be ignored if it has no links or commands.
+    """
     newer: bool = False
+    """Whether the comment changed after its known version."""
     displaced: bool = False
+    """Whether this is the description of a person's pull request that a bot's edit replaced by ``bot_text``."""
     bot_text: TextId | None = None
+    """The text with which a bot replaced this description. It does not count."""
     listed: bool = False
+    """Whether the text was edited, and none of its commands has been read before."""
     created: Instant | None = None
+    """When the first version of the text was written, if its commands count from then."""
 
     @property
     def written_at(self) -> Instant:
-        """When its commands were written."""
+        """The time at which the commands of the text were written."""
         return self.created or self.at
 
     @property
-    def mute(self) -> bool:
+    def is_by_mute_bot(self) -> bool:
+        """Whether the writer is a bot that is not a registered agent, so that the text confirms and commands
+        nothing.
+        """
         return self.by.bot and not self.by_agent
 
 
 # The union is built only once, since building it takes longer than the isinstance check.
-_WITH_SOURCE = Webhook | TextDue | PageListed
-_DELETED = (RepositoryChange.DELETED, InstallationChange.DELETED)
+_INBOUNDS_WITH_SOURCE = Webhook | TextDue | PageListed
+_DELETIONS = (RepositoryChange.DELETED, InstallationChange.DELETED)
 
 
-def source_of(inbound: Inbound) -> Source | None:
-    """The envelope of a webhook, of a listed page, or of a text that is read again; all else has none."""
-    return inbound.source if isinstance(inbound, _WITH_SOURCE) else None
+def get_inbound_source(inbound: Inbound) -> Source | None:
+    """Return the source (delivery, installation, repository and sender) of ``inbound``, or None if it has none.
+
+    Only a webhook, a listed page and a text that is read again have a source.
+    """
+    return inbound.source if isinstance(inbound, _INBOUNDS_WITH_SOURCE) else None
 
 
-def place_of(
+def get_repository_and_installation(
     inbound: Inbound, state: State
 ) -> tuple[RepositorySnapshot | None, InstallationId | None]:
-    """The repository of ``inbound``, and the installation for requests there."""
-    source = source_of(inbound)
+    """Return the repository of ``inbound``, and the installation to use for requests there."""
+    source = get_inbound_source(inbound)
     if source is not None:
         return source.repository, source.installation
     if not isinstance(inbound, FeatureInbound):
@@ -115,17 +130,21 @@ def place_of(
     return (repository.snapshot, repository.installation) if repository else (None, None)
 
 
-def spoken_in(inbound: Inbound) -> RepositorySnapshot | None:
-    """The repository in which the words of ``inbound`` were written: ``#4`` is its item, also after a transfer."""
+def get_repository_written_in(inbound: Inbound) -> RepositorySnapshot | None:
+    """Return the repository in which the text of ``inbound`` was written.
+
+    A bare number such as ``#4`` means an item of that repository, also after a transfer.
+    """
     if isinstance(inbound, ItemWritten) and inbound.moved_from is not None:
         return inbound.moved_from
     if isinstance(inbound, TextDue):
         return inbound.written_in
-    source = source_of(inbound)
+    source = get_inbound_source(inbound)
     return source.repository if source is not None else None
 
 
-def item_of(inbound: Inbound) -> ItemSnapshot | None:
+def get_inbound_item(inbound: Inbound) -> ItemSnapshot | None:
+    """Return the snapshot of the item that was written, or whose comment was written or deleted; otherwise None."""
     match inbound:
         case CommentWritten() | CommentDeleted() | ItemWritten():
             return inbound.item
@@ -133,8 +152,11 @@ def item_of(inbound: Inbound) -> ItemSnapshot | None:
             return None
 
 
-def lane_of(inbound: Inbound) -> IssueId | None:
-    """The item whose causes must be decided in order; ``None`` for what concerns no single item."""
+def get_ordering_item(inbound: Inbound) -> IssueId | None:
+    """Return the item that serves as the lane of ``inbound``: all causes in one lane must be decided in order.
+
+    An inbound that concerns no single item has no lane, and gives None.
+    """
     match inbound:
         case CommentWritten() | CommentDeleted() | ItemWritten():
             return inbound.item.id
@@ -156,8 +178,8 @@ def lane_of(inbound: Inbound) -> IssueId | None:
             assert_never(inbound)
 
 
-def repositories_of(inbound: Inbound) -> frozenset[RepoId]:
-    """The repositories whose name, readers or installation the inbound changes."""
+def get_changed_repositories(inbound: Inbound) -> frozenset[RepoId]:
+    """Return the repositories whose name, readers or installation ``inbound`` changes."""
     match inbound:
         case RepositoryChanged(Source(repository=RepositorySnapshot(id=repo))):
             return frozenset((repo,))
@@ -170,68 +192,82 @@ def repositories_of(inbound: Inbound) -> frozenset[RepoId]:
 
 
 def is_imported(inbound: Inbound) -> bool:
-    """Whether ``inbound`` comes from an import or a re-read, not from a webhook."""
-    listed = isinstance(inbound, (CommentWritten, ItemWritten)) and inbound.imported
-    return listed or isinstance(inbound, (TextDue, PageListed))
+    """Return whether ``inbound`` comes from an import or from reading a text again, and not from a webhook."""
+    is_imported_text = isinstance(inbound, (CommentWritten, ItemWritten)) and inbound.imported
+    return is_imported_text or isinstance(inbound, (TextDue, PageListed))
 
 
-def has_left(inbound: Inbound, known: State) -> bool:
-    """Whether ``inbound`` is a webhook of a removed repository or installation, other than its deletion."""
-    if not (known.left or known.uninstalled) or not isinstance(inbound, Webhook):
+def is_from_removed_source(inbound: Inbound, state: State) -> bool:
+    """Return whether ``inbound`` is a webhook of a removed repository or installation, other than its deletion."""
+    if not (state.left or state.uninstalled) or not isinstance(inbound, Webhook):
         return False
-    if isinstance(inbound, (RepositoryChanged, InstallationChanged)) and inbound.change in _DELETED:
+    if (
+        isinstance(inbound, (RepositoryChanged, InstallationChanged))
+        and inbound.change in _DELETIONS
+    ):
         return False
     source = inbound.source
-    left = source.repository is not None and source.repository.id in known.left
-    return left or source.installation in known.uninstalled
+    is_repository_removed = source.repository is not None and source.repository.id in state.left
+    return is_repository_removed or source.installation in state.uninstalled
 
 
-def is_late(inbound: Inbound, known: State) -> bool:
-    """Whether ``inbound`` was imported from a repository or item that ecos lost access to before the decision."""
+def is_stale_import(inbound: Inbound, state: State) -> bool:
+    """Return whether ``inbound`` was imported from a repository or item that ecos lost access to before the
+    decision.
+    """
     if isinstance(inbound, PageListed):
-        return not _reached(inbound.source, known)
+        return not _is_source_accessible(inbound.source, state)
     if not isinstance(inbound, (CommentWritten, ItemWritten)) or not inbound.imported:
         return False
-    lost = isinstance(inbound, CommentWritten) and inbound.item.id not in known.items
-    return lost or not _reached(inbound.source, known)
+    is_item_gone = isinstance(inbound, CommentWritten) and inbound.item.id not in state.items
+    return is_item_gone or not _is_source_accessible(inbound.source, state)
 
 
-def _reached(source: Source, known: State) -> bool:
-    repository = known.repositories.get(source.repository.id) if source.repository else None
+def _is_source_accessible(source: Source, state: State) -> bool:
+    """Return whether the repository of ``source`` is still known, and still belongs to the same installation."""
+    repository = state.repositories.get(source.repository.id) if source.repository else None
     return repository is not None and repository.installation == source.installation
 
 
-def incoming_texts(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, ...]:
-    """The texts of ``inbound`` that may be new compared with ``known``, the item's body first."""
-    if is_late(inbound, known) or has_left(inbound, known):
+def list_incoming_texts(
+    inbound: Inbound, state: State, own_user: UserId
+) -> tuple[IncomingText, ...]:
+    """Return the texts of ``inbound`` that may be new compared with ``state``, the item's body first."""
+    if is_stale_import(inbound, state) or is_from_removed_source(inbound, state):
         return ()
-    if isinstance(inbound, ItemWritten) and inbound.replaced and is_bots_edit(inbound, known, me):
-        return (_find_displaced(inbound, known),)
-    texts = _spoken(inbound, known, me)
-    return tuple([_of_agent(text, known, me) if text.by.bot else text for text in texts])
+    if (
+        isinstance(inbound, ItemWritten)
+        and inbound.replaced
+        and is_description_edit_by_bot(inbound, state, own_user)
+    ):
+        return (_find_displaced_description(inbound, state),)
+    texts = _extract_texts(inbound, state, own_user)
+    return tuple(
+        [_mark_if_by_agent(text, state, own_user) if text.by.bot else text for text in texts]
+    )
 
 
-def is_bots_edit(written: ItemWritten, known: State, me: UserId) -> bool:
+def is_description_edit_by_bot(written: ItemWritten, state: State, own_user: UserId) -> bool:
     """Tell whether a bot without rights edited the description of somebody else's pull request."""
     item = written.item
     editor = written.source.sender
     return (
         item.kind is ItemKind.PULL_REQUEST
         and written.change is ItemChange.EDITED
-        and editor.id not in (me, item.author.id)
-        and is_unregistered_bot(editor, item.id.repo, known)
+        and editor.id not in (own_user, item.author.id)
+        and is_unregistered_bot(editor, item.id.repo, state)
     )
 
 
-def _find_displaced(written: ItemWritten, known: State) -> IncomingText:
+def _find_displaced_description(written: ItemWritten, state: State) -> IncomingText:
     """Return the description that a bot's edit replaced, since it goes on counting.
 
     Usually it is the known one. If not, webhooks came out of order, and it counts as the author's.
     """
     item = written.item
     origin = Origin(written.item.id)
-    known_item = known.items.get(item.id)
-    statement = known.statements.get(origin)
+    known_item = state.items.get(item.id)
+    statement = state.statements.get(origin)
     before = known_item.body if known_item else None
     late = known_item is not None and known_item.updated_at > item.updated_at
     if late and statement is not None:
@@ -250,149 +286,199 @@ def _find_displaced(written: ItemWritten, known: State) -> IncomingText:
     )
 
 
-def _of_agent(text: IncomingText, known: State, me: UserId) -> IncomingText:
-    agent = text.by.id != me and is_registered_bot(text.by, text.origin.item.repo, known)
-    return replace(text, by_agent=True) if agent else text
+def _mark_if_by_agent(text: IncomingText, state: State, own_user: UserId) -> IncomingText:
+    """Return ``text``, with ``by_agent`` set if its writer is the bot of an agent that works in the repository."""
+    is_agent = text.by.id != own_user and is_registered_bot(text.by, text.origin.item.repo, state)
+    return replace(text, by_agent=True) if is_agent else text
 
 
-def brought(inbound: Inbound, text: TextId, app: AppSeen | None) -> IncomingText | None:
-    """``text`` as ``inbound`` contains it, regardless of the state.
+def find_text_in_inbound(
+    inbound: Inbound, text: TextId, app: AppSeen | None
+) -> IncomingText | None:
+    """Return the place, writer and time of ``text`` as ``inbound`` contains it, regardless of the state.
 
-    ``None`` if it does not contain it, or as a comment of ecos: that states nothing, whoever edits it.
+    Return None if ``inbound`` does not contain the text, or contains it as a comment of ecos. Such a comment
+    states nothing, whoever edits it.
     """
     comment = inbound.comment if isinstance(inbound, CommentWritten) else None
     if comment and app and (comment.body, comment.author.id) == (text, app.user):
         return None
     if isinstance(inbound, PageListed):
-        items = (one.item for one in inbound.items if one.item.body == text)
-        origins = [(Origin(one.id), one.author, one.updated_at) for one in items]
-        origins += [(one.origin, one.by, one.at) for one in inbound.texts if one.text == text]
+        items = (listed_item.item for listed_item in inbound.items if listed_item.item.body == text)
+        origins = [(Origin(item.id), item.author, item.updated_at) for item in items]
+        origins += [
+            (listed_text.origin, listed_text.by, listed_text.at)
+            for listed_text in inbound.texts
+            if listed_text.text == text
+        ]
         return next(
             (
-                IncomingText(origin=at, text=text, before=None, by=by, at=when, commands=False)
-                for at, by, when in origins
+                IncomingText(
+                    origin=origin, text=text, before=None, by=by, at=written_at, commands=False
+                )
+                for origin, by, written_at in origins
             ),
             None,
         )
-    spoken = _spoken(inbound, State(), UserId(0))
-    return next((incoming for incoming in spoken if incoming.text == text), None)
+    incoming_texts = _extract_texts(inbound, State(), UserId(0))
+    return next((incoming for incoming in incoming_texts if incoming.text == text), None)
 
 
-def _spoken(inbound: Inbound, known: State, me: UserId) -> tuple[IncomingText, ...]:
+def _extract_texts(inbound: Inbound, state: State, own_user: UserId) -> tuple[IncomingText, ...]:
+    """Return the texts of ``inbound`` that may be new, each with its writer. Texts of agents are not marked yet."""
     match inbound:
         case TextDue():
-            return _again(inbound, known)
+            return _extract_reread_text(inbound, state)
         case PageListed():
-            return tuple([one for due in page_parts.texts(inbound) for one in _again(due, known)])
-        case CommentWritten():
-            old = inbound.imported or (
-                inbound.source.sender.id == me and _is_replaced(inbound.item, known)
+            return tuple(
+                [
+                    text
+                    for due in page_parts.list_page_texts(inbound)
+                    for text in _extract_reread_text(due, state)
+                ]
             )
-            body = () if old else _body(inbound.item, inbound.item.author, known)
-            return body + _comment(inbound, known, me)
+        case CommentWritten():
+            is_body_outdated = inbound.imported or (
+                inbound.source.sender.id == own_user
+                and _is_body_replaced_by_ecos(inbound.item, state)
+            )
+            body = (
+                ()
+                if is_body_outdated
+                else _extract_body_text(inbound.item, inbound.item.author, state)
+            )
+            return body + _extract_comment_text(inbound, state, own_user)
         case CommentDeleted(_, item):
-            return _body(item, item.author, known)
+            return _extract_body_text(item, item.author, state)
         case ItemWritten(source, item, relayed=True):
-            return _body(item, source.sender, known, rewriting=True)
-        case ItemWritten(Source(sender=Actor(id=by)), change=ItemChange.EDITED) if by == me:
+            return _extract_body_text(item, source.sender, state, rewriting=True)
+        case ItemWritten(Source(sender=Actor(id=by)), change=ItemChange.EDITED) if by == own_user:
             return ()  # the webhook of the person's edit says who wrote the text around ecos's section
         case ItemWritten(source, item, change, rewritten, moved_from=moved_from):
             # a transfer opens the issue elsewhere and says nothing new: its commands ran where it was opened first
-            opening = change is ItemChange.OPENED and source.sender.id == item.author.id
-            if opening and moved_from is None and not have_commands_run(Origin(item.id), known):
-                return _body(item, source.sender, known, opening=True)
+            is_opened_by_author = change is ItemChange.OPENED and source.sender.id == item.author.id
+            if (
+                is_opened_by_author
+                and moved_from is None
+                and not have_commands_run(Origin(item.id), state)
+            ):
+                return _extract_body_text(item, source.sender, state, opening=True)
             if moved_from is not None and inbound.imported:
                 # a list of its new repository may have come first, where `#8` means another issue
-                again = _body(item, item.author, known, opening=True)
-                return tuple(replace(one, commands=False, owed=True) for one in again)
+                body_texts = _extract_body_text(item, item.author, state, opening=True)
+                return tuple(replace(text, commands=False, owed=True) for text in body_texts)
             if source.delivery == LISTED_EDIT_DELIVERY and not have_commands_run(
-                Origin(item.id), known
+                Origin(item.id), state
             ):
-                texts = _body(item, source.sender, known, opening=True, rewriting=True)
+                texts = _extract_body_text(item, source.sender, state, opening=True, rewriting=True)
                 return tuple(replace(text, listed=True) for text in texts)
             if change is ItemChange.EDITED and rewritten:
-                return _body(item, source.sender, known, rewriting=True)
+                return _extract_body_text(item, source.sender, state, rewriting=True)
             # Other changes, such as an edit of the title alone, say nothing new. If the body is new all the same, it
             # counts as its author's until the webhook of its edit comes.
-            return _body(item, item.author, known)
+            return _extract_body_text(item, item.author, state)
         case _:
             return ()
 
 
-def _is_replaced(item: ItemSnapshot, known: State) -> bool:
-    """Whether ecos has edited the lines of this body. Its edit keeps the body's time, so times cannot tell."""
-    return any(one.planned and one.replaced == item.body for one in known.bodies.get(item.id, ()))
+def _is_body_replaced_by_ecos(item: ItemSnapshot, state: State) -> bool:
+    """Return whether ecos has edited the lines of this version of the item's body.
+
+    An edit by ecos keeps the body's time, so comparing times cannot tell.
+    """
+    return any(
+        edit.planned and edit.replaced == item.body for edit in state.bodies.get(item.id, ())
+    )
 
 
-def _again(due: TextDue, known: State) -> tuple[IncomingText, ...]:
-    """The text, if it is still in its place, with the author that is known."""
+def _extract_reread_text(due: TextDue, state: State) -> tuple[IncomingText, ...]:
+    """Return the text that ``due`` asks to read again, with its known author, if the text is still in its place."""
     origin = due.origin
-    item = known.items.get(due.origin.item)
-    statement = known.statements.get(origin)
+    item = state.items.get(due.origin.item)
+    statement = state.statements.get(origin)
     if item is None or (statement is not None and statement.text != due.text):
         return ()
     if statement is None and not origin.comment and item.body != due.text:
         return ()
-    by = due.by
-    at = due.at
+    author = due.by
+    written_at = due.at
     if statement is not None:
         writer = statement.provenance
-        at = statement.at
-        bot = item.author.bot if writer.by == item.author.id else writer.login.endswith("[bot]")
-        by = Actor(writer.by, writer.login, bot)
-    return (IncomingText(origin, due.text, due.text, by, at, commands=False, owed=True),)
+        written_at = statement.at
+        is_bot = item.author.bot if writer.by == item.author.id else writer.login.endswith("[bot]")
+        author = Actor(writer.by, writer.login, is_bot)
+    return (
+        IncomingText(origin, due.text, due.text, author, written_at, commands=False, owed=True),
+    )
 
 
-def _body(
-    item: ItemSnapshot, by: Actor, known: State, *, opening: bool = False, rewriting: bool = False
+def _extract_body_text(
+    item: ItemSnapshot,
+    writer: Actor,
+    state: State,
+    *,
+    opening: bool = False,
+    rewriting: bool = False,
 ) -> tuple[IncomingText, ...]:
-    before = known.items.get(item.id)
-    old = before.body if before else None
-    if item.body == old and (old is None or not (rewriting or opening)):
+    """Return the body of ``item`` as a text by ``writer``, or nothing if it brings no news.
+
+    ``opening`` says that the writer opened the item, so its commands run. ``rewriting`` says that the writer
+    edited the body.
+    """
+    known_item = state.items.get(item.id)
+    known_body = known_item.body if known_item else None
+    if item.body == known_body and (known_body is None or not (rewriting or opening)):
         return ()  # the known text, or none
     origin = Origin(item.id)
-    late = before is not None and before.updated_at > item.updated_at
-    statement = known.statements.get(origin)
-    owed = rewriting and (statement is None or statement.provenance.by != by.id)
-    if (late or item.body == old) and not owed and not opening:
+    late = known_item is not None and known_item.updated_at > item.updated_at
+    statement = state.statements.get(origin)
+    owed = rewriting and (statement is None or statement.provenance.by != writer.id)
+    if (late or item.body == known_body) and not owed and not opening:
         return ()
-    at = item.updated_at
-    new = statement is None and item.id not in PLAN_ENTRIES.of(known)
+    updated_at = item.updated_at
+    is_unrecorded = statement is None and item.id not in PLAN_ENTRIES.of(state)
     text = IncomingText(
         origin=origin,
         text=item.body,
-        before=old,
-        by=by,
-        at=at,
+        before=known_body,
+        by=writer,
+        at=updated_at,
         commands=opening,
         late=late,
         owed=owed,
-        unrecorded=new,
+        unrecorded=is_unrecorded,
     )
     return (replace(text, created=item.created_at) if opening else text,)
 
 
-def _comment(inbound: CommentWritten, known: State, me: UserId) -> tuple[IncomingText, ...]:
+def _extract_comment_text(
+    inbound: CommentWritten, state: State, own_user: UserId
+) -> tuple[IncomingText, ...]:
+    """Return the comment of ``inbound`` as an incoming text, or nothing if it is deleted or ecos wrote or edited it."""
     comment = inbound.comment
-    by = comment.author if inbound.imported else inbound.source.sender
+    writer = comment.author if inbound.imported else inbound.source.sender
     origin = Origin(inbound.item.id, comment.id)
-    statement = known.statements.get(origin)
-    gone = statement is not None and statement.at == DELETED_TEXT_TIME
+    statement = state.statements.get(origin)
+    is_deleted = statement is not None and statement.at == DELETED_TEXT_TIME
     # Another installation edits its comments under the user's name.
-    if gone or me in (comment.author.id, by.id) or comment.author.id == OTHER_STAND_IN_USER_ID:
+    if (
+        is_deleted
+        or own_user in (comment.author.id, writer.id)
+        or comment.author.id == OTHER_STAND_IN_USER_ID
+    ):
         return ()
     listed = inbound.source.delivery == LISTED_EDIT_DELIVERY and not have_commands_run(
-        origin, known
+        origin, state
     )
     return (
         IncomingText(
             origin,
             comment.body,
             statement.text if statement else None,
-            by,
+            writer,
             comment.updated_at,
             commands=not inbound.imported
-            and (inbound.edited or not have_commands_run(origin, known)),
+            and (inbound.edited or not have_commands_run(origin, state)),
             late=statement is not None and statement.at > comment.updated_at,
             edited=inbound.edited,
             replaced=inbound.replaced,

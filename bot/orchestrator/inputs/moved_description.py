@@ -13,19 +13,19 @@ from bot.state.model import State, Statement
 from bot.vocabulary import IssueId, Permission
 
 
-def pass_on_confirmations(
-    old: IssueId, new: IssueId, description: Statement | EvidenceStated, state: State
+def transfer_link_confirmations(
+    old_item: IssueId, new_item: IssueId, description: Statement | EvidenceStated, state: State
 ) -> Iterator[LinkVouched]:
-    """Confirm each link in the ``description`` of ``new`` that the known description of ``old`` confirms."""
-    earlier = state.statements.get(Origin(old))
+    """Confirm each link in the ``description`` of ``new_item`` that the known description of ``old_item`` confirms."""
+    old_statement = state.statements.get(Origin(old_item))
     has_right = description.provenance.right.covers(Permission.TRIAGE)
-    if earlier is None or description.text is None or has_right:
+    if old_statement is None or description.text is None or has_right:
         return
-    stated = {evidence.link for evidence in description.evidence}
-    for link in dict.fromkeys(evidence.link for evidence in earlier.evidence):
+    stated_links = {evidence.link for evidence in description.evidence}
+    for link in dict.fromkeys(evidence.link for evidence in old_statement.evidence):
         record = state.links[link]
-        moved = move_link(link, old, new)
-        if moved in stated and record.is_confirmed_by_text(Origin(old)):
-            by = record.vouched.provenance if record.vouched else earlier.provenance
+        moved_link = move_link(link, old_item, new_item)
+        if moved_link in stated_links and record.is_confirmed_by_text(Origin(old_item)):
+            provenance = record.vouched.provenance if record.vouched else old_statement.provenance
             texts = record.vouched.texts if record.vouched else ()
-            yield LinkVouched(moved, by, tuple(sorted({*texts, description.text})))
+            yield LinkVouched(moved_link, provenance, tuple(sorted({*texts, description.text})))

@@ -1,7 +1,8 @@
-"""Resolves the item that a text names, by the aliases and repository names in the settings and the state.
+"""Resolves the item that a text names, using the aliases and repository names in the settings and the state.
 
-Pure, and never asks GitHub: unknown names are fetched while gathering. A name that is hidden from a thread does not
-resolve there, so nobody can probe whether it exists. On the terminal, which has no thread, all names resolve.
+The functions are pure and never ask GitHub: unknown names are fetched while gathering. A name that is hidden
+from a thread does not resolve there, so nobody can probe whether it exists. On the terminal, which has no
+thread, all names resolve.
 """
 
 from collections.abc import Iterator
@@ -22,76 +23,98 @@ from bot.text.relations import Grammar, RelationWord, grammar
 from bot.vocabulary import InstallationId, IssueId, IssueRef, RepoId, RepoName
 
 
-def owners(state: State) -> frozenset[str]:
-    """The ecosystem's owners as folded logins: those that the App serves, and those that were scanned."""
-    return served(state).union(map(str.casefold, _scanned(state)))
-
-
-def _scanned(state: State) -> list[str]:
-    return [one.login for id_, one in state.installations.items() if is_scan_installation(id_)]
-
-
-def served(state: State) -> frozenset[str]:
-    """The policy's owners as folded logins; without a policy, the first installation's.
-
-    A former login means the account that had it, even if somebody else has it today, unless the account's new login is
-    listed too.
+def list_ecosystem_owners(state: State) -> frozenset[str]:
+    """Return the case-folded logins of the ecosystem's owners: those that the App serves, and those that were
+    scanned.
     """
-    named = state.policy.owners or ((state.first_owner,) if state.first_owner else ())
-    listed = frozenset(map(str.casefold, named))
-    today = {
+    return list_served_owners(state).union(map(str.casefold, _list_scanned_owners(state)))
+
+
+def _list_scanned_owners(state: State) -> list[str]:
+    return [
+        account.login
+        for installation, account in state.installations.items()
+        if is_scan_installation(installation)
+    ]
+
+
+def list_served_owners(state: State) -> frozenset[str]:
+    """Return the case-folded logins of the policy's owners or, without a policy, of the first installation's owner.
+
+    A former login means the account that had it, even if somebody else has it today, unless the account's new
+    login is listed too.
+    """
+    configured = state.policy.owners or ((state.first_owner,) if state.first_owner else ())
+    folded_logins = frozenset(map(str.casefold, configured))
+    current_by_former = {
         former: account.login.casefold()
         for account in state.installations.values()
         for former in account.former
-        if account.login.casefold() not in listed
+        if account.login.casefold() not in folded_logins
     }
-    return frozenset(today.get(owner, owner) for owner in listed) if today else listed
+    return (
+        frozenset(current_by_former.get(owner, owner) for owner in folded_logins)
+        if current_by_former
+        else folded_logins
+    )
 
 
-def called(state: State) -> frozenset[str]:
-    """The logins by which people may mean the :func:`owners`, the former ones included."""
-    inside = owners(state)
-    accounts = (one for one in state.installations.values() if one.login.casefold() in inside)
-    return inside.union(*(account.former for account in accounts))
+def list_owner_logins(state: State) -> frozenset[str]:
+    """Return all logins by which people may refer to the ecosystem's owners, including their former logins."""
+    current_logins = list_ecosystem_owners(state)
+    accounts = (
+        account
+        for account in state.installations.values()
+        if account.login.casefold() in current_logins
+    )
+    return current_logins.union(*(account.former for account in accounts))
 
 
-def home(state: State) -> RepoName:
-    """The default repository for the terminal, which has no thread: the first owner, with an empty name."""
+def get_terminal_repository(state: State) -> RepoName:
+    """Return the default repository for the terminal, which has no thread: the first owner, with an empty name."""
     owner = next(iter(state.policy.owners), None) or state.first_owner
-    return RepoName(owner or min(_scanned(state), default=""), "")
+    return RepoName(owner or min(_list_scanned_owners(state), default=""), "")
 
 
-def installation_of(owner: str, state: State) -> InstallationId | None:
-    """The installation for requests about repositories of ``owner``."""
-    known = state.installations.items()
+def find_owner_installation(owner: str, state: State) -> InstallationId | None:
+    """Return the installation to use for requests about repositories of ``owner``, or None if none is usable."""
+    accounts = state.installations.items()
     return min(
-        (id_ for id_, one in known if one.has_or_had_login(owner) and not one.suspended),
+        (
+            installation
+            for installation, account in accounts
+            if account.has_or_had_login(owner) and not account.suspended
+        ),
         default=None,
     )
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Names:
-    """The short names that resolve in a thread of ``where``, looked up lazily.
+class ShortNameResolver:
+    """Resolves the short repository names and aliases that may be used in a thread of ``where``.
 
-    Two instances are equal if they were made from the same tables.
+    Names are looked up lazily. Two instances are equal if they were made from the same tables.
     """
 
     policy: Policy
     aliases: tuple[Alias, ...]
     names: Table[RepoName, RepoId]
     former: Table[RepoName, RepoId]
+    """The repositories by the names that they had before."""
     repositories: Table[RepoId, Repository]
     owners: frozenset[str]
+    """The case-folded logins of the owners whose repositories may be named without an owner."""
     near: str
+    """The case-folded login of the thread's owner, whose repositories are preferred."""
     where: RepositorySnapshot | None
+    """The repository of the thread, or None on the terminal."""
 
     def __contains__(self, alias: object) -> bool:
-        return isinstance(alias, str) and any(self._called(alias))
+        return isinstance(alias, str) and any(self._list_candidates(alias))
 
     def __eq__(self, other: object) -> bool:
         return (
-            isinstance(other, Names)
+            isinstance(other, ShortNameResolver)
             and self.names is other.names
             and self.former is other.former
             and self.repositories is other.repositories
@@ -102,133 +125,172 @@ class Names:
 
     __hash__ = None  # type: ignore[assignment]
 
-    def meant(self, alias: str) -> RepoName | None:
-        """Resolve a case-folded name: an alias, else a repository of the thread's owner, else the only match."""
-        for repo in self._short(alias):
+    def resolve_name(self, alias: str) -> RepoName | None:
+        """Return the repository that the case-folded short name ``alias`` means, or None if it is unknown or ambiguous.
+
+        An alias wins over a repository of the thread's owner, which wins over the only other match.
+        """
+        for repo in self._list_alias_targets(alias):
             return repo
-        known = list(self._borne(alias))
-        near = [name for name in known if name.owner == self.near]
-        found = near or [name for name in known if name in self.names] or known
-        return found[0] if len({*map(self._bearer, found)}) == 1 else None
+        matches = list(self._list_repositories_named(alias))
+        same_owner_matches = [name for name in matches if name.owner == self.near]
+        candidates = (
+            same_owner_matches or [name for name in matches if name in self.names] or matches
+        )
+        return candidates[0] if len({*map(self._find_repository_id, candidates)}) == 1 else None
 
-    def _called(self, alias: str) -> Iterator[RepoName]:
-        yield from self._short(alias)
-        yield from self._borne(alias)
+    def _list_candidates(self, alias: str) -> Iterator[RepoName]:
+        """Yield all repositories that ``alias`` may mean, as an alias or as a repository's name."""
+        yield from self._list_alias_targets(alias)
+        yield from self._list_repositories_named(alias)
 
-    def _short(self, alias: str) -> Iterator[RepoName]:
-        """The targets of ``alias``. Only the policy may give aliases to repositories outside the ecosystem."""
+    def _list_alias_targets(self, alias: str) -> Iterator[RepoName]:
+        """Yield the repositories for which ``alias`` is configured as an alias.
+
+        Only the policy may give aliases to repositories outside the ecosystem.
+        """
         for row in self.aliases:
-            if row.alias.casefold() != alias or not self._may_say(row.repo):
+            if row.alias.casefold() != alias or not self._is_visible(row.repo):
                 continue
             if row.repo.owner.casefold() in self.owners or row in self.policy.aliases:
                 yield row.repo
 
-    def _borne(self, alias: str) -> Iterator[RepoName]:
+    def _list_repositories_named(self, alias: str) -> Iterator[RepoName]:
+        """Yield the visible repositories of ``owners`` whose current or former name is ``alias``."""
         for owner in sorted(self.owners):
             name = RepoName(owner, alias)
-            if self._bearer(name) is not None and self._may_say(name):
+            if self._find_repository_id(name) is not None and self._is_visible(name):
                 yield name
 
-    def _bearer(self, name: RepoName) -> RepoId | None:
-        """The repository that has the folded ``name`` or, if none does, had it."""
+    def _find_repository_id(self, name: RepoName) -> RepoId | None:
+        """Return the repository that has the case-folded ``name`` or, if none does, the one that had it."""
         return self.names.get(name) or self.former.get(name)
 
-    def _may_say(self, name: RepoName) -> bool:
+    def _is_visible(self, name: RepoName) -> bool:
+        """Return whether the repository ``name`` may be named in the thread."""
         if self.where is None:
             return True
-        here = self.repositories.get(self.where.id)
-        if here is not None and is_scan_installation(here.installation):
+        thread_repository = self.repositories.get(self.where.id)
+        if thread_repository is not None and is_scan_installation(thread_repository.installation):
             return True  # Only the operator sees a scan. A server hides these links like those with full names.
-        repo = self._bearer(name.folded())
-        known = None if repo is None else self.repositories.get(repo)
-        return known is not None and may_name_repository(
-            known.snapshot, self.where, self.policy, self.repositories
+        repo = self._find_repository_id(name.folded())
+        repository = None if repo is None else self.repositories.get(repo)
+        return repository is not None and may_name_repository(
+            repository.snapshot, self.where, self.policy, self.repositories
         )
 
 
-def names_in(where: RepositorySnapshot | None, state: State) -> Names:
-    """The names for a thread of ``where``: the visible repositories of its owner and of the ecosystem's."""
-    near = (where.name if where else home(state)).owner.casefold()
-    inside = called(state) | {near}
+def build_name_resolver(where: RepositorySnapshot | None, state: State) -> ShortNameResolver:
+    """Build the resolver for short names in a thread of ``where``.
+
+    It knows the visible repositories of the thread's owner and of the ecosystem's owners.
+    """
+    thread_owner = (where.name if where else get_terminal_repository(state)).owner.casefold()
+    owner_logins = list_owner_logins(state) | {thread_owner}
     tables = (state.names, state.former, state.repositories)
-    return Names(state.policy, resolve_settings(state, where).aliases, *tables, inside, near, where)
+    return ShortNameResolver(
+        state.policy,
+        resolve_settings(state, where).aliases,
+        *tables,
+        owner_logins,
+        thread_owner,
+        where,
+    )
 
 
-def grammar_of(state: State, app: AppSeen, where: RepositorySnapshot | None) -> Grammar:
-    """The words that mean something in a thread of ``where``."""
-    grounds = (
+def get_thread_grammar(state: State, app: AppSeen, where: RepositorySnapshot | None) -> Grammar:
+    """Return the grammar for parsing texts in a thread of ``where``, with its relation words and short names.
+
+    The result is cached.
+    """
+    inputs = (
         *(state.policy, state.files, state.first_owner, state.installations),
         *(state.names, state.former, state.repositories),
     )
-    known = _GRAMMARS.get((app, where))
-    if known is not None and all(map(is_, known[0], grounds)):
-        return known[1]
+    cached = _GRAMMAR_CACHE.get((app, where))
+    if cached is not None and all(map(is_, cached[0], inputs)):
+        return cached[1]
     rows = reversed(resolve_settings(state, where).words)  # the first one counts
     words = {row.words: RelationWord(row.relation, row.inverse) for row in rows}
-    plain = grammar(words=words, hosts=(app.host,), slug=app.slug)
-    made = replace(plain, aliases=names_in(where, state))
-    if len(_GRAMMARS) >= MOST_GRAMMARS:
-        _GRAMMARS.clear()
-    _GRAMMARS[app, where] = grounds, made
-    return made
+    base_grammar = grammar(words=words, hosts=(app.host,), slug=app.slug)
+    thread_grammar = replace(base_grammar, aliases=build_name_resolver(where, state))
+    if len(_GRAMMAR_CACHE) >= MAX_CACHED_GRAMMARS:
+        _GRAMMAR_CACHE.clear()
+    _GRAMMAR_CACHE[app, where] = inputs, thread_grammar
+    return thread_grammar
 
 
-MOST_GRAMMARS = 64
-_GRAMMARS: dict[tuple[AppSeen, RepositorySnapshot | None], tuple[tuple[object, ...], Grammar]] = {}
+MAX_CACHED_GRAMMARS = 64
+_GRAMMAR_CACHE: dict[
+    tuple[AppSeen, RepositorySnapshot | None], tuple[tuple[object, ...], Grammar]
+] = {}
 """A cache of the last grammar for each repository, with the objects that it was made from."""
 
 
-def is_ours(name: RepoName, where: RepositorySnapshot | None, state: State) -> bool:
-    """Whether its owner is one of the ecosystem's, or the thread's."""
-    thread = where.name if where else home(state)
-    return name.owner.casefold() in owners(state) | {thread.owner.casefold()}
+def is_in_ecosystem(name: RepoName, where: RepositorySnapshot | None, state: State) -> bool:
+    """Return whether the repository ``name`` belongs to one of the ecosystem's owners, or to the thread's owner."""
+    thread = where.name if where else get_terminal_repository(state)
+    return name.owner.casefold() in list_ecosystem_owners(state) | {thread.owner.casefold()}
 
 
-def foreign(mention: Mention, where: RepositorySnapshot | None, state: State) -> IssueRef | None:
-    """What ``mention`` names, if that belongs to an owner outside the ecosystem."""
+def find_foreign_ref(
+    mention: Mention, where: RepositorySnapshot | None, state: State
+) -> IssueRef | None:
+    """Return the item that ``mention`` names if it belongs to an owner outside the ecosystem, or else None."""
     if mention.owner is None or mention.repo is None:
         return None
     name = RepoName(mention.owner, mention.repo)
-    inside = mention.owner.casefold() in called(state) or is_ours(name, where, state)
-    return None if inside else IssueRef(name, mention.number)
+    is_inside = mention.owner.casefold() in list_owner_logins(state) or is_in_ecosystem(
+        name, where, state
+    )
+    return None if is_inside else IssueRef(name, mention.number)
 
 
-def resolve(mention: Mention, where: RepositorySnapshot | None, state: State) -> IssueRef | None:
-    """The item that ``mention``, written in a thread of ``where``, refers to.
+def resolve_mention(
+    mention: Mention, where: RepositorySnapshot | None, state: State
+) -> IssueRef | None:
+    """Return the repository name and number that ``mention`` refers to when it is written in a thread of ``where``.
 
-    Outside the ecosystem that is ``None``, unless the repository is known.
+    A mention of an item outside the ecosystem gives None, unless its repository is known.
     """
-    thread = where.name if where else home(state)
+    thread = where.name if where else get_terminal_repository(state)
     if mention.repo is None:
         return IssueRef(thread, mention.number)
     if mention.owner is not None:
         name = RepoName(mention.owner, mention.repo)
-        known = (
-            foreign(mention, where, state) is None
+        is_resolvable = (
+            find_foreign_ref(mention, where, state) is None
             or state.resolve_repository_name(name) is not None
         )
-        return IssueRef(name, mention.number) if known else None
-    found = names_in(where, state).meant(mention.repo.casefold())
-    return None if found is None else IssueRef(found, mention.number)
+        return IssueRef(name, mention.number) if is_resolvable else None
+    repo_name = build_name_resolver(where, state).resolve_name(mention.repo.casefold())
+    return None if repo_name is None else IssueRef(repo_name, mention.number)
 
 
-def look_up(
+def look_up_mention(
     mention: Mention, where: RepositorySnapshot | None, state: State
 ) -> tuple[Repository, IssueId] | None:
-    """What :func:`find` finds for ``mention``, written in a thread of ``where``."""
-    ref = resolve(mention, where, state)
-    return find(ref, state) if ref is not None else None
+    """Return the repository and the item id for ``mention``, written in a thread of ``where``, or None.
+
+    This combines :func:`resolve_mention` and :func:`look_up_ref`, so the item itself need not be known.
+    """
+    ref = resolve_mention(mention, where, state)
+    return look_up_ref(ref, state) if ref is not None else None
 
 
-def find(ref: IssueRef, state: State) -> tuple[Repository, IssueId] | None:
-    """The repository that has, or had, the name in ``ref``, and the id of the item there, known or not.
+def look_up_ref(ref: IssueRef, state: State) -> tuple[Repository, IssueId] | None:
+    """Return the repository that has or had the name in ``ref``, and the id of the item there, or None.
 
-    For a transferred item: where it is now.
+    The item itself need not be known. For a transferred item, the result says where it is now.
     """
     repository = state.resolve_repository_name(ref.repo)
     if repository is None:
         return None
     item = IssueId(repository.snapshot.id, ref.number)
-    to = state.moved.get(item)
-    home = state.repositories.get(to.repo) if to is not None else None
-    return (repository, item) if to is None or home is None else (home, to)
+    moved_item = state.moved.get(item)
+    new_repository = state.repositories.get(moved_item.repo) if moved_item is not None else None
+    return (
+        (repository, item)
+        if moved_item is None or new_repository is None
+        else (new_repository, moved_item)
+    )

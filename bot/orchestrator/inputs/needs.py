@@ -1,4 +1,4 @@
-"""What the decisions of a feature need besides what is gathered for every inbound."""
+"""Lets a feature declare the data that its decisions need, besides what is gathered for every inbound."""
 
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Protocol
@@ -17,17 +17,22 @@ from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant, IssueId, RepoName
 
 
-class Asking(Protocol):
-    """The two sources: GitHub, and the side table of the log."""
+class GatherSources(Protocol):
+    """Gives access to the two sources of data for a decision: GitHub, and the log's side table of texts."""
 
-    async def ask(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]: ...
+    async def send_calls(self, calls: tuple[Call, ...]) -> tuple[Outcome, ...]:
+        """Send ``calls`` to GitHub, and return their outcomes."""
 
-    async def look(self, look: TextRequest) -> ParsedTexts: ...
+    async def read_texts(self, look: TextRequest) -> ParsedTexts:
+        """Fetch the requested texts from the side table, and parse them."""
 
 
 @dataclass(frozen=True, slots=True)
-class Awaited:
-    """A dependency of an open item, or the item of a ``LookDue``, with the data to fetch it."""
+class AwaitedItem:
+    """An item whose state a decision checks on GitHub, with the data that is needed to fetch it.
+
+    It is a dependency of an open item, or the item of a ``LookDue``.
+    """
 
     item: ItemSnapshot
     repository: RepoName
@@ -35,57 +40,57 @@ class Awaited:
 
 
 @dataclass(frozen=True, slots=True)
-class Asked:
-    """What a decision is gathered for. ``commands``: its commands, each with the item in whose thread it is, if any.
-
-    ``own``: the installation of the repository where it happened. ``wanted``: the keys that the decision reads; add
-    those that an answer makes necessary. ``began``: when this leader started; a restored log may lack what came before.
-    ``now``: the time of gathering. After a sleep it is far later than the last entry of the log.
-    """
+class GatherRequest:
+    """Describes the decision for which data is being gathered."""
 
     cause: str
     inbound: Inbound
     commands: tuple[tuple[Command, IssueId | None], ...]
+    """The commands to decide, each with the item in whose thread it was given, if any."""
     state: State
     own: InstallationId | None
+    """The installation of the repository where the event happened."""
     salt: Callable[[], bytes]
     app: AppSeen
-    awaited: tuple[Awaited, ...]
+    awaited: tuple[AwaitedItem, ...]
     wanted: set[str]
+    """The state keys that the decision reads. A feature adds those that an answer from GitHub makes necessary."""
     began: Instant
+    """When this leader started. A restored log may lack what came before."""
     now: Instant
+    """The time of gathering. After a sleep it is far later than the last entry of the log."""
 
 
-Answers = tuple[tuple[Detail, ...], tuple[Text, ...]]
+GatheredDetails = tuple[tuple[Detail, ...], tuple[Text, ...]]
+"""The details that a feature gathered, and the new texts that they name."""
 
 
 @dataclass(frozen=True, slots=True)
-class Needs:
-    """What the decisions of a feature need. Each field may return nothing.
-
-    ``keys``: keys of the state. ``people``: those whose rights matter in the repository of the event, besides the
-    person who gives a command. ``ask``: details, and the new texts that they name.
-    """
+class DecisionNeeds:
+    """The functions by which a feature says what its decisions need. Each of them may return nothing."""
 
     keys: Callable[[Inbound, State], Iterable[str]]
+    """Returns the state keys that the decision reads."""
     people: Callable[[Inbound, State], Iterable[Actor]] | None = None
-    ask: Callable[[Asked, Asking], Awaitable[Answers]] | None = None
+    """Returns the people whose rights matter in the repository of the event, besides whoever gives a command."""
+    ask: Callable[[GatherRequest, GatherSources], Awaitable[GatheredDetails]] | None = None
+    """Gathers further details, and returns them with the new texts that they name."""
 
 
-NEEDS = Registry[Needs]()
+DECISION_NEEDS = Registry[DecisionNeeds]()
 
 
-async def ask(
-    asking: Asking, calls: tuple[Call, ...], own: InstallationId | None = None
+async def ask_github(
+    sources: GatherSources, calls: tuple[Call, ...], own_installation: InstallationId | None = None
 ) -> tuple[Outcome, ...]:
-    """Send ``calls``. Raises Outage if GitHub gives no token for ``own``.
+    """Send ``calls`` to GitHub, and return their outcomes. Raise Outage if there is no token for ``own_installation``.
 
-    Without a token for another installation, its items count as missing.
+    If GitHub gives no token for another installation, the items of that installation count as missing.
     """
     if not calls:
         return ()
-    outcomes = await asking.ask(calls)
+    outcomes = await sources.send_calls(calls)
     for outcome in outcomes:
-        if isinstance(outcome, NoToken) and outcome.installation == own:
+        if isinstance(outcome, NoToken) and outcome.installation == own_installation:
             raise Outage(outcome.reason)
     return outcomes

@@ -1,4 +1,7 @@
-"""The parts of a listed page as inbounds of their own, so that the rules need not know about pages. Pure."""
+"""Splits a listed page of an import into separate inbounds, so that the rules need not know about pages.
+
+All functions are pure.
+"""
 
 from bot.record.inbound import ItemChange, ItemWritten, RelationChanged, TextDue
 from bot.record.listed import PageListed
@@ -6,48 +9,69 @@ from bot.state import keys
 from bot.state.model import State
 from bot.vocabulary import Index, IssueId
 
-Part = ItemWritten | TextDue | RelationChanged
+PagePart = ItemWritten | TextDue | RelationChanged
 
 
-def parts(page: PageListed) -> list[Part]:
+def split_page(page: PageListed) -> list[PagePart]:
+    """Return an inbound for each item, text and relation of ``page``, in that order."""
     source = page.source
     return [
         *(
             ItemWritten(
-                source, one.item, ItemChange.OTHER, imported=True, since=one.since, marks=one.marks
+                source,
+                listed_item.item,
+                ItemChange.OTHER,
+                imported=True,
+                since=listed_item.since,
+                marks=listed_item.marks,
             )
-            for one in page.items
+            for listed_item in page.items
         ),
-        *texts(page),
-        *(RelationChanged(source, one.link, True, one.ends, one.other) for one in page.relations),
+        *list_page_texts(page),
+        *(
+            RelationChanged(source, relation.link, True, relation.ends, relation.other)
+            for relation in page.relations
+        ),
     ]
 
 
-def texts(page: PageListed) -> list[TextDue]:
+def list_page_texts(page: PageListed) -> list[TextDue]:
+    """Return an inbound for each text of ``page``, which asks to read that text."""
     source = page.source
-    home = page.source.repository
-    assert home is not None, "a page lists one repository"
+    repository = page.source.repository
+    assert repository is not None, "a page lists one repository"
     return [
         TextDue(
-            source=source, origin=one.origin, text=one.text, by=one.by, at=one.at, written_in=home
+            source=source,
+            origin=listed_text.origin,
+            text=listed_text.text,
+            by=listed_text.by,
+            at=listed_text.at,
+            written_in=repository,
         )
-        for one in page.texts
+        for listed_text in page.texts
     ]
 
 
-def removed_after(seen: Index, item: IssueId, known: State) -> bool:
-    return item not in known.items and known.get_version(keys.make_item_key(item)) > seen
+def was_removed_after(index: Index, item: IssueId, state: State) -> bool:
+    """Return whether ``item`` was removed from the state after the log entry ``index``."""
+    return item not in state.items and state.get_version(keys.make_item_key(item)) > index
 
 
-def is_overtaken(part: Part, page: PageListed, known: State) -> bool:
-    """Whether a webhook about ``part`` was decided first. A page does not queue in the lanes of its items."""
+def is_overtaken(part: PagePart, page: PageListed, state: State) -> bool:
+    """Return whether a webhook about ``part`` was decided before ``page``, so that the part is out of date.
+
+    This can happen because a page does not queue in the lanes of its items.
+    """
     match part:
         case ItemWritten(item=item):
             return (
-                item.id in known.items or known.get_version(keys.make_item_key(item.id)) > page.seen
+                item.id in state.items or state.get_version(keys.make_item_key(item.id)) > page.seen
             )
         case RelationChanged(link=link, ends=ends):
-            gone = any(removed_after(page.seen, one.id, known) for one in ends)
-            return gone or (link in known.links and bool(known.links[link].native.heard_at))
+            is_end_removed = any(was_removed_after(page.seen, end.id, state) for end in ends)
+            return is_end_removed or (
+                link in state.links and bool(state.links[link].native.heard_at)
+            )
         case TextDue():
             return False  # a text that is no longer in its place is not read

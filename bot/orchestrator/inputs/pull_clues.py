@@ -1,9 +1,12 @@
-"""Finds the pull requests of an inbound whose issues must be inferred anew, and reads their titles. Pure."""
+"""Finds the pull requests of an inbound whose issues must be inferred again, and parses their titles.
+
+All functions are pure.
+"""
 
 from collections.abc import Iterator, Mapping
 
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.incoming_text import item_of
+from bot.orchestrator.inputs.incoming_text import get_inbound_item
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.inbound import Inbound, ItemChange, ItemSnapshot, ItemWritten, LookDue, TextDue
 from bot.record.link import Clue
@@ -21,70 +24,85 @@ from bot.vocabulary import ItemKind, TextId
 
 @dataclass(frozen=True, slots=True)
 class PullClues:
-    """What the title and the branch of a pull request name."""
+    """The issues that the title and the branch name of a pull request point to."""
 
     pull: ItemSnapshot
     titles: Mapping[TextId, tuple[Mention, ...]]
-    """The claims of the known title and of the inbound's. Only the decision finds out which is the current one."""
+    """The items that the known title and the inbound's title each name.
+
+    Only the decision finds out which title is the current one.
+    """
     branch_number: int
+    """The issue number in the name of the pull request's branch, or 0."""
 
 
-def list_titles(inbound: Inbound, known: State) -> Iterator[TextId]:
-    """List the texts that :func:`read_clues` needs."""
-    for pull, _ in _list_pulls(inbound, known):
-        yield from _titles_of(pull, known)
+def list_pull_titles(inbound: Inbound, state: State) -> Iterator[TextId]:
+    """Yield the ids of the pull request titles that :func:`read_pull_clues` needs."""
+    for pull, _ in _list_pulls(inbound, state):
+        yield from _get_new_and_known_title(pull, state)
 
 
-def read_clues(
-    inbound: Inbound, known: State, contents: Mapping[TextId, str], grammar: Grammar
+def read_pull_clues(
+    inbound: Inbound, state: State, contents: Mapping[TextId, str], grammar: Grammar
 ) -> Iterator[PullClues]:
-    """Read the clues of the pull requests in ``inbound``, unless it cannot have changed them."""
-    for pull, branches in _list_pulls(inbound, known):
-        if _may_change_clues(inbound, known, contents):
-            titles = (title for title in _titles_of(pull, known) if title in contents)
+    """Yield the issues that the title and branch of each pull request in ``inbound`` point to.
+
+    Nothing is yielded if ``inbound`` cannot have changed these clues.
+    """
+    for pull, branches in _list_pulls(inbound, state):
+        if _may_change_clues(inbound, state, contents):
+            titles = (title for title in _get_new_and_known_title(pull, state) if title in contents)
             claims = {title: read_title(contents[title], grammar) for title in titles}
-            yield PullClues(pull, claims, _find_branch_number(pull, branches, known))
+            yield PullClues(pull, claims, _find_branch_number(pull, branches, state))
 
 
-def _list_pulls(inbound: Inbound, known: State) -> Iterator[tuple[ItemSnapshot, Branches | None]]:
+def _list_pulls(inbound: Inbound, state: State) -> Iterator[tuple[ItemSnapshot, Branches | None]]:
+    """Yield the pull requests that ``inbound`` is about, each with its branches if the inbound shows them.
+
+    Pull requests of mute bots are left out.
+    """
     match inbound:
         case PageListed():
-            shown = [(known.items.get(pull.item), pull.branches) for pull in inbound.pulls]
-        case LookDue() if not is_upstream(inbound.item, known):
-            shown = [(known.items.get(inbound.item), None)]
+            candidates = [(state.items.get(pull.item), pull.branches) for pull in inbound.pulls]
+        case LookDue() if not is_upstream(inbound.item, state):
+            candidates = [(state.items.get(inbound.item), None)]
         case TextDue() if not inbound.origin.comment:
-            shown = [(known.items.get(inbound.origin.item), None)]
+            candidates = [(state.items.get(inbound.origin.item), None)]
         case ItemWritten():
-            shown = [(inbound.item, inbound.branches)]
+            candidates = [(inbound.item, inbound.branches)]
         case _:
-            shown = [(item_of(inbound), None)]
-    for item, branches in shown:
+            candidates = [(get_inbound_item(inbound), None)]
+    for item, branches in candidates:
         is_pull = item is not None and item.kind is ItemKind.PULL_REQUEST
-        if item and is_pull and not is_unregistered_bot(item.author, item.id.repo, known):
+        if item and is_pull and not is_unregistered_bot(item.author, item.id.repo, state):
             yield item, branches
 
 
-def _titles_of(pull: ItemSnapshot, known: State) -> tuple[TextId, TextId]:
-    return pull.title, known.items.get(pull.id, pull).title
+def _get_new_and_known_title(pull: ItemSnapshot, state: State) -> tuple[TextId, TextId]:
+    return pull.title, state.items.get(pull.id, pull).title
 
 
-def _may_change_clues(inbound: Inbound, known: State, contents: Mapping[TextId, str]) -> bool:
-    """Most comments and pushes change no clue, and must cost no request for the author's rights."""
-    pull = item_of(inbound)
-    before = known.items.get(pull.id) if pull else None
-    if pull is None or before is None:
+def _may_change_clues(inbound: Inbound, state: State, contents: Mapping[TextId, str]) -> bool:
+    """Return whether ``inbound`` may have changed the title, body or branches of its pull request.
+
+    Most comments and pushes change none of these, and must cost no request for the author's rights.
+    """
+    pull = get_inbound_item(inbound)
+    known_pull = state.items.get(pull.id) if pull else None
+    if pull is None or known_pull is None:
         return True
     if isinstance(inbound, ItemWritten):
-        has_new_branches = inbound.branches not in (None, BRANCHES.of(known).get(pull.id))
+        has_new_branches = inbound.branches not in (None, BRANCHES.of(state).get(pull.id))
         if has_new_branches or inbound.change in (ItemChange.OPENED, ItemChange.EDITED):
             return True
-    versions = ((pull.title, before.title), (pull.body, before.body))
+    versions = ((pull.title, known_pull.title), (pull.body, known_pull.body))
     return any((new and contents.get(new)) != (old and contents.get(old)) for new, old in versions)
 
 
-def _find_branch_number(pull: ItemSnapshot, shown: Branches | None, known: State) -> int:
-    if branches := shown or BRANCHES.of(known).get(pull.id):
+def _find_branch_number(pull: ItemSnapshot, shown_branches: Branches | None, state: State) -> int:
+    """Return the issue number in the name of the branch of ``pull``, or 0 if there is none."""
+    if branches := shown_branches or BRANCHES.of(state).get(pull.id):
         return branches.number
     # The branches of a closed pull request are not kept.
-    proofs = find_inferred_proofs(known, pull.id)
+    proofs = find_inferred_proofs(state, pull.id)
     return next((link.target.number for link, proof in proofs if proof.clue is Clue.BRANCH), 0)

@@ -1,4 +1,4 @@
-"""Quotes the words that a mistake is about.
+"""Lets the message about a mistaken command quote the words that are wrong.
 
 A comment's words are in the side table. A terminal line is in the log itself, in :class:`OperatorSpoke`.
 """
@@ -11,17 +11,19 @@ from bot.record.text import Span, TextLookup
 from bot.text.escape import QUOTE_LIMIT
 from bot.vocabulary import TextId
 
-TYPED = TextId("typed")
-"""Stands for the line on the terminal that is being answered. No digest has this form."""
+TERMINAL_LINE_ID = TextId("typed")
+"""The text id that stands for the terminal line that is being answered. No real digest has this form."""
 
 
-def noted(mistake: Mistake, text: TextId) -> MistakeNoted:
-    """``mistake`` as a message, which quotes the words of ``text`` that are wrong."""
+def build_mistake_message(mistake: Mistake, text: TextId) -> MistakeNoted:
+    """Return the message that reports ``mistake``, quoting the words of ``text`` that are wrong."""
     words = Span(text, mistake.start, min(mistake.end, mistake.start + QUOTE_LIMIT))
     return MistakeNoted(mistake.kind, words, mistake.command, mistake.suggestion)
 
 
-def with_typed(argv: Sequence[str], words: TextLookup) -> TextLookup:
-    """``words`` of the side table, and those of the terminal's line ``argv``."""
+def add_terminal_line(argv: Sequence[str], words: TextLookup) -> TextLookup:
+    """Return a text reader that gives the line ``argv`` for ``TERMINAL_LINE_ID``, and asks ``words`` for all
+    other ids.
+    """
     line = " ".join(argv)
-    return lambda text: line if text == TYPED else words(text)
+    return lambda text: line if text == TERMINAL_LINE_ID else words(text)

@@ -1,4 +1,7 @@
-"""Everything that a decision may read, frozen: made on the leader after gathering, and from the log in replays."""
+"""Builds the situation, which is the immutable input that holds everything a decision may read.
+
+The leader builds it after gathering, and a replay builds it from the log.
+"""
 
 from collections.abc import Mapping
 
@@ -7,9 +10,14 @@ from bot.commands.command import Mistake
 from bot.commands.parser import Placed
 from bot.frozen import dataclass, field, replace
 from bot.orchestrator.inputs import edit_conflict
-from bot.orchestrator.inputs.incoming_text import IncomingText, incoming_texts, item_of, place_of
-from bot.orchestrator.inputs.name_lookup import grammar_of
-from bot.orchestrator.inputs.pull_clues import PullClues, list_titles, read_clues
+from bot.orchestrator.inputs.incoming_text import (
+    IncomingText,
+    get_inbound_item,
+    get_repository_and_installation,
+    list_incoming_texts,
+)
+from bot.orchestrator.inputs.name_lookup import get_thread_grammar
+from bot.orchestrator.inputs.pull_clues import PullClues, list_pull_titles, read_pull_clues
 from bot.record.action import Restore
 from bot.record.fact import Fact
 from bot.record.inbound import Inbound
@@ -28,19 +36,23 @@ from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId,
 
 @dataclass(frozen=True, slots=True)
 class ParsedText:
-    """What one text says: a pure function of the text, the policy's words and the known names.
+    """The links, commands and outline that the parser found in one text.
 
-    ``whole`` is false for a text that is too long to be read to its end. ``outline``: the work that a description
-    lists. ``unread``: the text states a dependency on something that is not a mention.
+    It is a pure function of the text, the policy's words and the known names.
     """
 
     claims: tuple[LinkStatement, ...] = ()
+    """The links that the text states."""
     placed: tuple[Placed, ...] = ()
+    """The commands of the text, each with its position."""
     whole: bool = True
+    """Whether the text was read to its end. This is false for a text that is too long."""
     outline: Outline | None = None
+    """The work that a description lists."""
     unread: bool = False
+    """Whether the text states a dependency on something that is not a mention of an item."""
     unknown_blockers: tuple[Unread, ...] = ()
-    """The unread dependencies that block the text's item."""
+    """The stated dependencies that are not mentions of items, and that block the text's item."""
 
     @property
     def has_order(self) -> bool:
@@ -48,131 +60,164 @@ class ParsedText:
         return self.outline is not None and bool(self.outline.order)
 
     @property
-    def awaited(self) -> list[Mention]:
-        """The stated dependencies of the text's item and of its entries."""
+    def dependency_mentions(self) -> list[Mention]:
+        """The mentions of the dependencies that the text states, for its own item and for the entries of its plan."""
         entries = self.outline.entries if self.outline and self.claims else ()
-        own = (one.mention for one in self.claims if one.waits)
-        return [*own, *(one for entry in entries for one in entry.requires)]
+        own_dependencies = (claim.mention for claim in self.claims if claim.waits)
+        return [*own_dependencies, *(mention for entry in entries for mention in entry.requires)]
 
 
-SILENT = ParsedText()
-"""The result for a text without links or commands."""
+EMPTY_PARSED_TEXT = ParsedText()
+"""The result of parsing a text that has no links or commands."""
 _NO_KEYS: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
 class TextRequest:
-    """The texts that a decision needs.
-
-    ``texts`` are fetched from the side table. ``parse``: the texts to parse, each with a known text; if both are equal,
-    parsing is skipped. ``spoken``: the texts with their authors. ``plans``: texts that may list work. ``mute``: texts
-    of bots, which state no link. ``bodies``: descriptions. ``pulls``: descriptions of pull requests, in which even a
-    bot can state dependencies and closed issues.
-    """
+    """Says which texts a decision needs, and how each of them is to be parsed."""
 
     texts: tuple[TextId, ...]
+    """The texts to fetch from the side table."""
     parse: tuple[tuple[TextId, TextId | None], ...]
+    """The texts to parse, each paired with a known text. If both have the same content, parsing is skipped."""
     grammar: Grammar
     spoken: "tuple[IncomingText, ...]" = ()
+    """The incoming texts, with their authors."""
     plans: tuple[TextId, ...] = ()
+    """The texts that may list work."""
     mute: tuple[TextId, ...] = ()
+    """The texts of bots, which state no link."""
     bodies: tuple[TextId, ...] = ()
+    """The texts that are descriptions of items, and not comments."""
     pulls: tuple[TextId, ...] = ()
+    """The descriptions of pull requests, in which even a bot can state dependencies and closed issues."""
 
-    def asks_as(self, other: "TextRequest | None") -> bool:
-        """Whether both ask for the same texts, and have them parsed alike."""
-        mine = (self.texts, self.parse, self.grammar, self.plans)
-        return other is not None and mine == (other.texts, other.parse, other.grammar, other.plans)
+    def is_equivalent_to(self, other: "TextRequest | None") -> bool:
+        """Return whether both requests ask for the same texts, and have them parsed in the same way."""
+        own_values = (self.texts, self.parse, self.grammar, self.plans)
+        return other is not None and own_values == (
+            other.texts,
+            other.parse,
+            other.grammar,
+            other.plans,
+        )
 
 
 @dataclass(frozen=True, slots=True)
 class ParsedTexts:
-    """Erased texts are missing from ``contents`` and have no reading. ``look``: what was asked for."""
+    """The fetched and parsed texts that answer a ``TextRequest``."""
 
     contents: Mapping[TextId, str]
+    """The content of each requested text. Erased texts are missing."""
     readings: Mapping[TextId, ParsedText]
+    """The result for each text that was parsed. Erased texts have none."""
     look: TextRequest | None = None
+    """The request that these texts answer."""
 
 
 @dataclass(frozen=True, slots=True)
-class ReadText:
-    """What is new in a text: its links if its words changed, and the commands that its writer added.
-
-    ``stands`` is false if a newer version is known: then only commands count. ``keys``: the keys of all commands in the
-    text, whoever wrote them.
-    """
+class TextUpdate:
+    """The new parts of one incoming text: its links if its words changed, and the commands that its writer added."""
 
     incoming: IncomingText
     reading: ParsedText
     stands: bool = True
+    """Whether the text's links count. This is false if a newer version is known: then only its commands count."""
     keys: frozenset[str] = frozenset()
+    """The keys of all commands in the text, whoever wrote them."""
     is_known: bool = False
-    """The state has these very words already, as when an import was faster than their webhook."""
+    """Whether the state already has these very words, as when an import was faster than their webhook."""
 
 
 @dataclass(frozen=True, slots=True)
 class Situation:
-    """``known`` is the slice of the state that ``based_on`` names. ``heard``: the new texts, body first, that have or
-    had links or commands.
-
-    ``kept``: new text id → the known one with the same words, so that equal texts stay one text. ``lost``: people's
-    edits that a write of ecos overwrote.
-    """
+    """Everything that the rules may read to decide one cause."""
 
     cause: str
     observed: Observed
+    """What was gathered from GitHub for this decision, and when."""
     known: State
-    heard: tuple[ReadText, ...] = ()
+    """The slice of the state that the decision may read, which its ``based_on`` names."""
+    heard: tuple[TextUpdate, ...] = ()
+    """The new texts that have or had links or commands, the item's body first."""
     kept: Mapping[TextId, TextId] = field(default_factory=dict)
+    """Maps the id of a new text to the known text with the same words, so that equal texts stay one text."""
     lost: tuple[Restore, ...] = ()
+    """The actions that restore people's edits which a write of ecos overwrote."""
     pulls: tuple[PullClues, ...] = ()
-    """The pull requests whose issues must be inferred anew."""
+    """The pull requests whose issues must be inferred again."""
 
     @property
     def now(self) -> Instant:
         return self.observed.at
 
     @property
-    def me(self) -> UserId:
+    def own_user(self) -> UserId:
+        """The id of the account under which ecos itself writes."""
         return self.observed.app.user
 
-    def right(self, user: UserId, repo: RepoId) -> Permission:
-        """The right of ``user`` in ``repo``, as GitHub said while gathering; none if it was not asked."""
-        for seen in self.observed.permissions:
-            if seen.user == user and seen.repo == repo:
-                return seen.permission
+    def get_permission(self, user: UserId, repo: RepoId) -> Permission:
+        """Return the right of ``user`` in ``repo`` as GitHub reported it while gathering, or ``NONE`` if it
+        was not asked.
+        """
+        for observed_permission in self.observed.permissions:
+            if observed_permission.user == user and observed_permission.repo == repo:
+                return observed_permission.permission
         return Permission.NONE
 
-    def after(self, facts: tuple[Fact, ...]) -> "Situation":
-        """With the facts applied, as the fold will apply them once they are committed."""
+    def with_facts_applied(self, facts: tuple[Fact, ...]) -> "Situation":
+        """Return a copy whose state has ``facts`` applied, as the fold will apply them once they are committed."""
         branch = self.known.create_branch()
         for fact in facts:
             apply_fact(branch, fact, Index(self.known.applied + 1), self.now)
         return replace(self, known=branch)
 
 
-def look_at(inbound: Inbound, known: State, app: AppSeen) -> TextRequest:
-    """The texts that are needed to find out what is new in ``inbound``."""
-    spoken = incoming_texts(inbound, known, app.user)
-    read = {*_titles(inbound, known), *edit_conflict.texts(inbound, known, app.user)}
-    read.update(list_titles(inbound, known))
+def build_text_request(inbound: Inbound, state: State, app: AppSeen) -> TextRequest:
+    """Return the request for the texts that are needed to find out what is new in ``inbound``."""
+    arriving = list_incoming_texts(inbound, state, app.user)
+    text_ids = {
+        *_get_changed_titles(inbound, state),
+        *edit_conflict.list_texts_to_compare(inbound, state, app.user),
+    }
+    text_ids.update(list_pull_titles(inbound, state))
     parse: list[tuple[TextId, TextId | None]] = []
-    plans = tuple([one.text for one in spoken if one.text and _may_be_plan(one, inbound, known)])
-    mute = tuple([one.text for one in spoken if one.text and one.mute])
-    bodies = tuple([one.text for one in spoken if one.text and not one.origin.comment])
-    pulls = tuple([one.text for one in spoken if one.text and _is_of_pull(one, inbound, known)])
-    for incoming in spoken:
-        read.update((incoming.text, incoming.before, incoming.replaced, incoming.bot_text))
-        if incoming.text is not None and (not incoming.mute or incoming.text in (*plans, *pulls)):
-            parse.append((incoming.text, _settled(incoming)))
-        if incoming.replaced is not None and not incoming.mute:
+    plans = tuple(
+        [
+            incoming.text
+            for incoming in arriving
+            if incoming.text and _may_be_plan(incoming, inbound, state)
+        ]
+    )
+    mute = tuple(
+        [incoming.text for incoming in arriving if incoming.text and incoming.is_by_mute_bot]
+    )
+    bodies = tuple(
+        [incoming.text for incoming in arriving if incoming.text and not incoming.origin.comment]
+    )
+    pulls = tuple(
+        [
+            incoming.text
+            for incoming in arriving
+            if incoming.text and _is_pull_description(incoming, inbound, state)
+        ]
+    )
+    for incoming in arriving:
+        text_ids.update((incoming.text, incoming.before, incoming.replaced, incoming.bot_text))
+        if incoming.text is not None and (
+            not incoming.is_by_mute_bot or incoming.text in (*plans, *pulls)
+        ):
+            parse.append((incoming.text, _get_comparable_known_text(incoming)))
+        if incoming.replaced is not None and not incoming.is_by_mute_bot:
             parse.append((incoming.replaced, None))
-    words = grammar_of(known, app, place_of(inbound, known)[0])
+    thread_grammar = get_thread_grammar(
+        state, app, get_repository_and_installation(inbound, state)[0]
+    )
     return TextRequest(
-        texts=tuple(sorted(filter(None, read))),
+        texts=tuple(sorted(filter(None, text_ids))),
         parse=tuple(parse),
-        grammar=words,
-        spoken=spoken,
+        grammar=thread_grammar,
+        spoken=arriving,
         plans=plans,
         mute=mute,
         bodies=bodies,
@@ -180,170 +225,208 @@ def look_at(inbound: Inbound, known: State, app: AppSeen) -> TextRequest:
     )
 
 
-def _may_be_plan(text: IncomingText, inbound: Inbound, known: State) -> bool:
-    """Whether ``text`` is the description of an issue or master issue. A pull request's checkboxes are a form."""
+def _may_be_plan(text: IncomingText, inbound: Inbound, state: State) -> bool:
+    """Return whether ``text`` is the description of an issue or a master issue, and so may list work.
+
+    The checkboxes in the description of an ordinary pull request are a form, and not a plan.
+    """
     if text.origin.comment:
         return False
-    item = item_of(inbound) or known.items.get(text.origin.item)
+    item = get_inbound_item(inbound) or state.items.get(text.origin.item)
     return item is not None and (
-        item.kind is ItemKind.ISSUE or item.id in find_master_issues(known)
+        item.kind is ItemKind.ISSUE or item.id in find_master_issues(state)
     )
 
 
-def _is_of_pull(text: IncomingText, inbound: Inbound, known: State) -> bool:
+def _is_pull_description(text: IncomingText, inbound: Inbound, state: State) -> bool:
     if text.origin.comment:
         return False
-    item = item_of(inbound) or known.items.get(text.origin.item)
+    item = get_inbound_item(inbound) or state.items.get(text.origin.item)
     return item is not None and item.kind is ItemKind.PULL_REQUEST
 
 
-def freeze(
-    cause: str, inbound: Inbound, observed: Observed, known: State, looked: ParsedTexts
+def build_situation_if_current(
+    cause: str, inbound: Inbound, observed: Observed, state: State, parsed_texts: ParsedTexts
 ) -> Situation | None:
-    """The situation of ``inbound``; ``None`` if the state changed and ``looked`` does not fit: then gather again."""
-    look = look_at(inbound, known, observed.app)
-    if look.texts and not look.asks_as(looked.look):
+    """Build the situation for ``inbound``, or return None if the state changed so that ``parsed_texts`` no longer fit.
+
+    After None, the caller must gather again.
+    """
+    request = build_text_request(inbound, state, observed.app)
+    if request.texts and not request.is_equivalent_to(parsed_texts.look):
         return None  # a text or a name came, went or was hidden while the texts were read
-    return situation_of(cause, inbound, observed, known, replace(looked, look=look))
+    return build_situation(cause, inbound, observed, state, replace(parsed_texts, look=request))
 
 
-def situation_of(
-    cause: str, inbound: Inbound, observed: Observed, known: State, looked: ParsedTexts
+def build_situation(
+    cause: str, inbound: Inbound, observed: Observed, state: State, parsed_texts: ParsedTexts
 ) -> Situation:
-    """:func:`freeze` for a state that has not changed since ``looked``."""
-    spoken = looked.look.spoken if looked.look else ()
-    heard = []
-    same = _same(*_titles(inbound, known), looked.contents)
-    for incoming in spoken:
+    """Build the situation for ``inbound``, from a state that has not changed since ``parsed_texts`` were read.
+
+    If the state may have changed, use :func:`build_situation_if_current`.
+    """
+    arriving = parsed_texts.look.spoken if parsed_texts.look else ()
+    updates = []
+    equal_texts = _map_if_equal(*_get_changed_titles(inbound, state), parsed_texts.contents)
+    for incoming in arriving:
         if incoming.before is not None:
-            same |= _same(incoming.text, incoming.before, looked.contents)
-        if (one := hear(incoming, looked, observed)) is not None:
-            heard.append(one)
-    lost = edit_conflict.lost(inbound, known, observed.app.user, looked.contents)
-    pulls = read_clues(inbound, known, looked.contents, looked.look.grammar) if looked.look else ()
+            equal_texts |= _map_if_equal(incoming.text, incoming.before, parsed_texts.contents)
+        if (update := find_text_update(incoming, parsed_texts, observed)) is not None:
+            updates.append(update)
+    restores = edit_conflict.find_lost_edits(
+        inbound, state, observed.app.user, parsed_texts.contents
+    )
+    pulls = (
+        read_pull_clues(inbound, state, parsed_texts.contents, parsed_texts.look.grammar)
+        if parsed_texts.look
+        else ()
+    )
     return Situation(
         cause=cause,
         observed=observed,
-        known=known,
-        heard=tuple(heard),
-        kept=same,
-        lost=lost,
+        known=state,
+        heard=tuple(updates),
+        kept=equal_texts,
+        lost=restores,
         pulls=tuple(pulls),
     )
 
 
-def _same(
+def _map_if_equal(
     new: TextId | None, old: TextId | None, contents: Mapping[TextId, str]
 ) -> dict[TextId, TextId]:
-    """``new`` → ``old``, if both have the same words."""
+    """Return ``{new: old}`` if both texts have the same words, or else an empty mapping."""
     if new is None or old is None or new not in contents:
         return {}
     return {new: old} if contents[new] == contents.get(old) else {}
 
 
-def hear(
-    incoming: IncomingText, looked: ParsedTexts, observed: Observed | None = None
-) -> ReadText | None:
-    """What is new in a text; ``None`` if nothing relevant is. ``observed`` is absent while it is being gathered."""
-    reading = looked.readings.get(incoming.text, SILENT) if incoming.text else SILENT
-    if incoming.unrecorded and reading == SILENT:
-        return None
-    contents = looked.contents
-    placed = _commands(incoming, reading, looked)
-    keys = frozenset(one.key for one in reading.placed) if reading.placed else _NO_KEYS
-    stands = is_news(incoming, contents) and (
-        observed is None or _same_words(incoming, contents) or not _overtaken(incoming, observed)
+def find_text_update(
+    incoming: IncomingText, parsed_texts: ParsedTexts, observed: Observed | None = None
+) -> TextUpdate | None:
+    """Return the links and commands that are new in ``incoming``, or None if nothing relevant is new.
+
+    ``observed`` is None while it is still being gathered.
+    """
+    reading = (
+        parsed_texts.readings.get(incoming.text, EMPTY_PARSED_TEXT)
+        if incoming.text
+        else EMPTY_PARSED_TEXT
     )
-    if not stands and not placed:
+    if incoming.unrecorded and reading == EMPTY_PARSED_TEXT:
         return None
-    claims = reading.claims if stands else ()
+    contents = parsed_texts.contents
+    placed = _find_added_commands(incoming, reading, parsed_texts)
+    keys = frozenset(command.key for command in reading.placed) if reading.placed else _NO_KEYS
+    is_current = is_text_new(incoming, contents) and (
+        observed is None
+        or _has_same_words(incoming, contents)
+        or not _is_overtaken(incoming, observed)
+    )
+    if not is_current and not placed:
+        return None
+    claims = reading.claims if is_current else ()
     if (claims, placed) != (reading.claims, reading.placed):
         reading = replace(reading, claims=claims, placed=placed)
-    return ReadText(incoming, reading, stands, keys, _same_words(incoming, contents))
+    return TextUpdate(incoming, reading, is_current, keys, _has_same_words(incoming, contents))
 
 
-def _commands(
-    incoming: IncomingText, reading: ParsedText, looked: ParsedTexts
+def _find_added_commands(
+    incoming: IncomingText, reading: ParsedText, parsed_texts: ParsedTexts
 ) -> tuple[Placed, ...]:
-    """The commands that the writer added; none for an edit if the text before it is unknown.
+    """Return the commands that the writer added. An edit adds none if the text before it is unknown.
 
-    An old line that only becomes a command because the text around it changed is reported as a mistake, since its
-    writer expects an answer.
+    An old line that only becomes a command because the text around it changed is reported as a mistake, since
+    its writer expects an answer.
     """
     if not incoming.commands or not reading.placed:
         return ()
     if incoming.listed:  # Nobody knows who wrote which line, or when.
-        unread = Mistake(MistakeKind.EDITED_UNREAD, 0, 0)
-        return tuple(replace(placed, command=unread) for placed in reading.placed)
+        mistake = Mistake(MistakeKind.EDITED_UNREAD, 0, 0)
+        return tuple(replace(placed, command=mistake) for placed in reading.placed)
     if not incoming.edited:
         return reading.placed
-    now = looked.contents.get(incoming.text) if incoming.text is not None else None
-    before = looked.contents.get(incoming.replaced) if incoming.replaced is not None else None
-    if now is None or before is None or incoming.replaced is None:
+    new_content = parsed_texts.contents.get(incoming.text) if incoming.text is not None else None
+    old_content = (
+        parsed_texts.contents.get(incoming.replaced) if incoming.replaced is not None else None
+    )
+    if new_content is None or old_content is None or incoming.replaced is None:
         return ()
-    new = added(reading.placed, now, before)
-    known = {one.key for one in looked.readings[incoming.replaced].placed}
+    added_commands = added(reading.placed, new_content, old_content)
+    old_keys = {placed.key for placed in parsed_texts.readings[incoming.replaced].placed}
     return tuple(
-        one if one in new else replace(one, command=_not_added(one))
-        for one in reading.placed
-        if one in new or one.key not in known
+        placed
+        if placed in added_commands
+        else replace(placed, command=_build_not_added_mistake(placed))
+        for placed in reading.placed
+        if placed in added_commands or placed.key not in old_keys
     )
 
 
-def _not_added(placed: Placed) -> Mistake:
+def _build_not_added_mistake(placed: Placed) -> Mistake:
+    """Return the mistake for an old line that became a command only because an edit changed the text around it."""
     return Mistake(MistakeKind.NOT_ADDED, placed.start, min(placed.end, placed.start + QUOTE_LIMIT))
 
 
-def is_news(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
-    """Whether the words at the origin changed, or their author. An erased text is never new."""
+def is_text_new(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
+    """Return whether the words at the text's origin changed, or their author did. An erased text is never new."""
     if incoming.text is not None and incoming.text not in contents:
         return False
-    if not _same_words(incoming, contents):
-        return not incoming.late or _corrects_writer(incoming, contents)
-    return incoming.owed or _reverts(incoming, contents)
+    if not _has_same_words(incoming, contents):
+        return not incoming.late or _reveals_bot_as_writer(incoming, contents)
+    return incoming.owed or _is_revert_to_known_words(incoming, contents)
 
 
-def _corrects_writer(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
+def _reveals_bot_as_writer(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
     """Tell whether a late webhook shows that the known words, which passed for a person's, are a bot's."""
     bots_words = contents.get(incoming.bot_text) if incoming.bot_text else ""
     known_words = contents.get(incoming.before) if incoming.before else ""
     return incoming.displaced and bots_words == known_words
 
 
-def _reverts(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
-    """Whether an edit reverted to the known words. It counts, so that the reverted edit's webhook is seen as late."""
+def _is_revert_to_known_words(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
+    """Return whether an edit reverted a comment to the known words.
+
+    Such an edit counts as new, so that the webhook of the reverted edit is recognized as late.
+    """
     replaced = contents.get(incoming.replaced) if incoming.replaced is not None else None
-    now = contents[incoming.text] if incoming.text is not None else ""
-    return incoming.newer and replaced not in (None, now)
+    new_content = contents[incoming.text] if incoming.text is not None else ""
+    return incoming.newer and replaced not in (None, new_content)
 
 
-def _same_words(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
+def _has_same_words(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:
+    """Return whether ``incoming`` has the same words as the text that was known at its origin."""
     new = contents[incoming.text] if incoming.text is not None else ""
     old = contents.get(incoming.before, "") if incoming.before is not None else ""
     return new == old
 
 
-def _overtaken(incoming: IncomingText, observed: Observed) -> bool:
-    """Whether two changes had the same second, and GitHub still showed the text that was known before."""
+def _is_overtaken(incoming: IncomingText, observed: Observed) -> bool:
+    """Return whether ``incoming`` is out of date although its time does not show that.
+
+    This is so if two changes had the same second, and GitHub still showed the text that was known before.
+    """
     if incoming.origin.comment:
         return incoming.origin.comment == observed.overtaken
     return any(
-        seen.item is not None
-        and seen.item.id == incoming.origin.item
-        and seen.item.body == incoming.before
-        for seen in observed.items
+        fetched_item.item is not None
+        and fetched_item.item.id == incoming.origin.item
+        and fetched_item.item.body == incoming.before
+        for fetched_item in observed.items
     )
 
 
-def _titles(inbound: Inbound, known: State) -> tuple[TextId | None, TextId | None]:
-    """The item's title and the one that was there before, unless they are one text."""
-    item = item_of(inbound)
-    before = known.items.get(item.id) if item else None
-    if item is None or before is None or item.title == before.title:
+def _get_changed_titles(inbound: Inbound, state: State) -> tuple[TextId | None, TextId | None]:
+    """Return the ids of the item's new and known title, or two Nones if they are the same text or one is missing."""
+    item = get_inbound_item(inbound)
+    known_item = state.items.get(item.id) if item else None
+    if item is None or known_item is None or item.title == known_item.title:
         return None, None
-    return item.title, before.title
+    return item.title, known_item.title
 
 
-def _settled(incoming: IncomingText) -> TextId | None:
-    """The known text that makes parsing ``incoming`` unnecessary if both are equal."""
+def _get_comparable_known_text(incoming: IncomingText) -> TextId | None:
+    """Return the known text that makes parsing ``incoming`` unnecessary if both are equal, or None to parse
+    it anyway.
+    """
     return None if incoming.commands or incoming.owed else incoming.before

@@ -1,40 +1,40 @@
-"""How much of a text counts: long ones are not read to their end, and one decision takes a limited number of items.
+"""Reports when part of a text was ignored, because it is too long or names more items than one decision looks up.
 
-Pure. The writer learns that something was left out, but not what.
+The writer learns that something was left out, but not what. All functions are pure.
 """
 
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.situation import ReadText, Situation
+from bot.orchestrator.inputs.situation import Situation, TextUpdate
 from bot.record.inbound import RepositorySnapshot
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state import keys
 
-FEWEST_TARGETS = 50
-"""The minimum number of named items that are looked up."""
+MIN_ITEMS_LOOKED_UP = 50
+"""The number of items named in a text that are always looked up. Further ones may be left out."""
 
 
-def shortfall(
-    heard: ReadText, where: RepositorySnapshot, situation: Situation
+def list_truncation_notices(
+    update: TextUpdate, where: RepositorySnapshot, situation: Situation
 ) -> tuple[MistakeNoted, ...]:
-    """The notices that tell the writer of a text in ``where`` which parts of it were ignored."""
-    cut = () if heard.reading.whole else (MistakeNoted(MistakeKind.READ_IN_PART),)
-    if leaves_out(heard, where, situation):
-        return (*cut, MistakeNoted(MistakeKind.TOO_MANY_ITEMS))
-    return cut
+    """Return the notices that tell the writer of a text in ``where`` which parts of it were ignored."""
+    length_notices = () if update.reading.whole else (MistakeNoted(MistakeKind.READ_IN_PART),)
+    if has_skipped_items(update, where, situation):
+        return (*length_notices, MistakeNoted(MistakeKind.TOO_MANY_ITEMS))
+    return length_notices
 
 
-def leaves_out(heard: ReadText, where: RepositorySnapshot, situation: Situation) -> bool:
-    """Whether the text names items that were not looked up, whether they exist or not."""
-    claims = heard.reading.claims
-    known = situation.known
-    if len(claims) <= FEWEST_TARGETS:
+def has_skipped_items(update: TextUpdate, where: RepositorySnapshot, situation: Situation) -> bool:
+    """Return whether the text names items that were not looked up, whether or not they exist."""
+    claims = update.reading.claims
+    state = situation.known
+    if len(claims) <= MIN_ITEMS_LOOKED_UP:
         return False
-    asked = {seen.ref for seen in situation.observed.items}
+    fetched_refs = {seen.ref for seen in situation.observed.items}
     for claim in claims:
-        ref = name_lookup.resolve(claim.mention, where, known)
-        found = name_lookup.find(ref, known) if ref is not None else None
-        if found is not None and keys.make_item_key(found[1]) not in known.versions:
+        ref = name_lookup.resolve_mention(claim.mention, where, state)
+        resolved = name_lookup.look_up_ref(ref, state) if ref is not None else None
+        if resolved is not None and keys.make_item_key(resolved[1]) not in state.versions:
             return True
-        if found is None and ref is not None and ref not in asked:
+        if resolved is None and ref is not None and ref not in fetched_refs:
             return True
     return False

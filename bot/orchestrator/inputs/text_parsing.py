@@ -1,15 +1,19 @@
-"""Parses the texts that a decision needs: on the event loop, in a thread, or in a replay, with the same result.
+"""Parses the texts that a decision needs, with the same result on the event loop, in a thread, or in a replay.
 
-Its time is limited for any text (see ``bot.text.markdown.reader``).
-It must not read the state: everything that the result
-depends on besides the words is in the :class:`TextRequest`.
+The time for parsing is limited for any text (see ``bot.text.markdown.reader``). This module must not read the
+state: everything that the result depends on besides the words is in the :class:`TextRequest`.
 """
 
 import re
 from collections.abc import Callable, Mapping
 
 from bot.commands.parser import parse
-from bot.orchestrator.inputs.situation import SILENT, ParsedText, ParsedTexts, TextRequest
+from bot.orchestrator.inputs.situation import (
+    EMPTY_PARSED_TEXT,
+    ParsedText,
+    ParsedTexts,
+    TextRequest,
+)
 from bot.text.entries import Outline
 from bot.text.links import read_links
 from bot.text.markdown.reader import read as read_text
@@ -19,79 +23,98 @@ from bot.text.sentences.lookalikes import may_refer
 from bot.text.unknown_blockers import find_unknown_blockers
 from bot.vocabulary import TextId
 
-_FOLDED = re.compile(r"<details(?:.*</details>|.*)", re.DOTALL)
-PLAIN = 1_000
+_DETAILS_BLOCK = re.compile(r"<details(?:.*</details>|.*)", re.DOTALL)
+MAX_PLAIN_TEXT_CHARS = 1_000
 """Texts up to this length are not parsed if they contain no sign of a link or command."""
-_SIGNS = ("@", "/", "&", "\\", ":", "：", "|")
-"""Each command, and each label with a value, contains one of them."""
+_COMMAND_OR_LABEL_CHARS = ("@", "/", "&", "\\", ":", "：", "|")
+"""Every command, and every label with a value, contains one of these characters."""
 
 
-def read(look: TextRequest, words: Callable[[TextId], str | None]) -> ParsedTexts:
-    """Fetch the texts of ``look`` from the side table, ``words``, and parse those that need it."""
-    return parsed(look, fetched(look, words))
+def fetch_and_parse_texts(
+    request: TextRequest, get_content: Callable[[TextId], str | None]
+) -> ParsedTexts:
+    """Fetch the texts of ``request`` from the side table with ``get_content``, and parse those that need it."""
+    return parse_texts(request, fetch_texts(request, get_content))
 
 
-def fetched(look: TextRequest, words: Callable[[TextId], str | None]) -> dict[TextId, str]:
-    return {text: content for text in look.texts if (content := words(text)) is not None}
+def fetch_texts(
+    request: TextRequest, get_content: Callable[[TextId], str | None]
+) -> dict[TextId, str]:
+    """Return the content of each text of ``request`` that is not erased, by its id."""
+    return {text: content for text in request.texts if (content := get_content(text)) is not None}
 
 
-def parsed(look: TextRequest, contents: Mapping[TextId, str]) -> ParsedTexts:
+def parse_texts(request: TextRequest, contents: Mapping[TextId, str]) -> ParsedTexts:
+    """Parse those texts of ``request`` that need it, given their ``contents``."""
     readings = {}
-    for text in unread(look, contents):
-        mute = text in look.mute
-        pull = text in look.pulls
-        content = without_notes(contents[text]) if mute and pull else contents[text]
-        found = reading_of(
-            content, look.grammar, plan=text in look.plans, description=text in look.bodies
+    for text in list_texts_to_parse(request, contents):
+        is_by_bot = text in request.mute
+        pull = text in request.pulls
+        content = blank_out_details(contents[text]) if is_by_bot and pull else contents[text]
+        reading = parse_content(
+            content, request.grammar, plan=text in request.plans, description=text in request.bodies
         )
-        readings[text] = _of_bot(found, pull=pull) if mute else found
-    return ParsedTexts(contents, readings, look)
+        readings[text] = _restrict_bot_reading(reading, pull=pull) if is_by_bot else reading
+    return ParsedTexts(contents, readings, request)
 
 
-def without_notes(description: str) -> str:
-    """A bot's ``description`` with its collapsed part blanked out: release notes of other projects, or logs."""
-    return _FOLDED.sub(lambda notes: re.sub(r"[^\r\n]", " ", notes[0]), description, count=1)
+def blank_out_details(description: str) -> str:
+    """Return a bot's ``description`` with its collapsed ``<details>`` part replaced by blanks.
+
+    That part holds release notes of other projects, or logs.
+    """
+    return _DETAILS_BLOCK.sub(lambda notes: re.sub(r"[^\r\n]", " ", notes[0]), description, count=1)
 
 
-def _of_bot(reading: ParsedText, *, pull: bool) -> ParsedText:
-    claims = (one for one in reading.claims if pull and (one.waits or one.closes))
+def _restrict_bot_reading(reading: ParsedText, *, pull: bool) -> ParsedText:
+    """Reduce ``reading`` to what a bot may state: the outline and, in a pull request, dependencies and closed
+    issues.
+    """
+    claims = (claim for claim in reading.claims if pull and (claim.waits or claim.closes))
     return ParsedText(tuple(claims), outline=reading.outline)
 
 
-def unread(look: TextRequest, contents: Mapping[TextId, str]) -> list[TextId]:
-    """The texts that must be parsed, since they differ from the known version."""
+def list_texts_to_parse(request: TextRequest, contents: Mapping[TextId, str]) -> list[TextId]:
+    """Return the texts that must be parsed, since they differ from their known version."""
     return [
         text
-        for text, known in look.parse
-        if text in contents and (known is None or contents[text] != contents.get(known))
+        for text, known_text in request.parse
+        if text in contents and (known_text is None or contents[text] != contents.get(known_text))
     ]
 
 
 def _is_plain(content: str, grammar: Grammar) -> bool:
-    """Whether ``content`` has no link or command, as far as that is known without parsing it."""
-    short = len(content) <= PLAIN
-    return short and not any(map(content.__contains__, _SIGNS)) and not may_refer(content, grammar)
+    """Return whether ``content`` has no link or command, as far as that is known without parsing it."""
+    is_short = len(content) <= MAX_PLAIN_TEXT_CHARS
+    return (
+        is_short
+        and not any(map(content.__contains__, _COMMAND_OR_LABEL_CHARS))
+        and not may_refer(content, grammar)
+    )
 
 
-def reading_of(
+def parse_content(
     content: str, grammar: Grammar, *, plan: bool, description: bool = True
 ) -> ParsedText:
-    """Parse ``content``. ``plan``: its lists may be work."""
-    lists = plan and may_list_work(content)
-    if not lists and _is_plain(content, grammar):
-        return SILENT
+    """Parse the links, commands and outline of ``content``.
+
+    ``plan`` says that the lists in the text may be work, so that its outline is read.
+    """
+    may_have_work = plan and may_list_work(content)
+    if not may_have_work and _is_plain(content, grammar):
+        return EMPTY_PARSED_TEXT
     document = read_text(content)
     whole = document.read_to == len(content)
-    outline = read_outline(document, grammar) if lists else None
+    outline = read_outline(document, grammar) if may_have_work else None
     outline = None if outline == Outline() else outline
     statements = read_links(document, grammar, outline, description=description)
-    unread = any(not one.inverse for one in statements.unread)
-    unknown = tuple(find_unknown_blockers(statements.unread, content, outline))
+    has_unread_dependency = any(not dependency.inverse for dependency in statements.unread)
+    unknown_blockers = tuple(find_unknown_blockers(statements.unread, content, outline))
     return ParsedText(
         claims=statements.claims,
         placed=parse(document, grammar),
         whole=whole,
         outline=outline,
-        unread=unread,
-        unknown_blockers=unknown,
+        unread=has_unread_dependency,
+        unknown_blockers=unknown_blockers,
     )

@@ -1,7 +1,7 @@
-"""What to read again once a repository is known: texts that may name it, and links that people stated there.
+"""Finds what to read again once a repository is known: texts that may name it, and links that people stated there.
 
-Pure except that it reads the log. A text that was read before the repository was known is still in the side table, and
-the entry that brought it says who wrote it.
+The functions are pure except that they read the log. A text that was read before the repository was known is
+still in the side table, and the log entry that brought it says who wrote it.
 """
 
 import re
@@ -11,7 +11,7 @@ from bot.github.objects import NOBODY
 from bot.github.port import Call
 from bot.github.standing import standing_call
 from bot.log.history import Reading
-from bot.orchestrator.inputs.incoming_text import brought, spoken_in
+from bot.orchestrator.inputs.incoming_text import find_text_in_inbound, get_repository_written_in
 from bot.record import codec
 from bot.record.inbound import Actor, RelationChanged, Source, SweepDue, TextDue
 from bot.record.link import Link, Origin
@@ -21,38 +21,45 @@ from bot.state.repo_settings import list_all_aliases
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import DeliveryId, Index, IssueRef, RepoId, TextId
 
-WINDOW = 1_000
-"""Entries whose texts are searched at once."""
-CHUNK = 100
-"""Links of one entry, so that its decision stays far below the limit of an entry."""
-AGAIN = DeliveryId("again")
-"""The delivery id for what no webhook brought."""
-REVEALED = DeliveryId("revealed")
+ENTRIES_PER_SEARCH = 1_000
+"""The number of log entries whose texts are searched at once."""
+SWEEP_CHUNK_SIZE = 100
+"""The number of links or items that one sweep covers, so that its decision stays far below a log entry's size limit."""
+REREAD_DELIVERY = DeliveryId("again")
+"""The delivery id of an inbound that ecos makes to read something again, and that no webhook brought."""
+REVEALED_DELIVERY = DeliveryId("revealed")
 """The delivery id for a text that names a repository which was hidden when the text was first read."""
 
 
-def naming(repo: RepoId, since: Index, state: State, history: Reading) -> Iterator[TextDue | None]:
-    """The texts up to entry ``since`` that may name an item of ``repo``. At each ``None``, yield to other tasks."""
-    words = sorted(_called(repo, state))
-    either = "|".join(map(re.escape, words))
-    names = re.compile(rf"(?i)(?<![\w.-])(?:{either})(?:\W{{0,4}}#|/(?:issues|pull)/)\d")
-    for after in range(0, since, WINDOW):
-        upto = Index(min(after + WINDOW, since))
-        for text, index in history.texts_with(words, Index(after), upto):
-            if names.search(history.text(text) or ""):
-                due = build_text_due(text, index, state, history)
+def find_texts_naming_repo(
+    repo: RepoId, since: Index, state: State, history: Reading
+) -> Iterator[TextDue | None]:
+    """Yield an inbound for each text up to the log entry ``since`` that may name an item of ``repo``.
+
+    None is yielded between batches, where the caller should let other tasks run.
+    """
+    short_names = sorted(_list_short_names(repo, state))
+    alternatives = "|".join(map(re.escape, short_names))
+    reference_pattern = re.compile(
+        rf"(?i)(?<![\w.-])(?:{alternatives})(?:\W{{0,4}}#|/(?:issues|pull)/)\d"
+    )
+    for after in range(0, since, ENTRIES_PER_SEARCH):
+        upto = Index(min(after + ENTRIES_PER_SEARCH, since))
+        for text, index in history.texts_with(short_names, Index(after), upto):
+            if reference_pattern.search(history.text(text) or ""):
+                due = build_reread_from_entry(text, index, state, history)
                 if due is not None and due.origin.item.repo != repo:
                     yield due
         yield None
 
 
-def text_at(origin: Origin, state: State) -> TextDue | None:
-    """The inbound to read the text at ``origin`` again, if ecos can ask for rights there."""
+def build_reread_at_origin(origin: Origin, state: State) -> TextDue | None:
+    """Return the inbound that reads the text at ``origin`` again, or None if ecos cannot ask for rights there."""
     item = state.items.get(origin.item)
     statement = state.statements.get(origin)
     if item is None:
         return None
-    home = state.repositories[item.id.repo]
+    repository = state.repositories[item.id.repo]
     # a later webhook may have stored the same description under another id than the statement has
     if statement:
         text = statement.text
@@ -60,82 +67,115 @@ def text_at(origin: Origin, state: State) -> TextDue | None:
         text = None
     else:
         text = item.body
-    if text is None or home.installation is None or state.is_inaccessible(home):
+    if text is None or repository.installation is None or state.is_inaccessible(repository):
         return None
-    source = Source(AGAIN, home.installation, home.snapshot, item.author)
+    source = Source(REREAD_DELIVERY, repository.installation, repository.snapshot, item.author)
     return TextDue(
         source=source,
         origin=origin,
         text=text,
         by=item.author,
         at=item.updated_at,
-        written_in=home.snapshot,
+        written_in=repository.snapshot,
     )
 
 
-def linked(repo: RepoId, state: State) -> Iterator[SweepDue]:
-    """The ends of the links of ``repo`` that people had changed by command, in groups.
+def build_link_sweeps(repo: RepoId, state: State) -> Iterator[SweepDue]:
+    """Yield sweeps, in batches, for the ends of the links of ``repo`` that people had changed by command.
 
     Items whose readers may not know of ``repo`` are left out.
     """
-    found = links(repo, state)
-    for at in range(0, len(found), CHUNK):
-        ends = {end for link in found[at : at + CHUNK] for end in (link.source, link.target)}
+    retained_links = list_retained_links(repo, state)
+    for start in range(0, len(retained_links), SWEEP_CHUNK_SIZE):
+        ends = {
+            end
+            for link in retained_links[start : start + SWEEP_CHUNK_SIZE]
+            for end in (link.source, link.target)
+        }
         yield SweepDue(
             tuple(sorted(end for end in ends if may_readers_know(state, repo, end.repo)))
         )
 
 
-def links(repo: RepoId, state: State) -> list[Link]:
-    """The links of ``repo`` whose data was kept while ecos had no access to it."""
+def list_retained_links(repo: RepoId, state: State) -> list[Link]:
+    """Return the links of ``repo`` whose data was kept while ecos had no access to it."""
     return sorted(link for link in state.away if repo in (link.source.repo, link.target.repo))
 
 
-def made(link: Link, state: State) -> tuple[Call, IssueRef, RelationChanged] | None:
-    """For a ``link`` that a person had made on GitHub: a call to check it, the issue to expect, and the inbound."""
-    by = state.away[link].native.by
+def prepare_native_link_check(
+    link: Link, state: State
+) -> tuple[Call, IssueRef, RelationChanged] | None:
+    """Return what is needed to check that a ``link`` which a person had made on GitHub still exists, or None.
+
+    The result is the call that checks it, the issue to expect in the answer, and the inbound that records the
+    link.
+    """
+    creator = state.away[link].native.by
     items = state.items
-    home = state.repositories.get(link.source.repo)
-    other = state.repositories.get(link.target.repo)
-    known = link.source in items and link.target in items
-    if by is None or home is None or other is None or home.installation is None or not known:
+    source_repo = state.repositories.get(link.source.repo)
+    target_repo = state.repositories.get(link.target.repo)
+    are_ends_known = link.source in items and link.target in items
+    if (
+        creator is None
+        or source_repo is None
+        or target_repo is None
+        or source_repo.installation is None
+        or not are_ends_known
+    ):
         return None
-    source = IssueRef(home.snapshot.name, link.source.number)
-    target = IssueRef(other.snapshot.name, link.target.number)
-    rereading = Source(AGAIN, home.installation, home.snapshot, Actor(by.by, by.login))
+    source = IssueRef(source_repo.snapshot.name, link.source.number)
+    target = IssueRef(target_repo.snapshot.name, link.target.number)
+    rereading = Source(
+        REREAD_DELIVERY,
+        source_repo.installation,
+        source_repo.snapshot,
+        Actor(creator.by, creator.login),
+    )
     ends = (items[link.source], items[link.target])
     return (
-        standing_call(home.installation, source, link.relation),
+        standing_call(source_repo.installation, source, link.relation),
         target,
-        RelationChanged(rereading, link, True, ends, other.snapshot),
+        RelationChanged(rereading, link, True, ends, target_repo.snapshot),
     )
 
 
-def _called(repo: RepoId, state: State) -> set[str]:
-    """The short names by which people may mean an item of ``repo``, including those that were transferred there."""
-    meant = {repo, *(old.repo for old, item in state.moved.items() if item.repo == repo)}
-    known = [*state.names.items(), *state.former.items()]
-    names = {name for name, one in known if one in meant}
+def _list_short_names(repo: RepoId, state: State) -> set[str]:
+    """Return the short names by which people may refer to an item of ``repo``.
+
+    The names of repositories from which items were transferred to ``repo`` are included.
+    """
+    repos = {repo, *(old.repo for old, item in state.moved.items() if item.repo == repo)}
+    all_names = [*state.names.items(), *state.former.items()]
+    names = {name for name, named_repo in all_names if named_repo in repos}
     aliases = {
         row.alias.casefold() for row in list_all_aliases(state) if row.repo.folded() in names
     }
     return aliases | {name.name for name in names}
 
 
-def build_text_due(text: TextId, index: Index, state: State, history: Reading) -> TextDue | None:
-    """The inbound to read ``text`` of entry ``index`` again, if it may state a link and rights can be fetched."""
+def build_reread_from_entry(
+    text: TextId, index: Index, state: State, history: Reading
+) -> TextDue | None:
+    """Return the inbound that reads ``text`` of the log entry ``index`` again.
+
+    Return None unless the text may state a link and its writer's rights can be fetched.
+    """
     entry = history.entry(index)
     payload = codec.decode(entry.entry) if entry is not None else None
     if not isinstance(payload, Received):
         return None
-    incoming = brought(payload.inbound, text, state.app)
-    written_in = spoken_in(payload.inbound)
-    if incoming is None or (incoming.mute and incoming.origin.comment) or written_in is None:
+    incoming = find_text_in_inbound(payload.inbound, text, state.app)
+    written_in = get_repository_written_in(payload.inbound)
+    if (
+        incoming is None
+        or (incoming.is_by_mute_bot and incoming.origin.comment)
+        or written_in is None
+    ):
         return None
-    home = state.repositories.get(incoming.origin.item.repo)
-    if home is None or home.installation is None or state.is_inaccessible(home):
+    repository = state.repositories.get(incoming.origin.item.repo)
+    if repository is None or repository.installation is None or state.is_inaccessible(repository):
         return None
-    source = Source(AGAIN, home.installation, home.snapshot, NOBODY)
+    source = Source(REREAD_DELIVERY, repository.installation, repository.snapshot, NOBODY)
     return TextDue(
         source=source,
         origin=incoming.origin,

@@ -1,6 +1,7 @@
-"""Upstream items: items in public repositories that ecos does not serve. They send no webhooks.
+"""Decides which upstream items ecos follows. These are items in public repositories that it does not serve.
 
-ecos reads one only if an open item depends on it, and within these limits. Pure.
+They send no webhooks. ecos reads one only if an open item depends on it, and within the limits below. All
+functions are pure.
 """
 
 from collections.abc import Iterator, Sequence
@@ -12,21 +13,24 @@ from bot.state.model import State
 from bot.vocabulary import InstallationId, IssueId, IssueRef, Relation
 from bot.work.status import build_work_for_readers
 
-MOST = 200
-PER_TEXT = 20
-"""The most items that are followed at a time, and the most that one text or command can add."""
-OUTSIDERS_MOST = 50
-OUTSIDERS_PER_TEXT = 3
-"""The limits for writers without triage rights. The first counts all known upstream items, followed or not."""
+MAX_FOLLOWED_ITEMS = 200
+"""The maximum number of upstream items that are followed at a time."""
+MAX_NEW_ITEMS_PER_TEXT = 20
+"""The maximum number of upstream items that one text or command can add."""
+MAX_ITEMS_FOR_OUTSIDERS = 50
+"""Writers without triage rights can add upstream items only while fewer than this are known, followed or not."""
+MAX_ITEMS_PER_OUTSIDER_TEXT = 3
+"""The maximum number of upstream items for one text of a writer without triage rights."""
 
 
 def is_upstream(item: IssueId, state: State) -> bool:
-    home = state.repositories.get(item.repo)
-    return home is not None and home.installation is None
+    """Return whether ``item`` is in a known repository that no installation of ecos serves."""
+    repository = state.repositories.get(item.repo)
+    return repository is not None and repository.installation is None
 
 
-def followed(state: State) -> Iterator[IssueId]:
-    """The upstream items that an open item depends on."""
+def list_followed_items(state: State) -> Iterator[IssueId]:
+    """Yield the upstream items that an open item depends on."""
     unserved = {
         repo for repo, repository in state.repositories.items() if repository.installation is None
     }
@@ -50,25 +54,44 @@ def followed(state: State) -> Iterator[IssueId]:
             yield item
 
 
-def admitted(
-    wanted: Sequence[IssueRef], state: State, *, by_right: bool, taken: int
+def select_refs_within_limits(
+    refs: Sequence[IssueRef], state: State, *, has_triage_right: bool, already_added: int
 ) -> list[IssueRef]:
-    """The ``wanted`` items of one text that are within the limits. ``taken``: how many this decision already added.
+    """Return those of ``refs``, the upstream items that one text names, which the limits allow ecos to follow.
 
-    Items that are already followed do not count, so reading a text again adds further ones.
+    ``already_added`` is the number of items that this decision has added before. Items that are already
+    followed do not count, so reading a text again adds further ones.
     """
-    if not wanted:
+    if not refs:
         return []
-    known = {*followed(state)}
-    old = [ref for ref in wanted if (found := name_lookup.find(ref, state)) and found[1] in known]
-    room = min(PER_TEXT, MOST - len(known) - taken)
-    if not by_right:
-        stored = sum(is_upstream(one, state) for one in state.items)
-        room = min(room, OUTSIDERS_PER_TEXT - len(old), OUTSIDERS_MOST - stored - taken)
-    return [*old[:PER_TEXT], *islice((ref for ref in wanted if ref not in old), max(0, room))]
+    followed_items = {*list_followed_items(state)}
+    followed_refs = [
+        ref
+        for ref in refs
+        if (resolved := name_lookup.look_up_ref(ref, state)) and resolved[1] in followed_items
+    ]
+    room = min(MAX_NEW_ITEMS_PER_TEXT, MAX_FOLLOWED_ITEMS - len(followed_items) - already_added)
+    if not has_triage_right:
+        stored_count = sum(is_upstream(item, state) for item in state.items)
+        room = min(
+            room,
+            MAX_ITEMS_PER_OUTSIDER_TEXT - len(followed_refs),
+            MAX_ITEMS_FOR_OUTSIDERS - stored_count - already_added,
+        )
+    return [
+        *followed_refs[:MAX_NEW_ITEMS_PER_TEXT],
+        *islice((ref for ref in refs if ref not in followed_refs), max(0, room)),
+    ]
 
 
-def reader_of(state: State, *, scans: bool = False) -> InstallationId | None:
-    """An installation for these requests: any can read public repositories."""
-    usable = (one for one in state.installations if is_scan_installation(one) is scans)
-    return min((one for one in usable if not state.is_suspended(one)), default=None)
+def pick_reading_installation(state: State, *, scans: bool = False) -> InstallationId | None:
+    """Return an installation with which to read upstream items. Any installation can read public repositories."""
+    usable = (
+        installation
+        for installation in state.installations
+        if is_scan_installation(installation) is scans
+    )
+    return min(
+        (installation for installation in usable if not state.is_suspended(installation)),
+        default=None,
+    )

@@ -1,12 +1,13 @@
 """Decides which readers can see a change.
 
-Pure. A change that a thread's readers cannot see must not affect that thread: not its text, calls or their timing.
+A change that a thread's readers cannot see must not affect that thread: neither its text, nor the calls for
+it, nor their timing. All functions are pure.
 """
 
 from collections.abc import Iterable
 
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.incoming_text import repositories_of
+from bot.orchestrator.inputs.incoming_text import get_changed_repositories
 from bot.record.inbound import Inbound, InstallationChanged
 from bot.record.link import Link
 from bot.state.model import State
@@ -15,43 +16,44 @@ from bot.vocabulary import RepoId
 
 
 @dataclass(frozen=True, slots=True)
-class Readers:
-    """The readers of each repository, before and after one decision.
-
-    ``reported``: the repositories whose name, readers or installation the event changes.
-    """
+class ReaderVisibility:
+    """Tells what the readers of each repository may know of, before and after one decision."""
 
     before: State
     after: State
     reported: frozenset[RepoId]
+    """The repositories whose name, readers or installation the event changes."""
 
-    def know(self, needed: Iterable[RepoId], where: RepoId) -> bool:
-        """Whether the readers of ``where`` may know of all of ``needed``, before or after the decision."""
-        repos = tuple(needed)
+    def can_see_all(self, required_repos: Iterable[RepoId], where: RepoId) -> bool:
+        """Return whether the readers of ``where`` may know of all ``required_repos``, before or after the decision."""
+        repos = tuple(required_repos)
         return any(
             all(may_readers_know(state, repo, where) for repo in repos)
             for state in (self.before, self.after)
         )
 
-    def hear(self, where: RepoId) -> bool:
-        """Whether the readers of ``where`` may know of one of the repositories that the event changes."""
-        return any(self.know((repo,), where) for repo in self.reported)
+    def can_see_event(self, where: RepoId) -> bool:
+        """Return whether the readers of ``where`` may know of one of the repositories that the event changes."""
+        return any(self.can_see_all((repo,), where) for repo in self.reported)
 
 
-def readers(inbound: Inbound, before: State, after: State) -> Readers:
-    """The readers for a decision on ``inbound``. A change of an installation concerns all of its repositories, unless
-    only some were added or removed.
+def build_reader_visibility(inbound: Inbound, before: State, after: State) -> ReaderVisibility:
+    """Build the ``ReaderVisibility`` for the decision on ``inbound``.
+
+    A change of an installation concerns all of its repositories, unless only some were added or removed.
     """
-    repos = repositories_of(inbound)
+    repos = get_changed_repositories(inbound)
     if isinstance(inbound, InstallationChanged):
-        id_ = inbound.installation
-        if before.installations.get(id_) != after.installations.get(id_):
+        installation = inbound.installation
+        if before.installations.get(installation) != after.installations.get(installation):
             repos |= {
-                repo for repo, known in before.repositories.items() if known.installation == id_
+                repo
+                for repo, repository in before.repositories.items()
+                if repository.installation == installation
             }
-    return Readers(before, after, repos)
+    return ReaderVisibility(before, after, repos)
 
 
-def ends(link: Link) -> frozenset[RepoId]:
-    """The repositories that one must know of to know of ``link``."""
+def get_link_repos(link: Link) -> frozenset[RepoId]:
+    """Return the repositories at both ends of ``link``. A reader must know of both to know of the link."""
     return frozenset((link.source.repo, link.target.repo))

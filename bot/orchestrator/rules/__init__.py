@@ -1,1 +1,4 @@
-"""One rule for each topic: ``rule(inbound, situation) → Decision``. A rule knows the situation and nothing else."""
+"""The core's rules, one for each topic. A rule is a function ``rule(inbound, situation) → Decision``.
+
+A rule reads the situation and nothing else.
+"""

@@ -1,4 +1,7 @@
-"""Answers the commands of a comment, a new body, a form or the terminal, each once and all of a text in one reply."""
+"""Answers the commands of a comment, a new body, a dashboard form or the terminal.
+
+Each command is answered once, and all commands of one text are answered in a single reply.
+"""
 
 from collections.abc import Iterator, Sequence
 
@@ -8,14 +11,19 @@ from bot.commands.parser import Placed, parse_line
 from bot.commands.row import Group
 from bot.frozen import replace
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
-from bot.orchestrator.inputs.command_answer import OPERATOR, Answer, Speaker, submitter
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.incoming_text import source_of
-from bot.orchestrator.inputs.quoted_input import TYPED, noted
-from bot.orchestrator.inputs.situation import ReadText, Situation
-from bot.orchestrator.inputs.text_limits import shortfall
+from bot.orchestrator.inputs.command_answer import (
+    OPERATOR,
+    CommandAnswer,
+    Speaker,
+    build_submitter_provenance,
+)
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
+from bot.orchestrator.inputs.quoted_input import TERMINAL_LINE_ID, build_mistake_message
+from bot.orchestrator.inputs.situation import Situation, TextUpdate
+from bot.orchestrator.inputs.text_limits import list_truncation_notices
 from bot.orchestrator.rules import late_command
-from bot.orchestrator.rules.command_table import answer, in_order
+from bot.orchestrator.rules.command_table import execute_command, is_order_dependent
 from bot.record.action import Action, Reaction, Reply
 from bot.record.fact import CommandsHandled, Fact, OperatorAnswered, ReplyWithheld
 from bot.record.inbound import (
@@ -35,208 +43,255 @@ from bot.vocabulary import Permission, TextId
 _EDITED_UNREAD = MistakeNoted(MistakeKind.EDITED_UNREAD)
 
 
-def command(inbound: Inbound, situation: Situation) -> Decision:
-    """Answer the commands of each new text, or the one of the terminal."""
+def handle_commands(inbound: Inbound, situation: Situation) -> Decision:
+    """Carry out and answer the commands of each new text, or the command from the terminal or the dashboard."""
     if isinstance(inbound, OperatorSpoke):
-        return _terminal(inbound, situation)
+        return _handle_terminal_command(inbound, situation)
     if isinstance(inbound, CommandSubmitted):
-        return _submitted(inbound, situation)
+        return _handle_dashboard_command(inbound, situation)
     if isinstance(inbound, CommentDeleted):
-        return _corrected(Origin(inbound.item.id, inbound.comment), (), situation)
-    source = source_of(inbound)
-    decision = NOTHING
-    for heard in situation.heard:
-        if heard.reading.placed and source is not None and source.repository is not None:
+        return _record_corrections(Origin(inbound.item.id, inbound.comment), (), situation)
+    source = get_inbound_source(inbound)
+    decision = EMPTY_DECISION
+    for update in situation.heard:
+        if update.reading.placed and source is not None and source.repository is not None:
             where = situation.known.repositories[source.repository.id].snapshot
-            decision += _turn(heard, where, situation)
-        elif heard.incoming.edited and not heard.incoming.mute:
-            origin = heard.incoming.origin
-            now = correction.mistaken(heard, (), situation.known)
-            decision += _corrected(origin, now, situation)
-            decision += Decision((), tuple(correction.unreact(origin, now, situation.known)))
+            decision += _handle_text_commands(update, where, situation)
+        elif update.incoming.edited and not update.incoming.is_by_mute_bot:
+            origin = update.incoming.origin
+            current_mistakes = correction.list_current_mistakes(update, (), situation.known)
+            decision += _record_corrections(origin, current_mistakes, situation)
+            decision += Decision(
+                (),
+                tuple(
+                    correction.remove_outdated_reaction(origin, current_mistakes, situation.known)
+                ),
+            )
     return decision
 
 
-def _corrected(origin: Origin, now: tuple[str, ...], situation: Situation) -> Decision:
+def _record_corrections(
+    origin: Origin, current_mistakes: tuple[str, ...], situation: Situation
+) -> Decision:
     """Record that an edit or deletion left fewer mistaken commands, and added none."""
-    fewer = correction.before(origin, situation.known) != {*now}
-    return Decision((CommandsHandled(origin, (), now),)) if fewer else NOTHING
-
-
-def _turn(heard: ReadText, repository: RepositorySnapshot, situation: Situation) -> Decision:
-    """The commands of one text: 👀, one reply, and 🚀 or 😕."""
-    origin = heard.incoming.origin
-    text = heard.incoming.text
-    new = heard.reading.placed
-    is_first_version = heard.is_known and not heard.incoming.edited
-    if not (heard.stands or is_first_version):
-        # A mistake in a text that was edited since needs no answer.
-        new = tuple(one for one in new if not isinstance(one.command, syntax.Mistake))
-    if text is None or not new:
-        return NOTHING
-    speaker = _make_speaker(heard, text, repository, situation)
-    digests = tuple(correction.digest(origin, placed.key) for placed in new)
-    answers = [*_answers(new, digests, speaker, situation)]
-    silent = get_silence_end(origin.item, situation.known) > situation.now
-    muted = silent and not any(one.in_silence for one in answers)
-    may_reply = not muted and reply_limit.has_room(origin.item, situation)
-    wrong = tuple(
-        digest
-        for digest, placed, one in zip(digests, new, answers, strict=True)
-        if _failed(one) or not (may_reply or _acts(placed))
+    has_fewer_mistakes = correction.get_recorded_mistakes(origin, situation.known) != {
+        *current_mistakes
+    }
+    return (
+        Decision((CommandsHandled(origin, (), current_mistakes),))
+        if has_fewer_mistakes
+        else EMPTY_DECISION
     )
-    now = correction.mistaken(heard, wrong, situation.known)
-    is_first = not heard.incoming.edited or heard.incoming.listed
-    facts: list[Fact] = [CommandsHandled(origin, tuple(sorted(digests)), now, is_first)]
-    facts += [fact for one in answers for fact in one.facts]
+
+
+def _handle_text_commands(
+    update: TextUpdate, repository: RepositorySnapshot, situation: Situation
+) -> Decision:
+    """Carry out the commands of one text, and answer with the reaction 👀, one reply, and the reaction 🚀 or 😕."""
+    origin = update.incoming.origin
+    text = update.incoming.text
+    commands = update.reading.placed
+    is_first_version = update.is_known and not update.incoming.edited
+    if not (update.stands or is_first_version):
+        # A mistake in a text that was edited since needs no answer.
+        commands = tuple(
+            placed for placed in commands if not isinstance(placed.command, syntax.Mistake)
+        )
+    if text is None or not commands:
+        return EMPTY_DECISION
+    speaker = _make_speaker(update, text, repository, situation)
+    digests = tuple(correction.compute_command_digest(origin, placed.key) for placed in commands)
+    answers = [*_answer_commands(commands, digests, speaker, situation)]
+    is_thread_muted = get_silence_end(origin.item, situation.known) > situation.now
+    is_reply_muted = is_thread_muted and not any(answered.in_silence for answered in answers)
+    may_reply = not is_reply_muted and reply_limit.has_room_for_reply(origin.item, situation)
+    failed_digests = tuple(
+        digest
+        for digest, placed, answered in zip(digests, commands, answers, strict=True)
+        if _has_failed(answered) or not (may_reply or _has_effect(placed))
+    )
+    current_mistakes = correction.list_current_mistakes(update, failed_digests, situation.known)
+    is_first = not update.incoming.edited or update.incoming.listed
+    facts: list[Fact] = [
+        CommandsHandled(origin, tuple(sorted(digests)), current_mistakes, is_first)
+    ]
+    facts += [fact for answered in answers for fact in answered.facts]
     if situation.observed.app.as_user and not speaker.provenance.right.covers(Permission.TRIAGE):
         return Decision(tuple(facts))  # outsiders cannot make the user's account write
     if speaker.was_answered:
-        return Decision(tuple(facts), _recall_reply(origin, answers, wrong))
-    old = correction.unreact(origin, now, situation.known) if heard.incoming.edited else ()
-    has_failed = bool(now) and not speaker.has_run  # A reply from before a restore still holds.
-    face = (*old, *correction.react(origin, Reaction.CONFUSED if has_failed else Reaction.ROCKET))
-    if muted:  # a reaction notifies nobody
+        return Decision(tuple(facts), _look_for_posted_reply(origin, answers, failed_digests))
+    removed_reactions = (
+        correction.remove_outdated_reaction(origin, current_mistakes, situation.known)
+        if update.incoming.edited
+        else ()
+    )
+    has_failed = (
+        bool(current_mistakes) and not speaker.has_run
+    )  # A reply from before a restore still holds.
+    reaction_actions = (
+        *removed_reactions,
+        *correction.add_reaction(origin, Reaction.CONFUSED if has_failed else Reaction.ROCKET),
+    )
+    if is_reply_muted:  # a reaction notifies nobody
         facts.append(ReplyWithheld(origin.item, muted=True))
-        return Decision(tuple(facts), face)
-    actions: list[Action] = [*correction.react(origin, Reaction.EYES)]
-    more = shortfall(heard, repository, situation)
-    messages = _messages(answers) + more
+        return Decision(tuple(facts), reaction_actions)
+    actions: list[Action] = [*correction.add_reaction(origin, Reaction.EYES)]
+    truncation_notices = list_truncation_notices(update, repository, situation)
+    messages = _collect_messages(answers) + truncation_notices
     if messages and may_reply:
         # edits of a body run no commands, so its mistakes are not corrected there
-        explains = not more and origin.comment and all(map(_failed, answers))
-        mistaken = wrong if explains else ()
-        counted = _list_counted(digests, answers)
+        only_explains_mistakes = (
+            not truncation_notices and origin.comment and all(map(_has_failed, answers))
+        )
+        mistaken = failed_digests if only_explains_mistakes else ()
+        counted = _list_exempt_from_failure(digests, answers)
         actions.append(Reply(origin.item, messages, mistaken, folds=True, counted=counted))
     elif messages:
         facts.append(ReplyWithheld(origin.item))
-        actions += reply_limit.notice(origin.item, situation)
-    return Decision(tuple(facts), (*actions, *face))
+        actions += reply_limit.build_limit_notice(origin.item, situation)
+    return Decision(tuple(facts), (*actions, *reaction_actions))
 
 
-def _list_counted(digests: Sequence[str], answers: Sequence[Answer]) -> tuple[str, ...]:
-    """List the commands that 😕 is not meant for, if any command has failed."""
-    if not any(map(_failed, answers)):
+def _list_exempt_from_failure(
+    digests: Sequence[str], answers: Sequence[CommandAnswer]
+) -> tuple[str, ...]:
+    """Return the digests of the commands that the 😕 reaction is not meant for, or nothing if no command failed."""
+    if not any(map(_has_failed, answers)):
         return ()
     return tuple(
         digest
         for digest, answered in zip(digests, answers, strict=True)
-        if answered.is_for_other_ledgers or not _failed(answered)
+        if answered.is_for_other_ledgers or not _has_failed(answered)
     )
 
 
 def _make_speaker(
-    heard: ReadText, text: TextId, repository: RepositorySnapshot, situation: Situation
+    update: TextUpdate, text: TextId, repository: RepositorySnapshot, situation: Situation
 ) -> Speaker:
-    by = heard.incoming.by
-    origin = heard.incoming.origin
-    provenance = Provenance(by.id, by.login, situation.right(by.id, repository.id))
+    writer = update.incoming.by
+    origin = update.incoming.origin
+    provenance = Provenance(
+        writer.id, writer.login, situation.get_permission(writer.id, repository.id)
+    )
     late_texts = situation.observed.details.get_all(ReadLate)
     late = next((late_text for late_text in late_texts if late_text.origin == origin), None)
-    at = heard.incoming.written_at if late else heard.incoming.at
-    return Speaker(provenance, at, text, origin, repository, late=late)
+    given_at = update.incoming.written_at if late else update.incoming.at
+    return Speaker(provenance, given_at, text, origin, repository, late=late)
 
 
-def _recall_reply(
-    origin: Origin, answers: Sequence[Answer], wrong: tuple[str, ...]
+def _look_for_posted_reply(
+    origin: Origin, answers: Sequence[CommandAnswer], failed_digests: tuple[str, ...]
 ) -> tuple[Action, ...]:
-    """Have the reply that is on GitHub already looked for: ecos may have to withdraw it one day.
+    """Return the actions that look for the reply which is on GitHub already, since ecos may have to withdraw it later.
 
-    Its marker depends on its place among the actions, so 👀 comes first again.
+    The reply's marker depends on its position among the actions, so the 👀 reaction comes first again.
     """
-    messages = _messages(answers)
-    mistaken = wrong if origin.comment and all(map(_failed, answers)) else ()
+    messages = _collect_messages(answers)
+    mistaken = failed_digests if origin.comment and all(map(_has_failed, answers)) else ()
     reply = Reply(origin.item, messages, mistaken, was_posted=True)
-    return (*correction.react(origin, Reaction.EYES), reply) if messages else ()
+    return (*correction.add_reaction(origin, Reaction.EYES), reply) if messages else ()
 
 
-def _failed(answered: Answer) -> bool:
+def _has_failed(answered: CommandAnswer) -> bool:
     return answered.failed or (answered.message is not None and answered.message.failed)
 
 
-def _acts(placed: Placed) -> bool:
-    """Whether the command changes something, so that a reaction is enough of an answer."""
+def _has_effect(placed: Placed) -> bool:
+    """Return whether the command changes something, so that a reaction is enough of an answer."""
     if isinstance(placed.command, syntax.Mistake):
         return False
     row = row_of(placed.command)
     return row.acting and not row.only_asks(placed.command)
 
 
-def _terminal(inbound: OperatorSpoke, situation: Situation) -> Decision:
-    grammar = name_lookup.grammar_of(situation.known, situation.observed.app, None)
-    meant = parse_line(inbound.words, grammar)
-    if isinstance(meant, syntax.Mistake):
-        return Decision((OperatorAnswered((noted(meant, TYPED),)),))
+def _handle_terminal_command(inbound: OperatorSpoke, situation: Situation) -> Decision:
+    grammar = name_lookup.get_thread_grammar(situation.known, situation.observed.app, None)
+    parsed_command = parse_line(inbound.words, grammar)
+    if isinstance(parsed_command, syntax.Mistake):
+        return Decision(
+            (OperatorAnswered((build_mistake_message(parsed_command, TERMINAL_LINE_ID),)),)
+        )
     speaker = Speaker(
-        Provenance(OPERATOR, inbound.operator, Permission.ADMIN), situation.now, TYPED
+        Provenance(OPERATOR, inbound.operator, Permission.ADMIN), situation.now, TERMINAL_LINE_ID
     )
-    answered = _run(meant, speaker, situation)
-    return Decision((*answered.facts, OperatorAnswered(_messages((answered,)))))
+    answered = _run_and_record_command(parsed_command, speaker, situation)
+    return Decision((*answered.facts, OperatorAnswered(_collect_messages((answered,)))))
 
 
-def _submitted(inbound: CommandSubmitted, situation: Situation) -> Decision:
-    """The dashboard shows the answer, so the thread gets no reply."""
+def _handle_dashboard_command(inbound: CommandSubmitted, situation: Situation) -> Decision:
+    """Carry out a command from the dashboard. The dashboard shows the answer, so the thread gets no reply."""
     item = inbound.item
     state = situation.known
     if item not in state.items:
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
-    by = submitter(inbound.by, item.repo, situation)
+    provenance = build_submitter_provenance(inbound.by, item.repo, situation)
     where = state.repositories[item.repo].snapshot
     speaker = Speaker(
-        provenance=by,
+        provenance=provenance,
         at=situation.now,
-        text=TYPED,
+        text=TERMINAL_LINE_ID,
         origin=Origin(item),
         repository=where,
         shown=inbound.shown,
     )
-    meant = parse_line(inbound.words, name_lookup.grammar_of(state, situation.observed.app, None))
-    answered = _answer(meant, speaker, situation)
-    return Decision((*answered.facts, OperatorAnswered(_messages((answered,)))))
+    parsed_command = parse_line(
+        inbound.words, name_lookup.get_thread_grammar(state, situation.observed.app, None)
+    )
+    answered = _check_and_run_command(parsed_command, speaker, situation)
+    return Decision((*answered.facts, OperatorAnswered(_collect_messages((answered,)))))
 
 
-def _answers(
-    new: Sequence[Placed], digests: Sequence[str], writer: Speaker, situation: Situation
-) -> Iterator[Answer]:
-    latest = situation
-    for placed, digest in zip(new, digests, strict=True):
-        speaker = late_command.recall_outcome(placed.command, digest, writer)
-        if in_order(placed.command):
-            answered = _answer(placed.command, speaker, latest)
+def _answer_commands(
+    commands: Sequence[Placed], digests: Sequence[str], writer: Speaker, situation: Situation
+) -> Iterator[CommandAnswer]:
+    """Yield the answer to each of ``commands``. An ``in_order`` command sees the effects of earlier such commands."""
+    updated_situation = situation
+    for placed, digest in zip(commands, digests, strict=True):
+        speaker = late_command.apply_earlier_outcome(placed.command, digest, writer)
+        if is_order_dependent(placed.command):
+            answered = _check_and_run_command(placed.command, speaker, updated_situation)
             yield answered
-            latest = latest.after(answered.facts)
+            updated_situation = updated_situation.with_facts_applied(answered.facts)
         else:
-            yield _answer(placed.command, speaker, situation)
+            yield _check_and_run_command(placed.command, speaker, situation)
 
 
-def _answer(
-    meant: syntax.Command | syntax.Mistake, speaker: Speaker, situation: Situation
-) -> Answer:
-    if isinstance(meant, syntax.Mistake):
-        is_unread = meant.kind is MistakeKind.EDITED_UNREAD
-        return Answer(_EDITED_UNREAD if is_unread else noted(meant, speaker.text))
-    row = row_of(meant)
-    needed = Permission.READ if row.only_asks(meant) else row.permission
-    if not speaker.provenance.right.covers(needed):
-        return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED, None, row.name, needed.name.lower()))
+def _check_and_run_command(
+    parsed_command: syntax.Command | syntax.Mistake, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    """Carry out a command, unless it is a mistake, is not permitted, is left to another ecos, or comes too late."""
+    if isinstance(parsed_command, syntax.Mistake):
+        is_unread = parsed_command.kind is MistakeKind.EDITED_UNREAD
+        return CommandAnswer(
+            _EDITED_UNREAD if is_unread else build_mistake_message(parsed_command, speaker.text)
+        )
+    row = row_of(parsed_command)
+    required_right = Permission.READ if row.only_asks(parsed_command) else row.permission
+    if not speaker.provenance.right.covers(required_right):
+        return CommandAnswer(
+            MistakeNoted(MistakeKind.NOT_PERMITTED, None, row.name, required_right.name.lower())
+        )
     is_left_to_rival = speaker.origin is not None and is_standing_back(situation.known)
     if is_left_to_rival and row.group is Group.DRAFTS:  # A draft would be made twice.
-        return Answer(NotRun(Hindrance.STOOD_BACK, row.name))
-    if (refusal := late_command.refuse(meant, speaker, situation)) is not None:
-        return Answer(refusal)
-    return _run(meant, speaker, situation)
+        return CommandAnswer(NotRun(Hindrance.STOOD_BACK, row.name))
+    if (refusal := late_command.find_refusal(parsed_command, speaker, situation)) is not None:
+        return CommandAnswer(refusal)
+    return _run_and_record_command(parsed_command, speaker, situation)
 
 
-def _run(meant: syntax.Command, speaker: Speaker, situation: Situation) -> Answer:
-    answered = answer(meant, speaker, situation)
-    if _failed(answered):
+def _run_and_record_command(
+    parsed_command: syntax.Command, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    """Carry out a command. If it succeeds and another command could undo it, add the fact that it ran."""
+    answered = execute_command(parsed_command, speaker, situation)
+    if _has_failed(answered):
         return answered
-    ran = late_command.record(meant, speaker, situation)
-    return replace(answered, facts=(*answered.facts, *ran))
+    run_facts = late_command.record_command_ran(parsed_command, speaker, situation)
+    return replace(answered, facts=(*answered.facts, *run_facts))
 
 
-def _messages(answers: Sequence[Answer]) -> tuple[Message, ...]:
-    """The same reason why commands did not run is said once."""
+def _collect_messages(answers: Sequence[CommandAnswer]) -> tuple[Message, ...]:
+    """Return the messages of ``answers``. A reason why commands did not run is included only once."""
     messages: list[Message] = []
     for message in filter(None, (answered.message for answered in answers)):
         is_about_text = isinstance(message, NotRun) or message == _EDITED_UNREAD

@@ -1,4 +1,4 @@
-"""The handler of each command, which turns the parsed command into facts and a message.
+"""Holds the handler of each command, which turns the parsed command into facts and a message.
 
 A refusal reveals nothing: an item that is hidden from the thread is treated as nonexistent.
 """
@@ -10,12 +10,12 @@ from bot.commands import command as syntax
 from bot.commands.arguments import Slot
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
+    CommandSubject,
     Speaker,
-    Subject,
-    item_meant,
-    item_named,
+    predict_command_item,
+    resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.inbound import RepositorySnapshot
@@ -41,124 +41,143 @@ from bot.vocabulary import IssueId, RepoId
 
 @dataclass(frozen=True, slots=True)
 class LinkGuard:
-    """``check`` returns a command's answer, or a refusal if it removes a link that must stay.
+    """Lets a feature refuse commands that would remove a link which must stay.
 
-    ``reads`` and ``elsewhere`` are as in ``CommandHandler``, for the links that a command in a repository may remove.
-    All three also get the items that it may regroup.
+    All three functions also get the items that the command may regroup.
     """
 
-    check: Callable[[Answer, Sequence[IssueId], Speaker, Situation], Answer]
+    check: Callable[[CommandAnswer, Sequence[IssueId], Speaker, Situation], CommandAnswer]
+    """Returns the command's answer, or a refusal if the command removes a link that must stay."""
     reads: Callable[[Iterable[Link], Sequence[IssueId], RepoId, State], Iterable[str]]
+    """Returns the state keys that the check reads, given the links that a command in a repository may remove."""
     elsewhere: Callable[[Iterable[Link], Sequence[IssueId], RepoId, State], Iterable[RepoId]]
+    """Returns the other repositories where the speaker's right is checked, given the links that may be removed."""
 
 
 LINK_GUARDS = Registry[LinkGuard]()
 
 
-def answer(command: syntax.Command, speaker: Speaker, situation: Situation) -> Answer:
-    """Carry out one command that the speaker may give."""
-    answered = _meaning_of(command).answer(command, speaker, situation)
+def execute_command(
+    command: syntax.Command, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    """Carry out one command that the speaker may give, and let the link guards check the result."""
+    answered = _get_handler(command).answer(command, speaker, situation)
     if speaker.origin is None or speaker.repository is None:
         return answered
-    regrouped = _list_regrouped(command, speaker.origin.item, speaker.repository, situation.known)
+    regrouped = _list_regrouped_items(
+        command, speaker.origin.item, speaker.repository, situation.known
+    )
     for guard in LINK_GUARDS.rows:
         answered = guard.check(answered, regrouped, speaker, situation)
     return answered
 
 
-def _list_regrouped(
-    command: syntax.Command, here: IssueId, where: RepositorySnapshot, state: State
+def _list_regrouped_items(
+    command: syntax.Command, thread_item: IssueId, where: RepositorySnapshot, state: State
 ) -> list[IssueId]:
-    mentions = _meaning_of(command).regroups(command)
-    items = (item_named(mention, here, where, state) for mention in mentions)
+    """Return the visible items whose parts, parents or originals ``command`` may change."""
+    mentions = _get_handler(command).regroups(command)
+    items = (predict_command_item(mention, thread_item, where, state) for mention in mentions)
     return [
         item for item in items if item is not None and may_readers_know(state, item.repo, where.id)
     ]
 
 
-def reads(
-    command: syntax.Command, here: IssueId | None, where: RepositorySnapshot | None, state: State
+def list_command_keys(
+    command: syntax.Command,
+    thread_item: IssueId | None,
+    where: RepositorySnapshot | None,
+    state: State,
 ) -> Iterator[str]:
-    """The keys that ``command`` reads in the thread of ``here``, besides those of the items that it names."""
-    meaning = _meaning_of(command)
-    yield from meaning.reads(command, here, state)
-    subject = meaning.subject(command)
+    """Yield the state keys that ``command`` reads in the thread of ``thread_item``.
+
+    The keys of the items that the command names are not included.
+    """
+    handler = _get_handler(command)
+    yield from handler.reads(command, thread_item, state)
+    subject = handler.subject(command)
     if subject.matter and not subject.items:
         yield make_item_key(NO_ITEM)
-    if here is not None and where is not None:
-        regrouped = _list_regrouped(command, here, where, state)
+    if thread_item is not None and where is not None:
+        regrouped = _list_regrouped_items(command, thread_item, where, state)
         for guard in LINK_GUARDS.rows:
             yield from guard.reads(
-                meaning.removes(command, here, where, state), regrouped, where.id, state
+                handler.removes(command, thread_item, where, state), regrouped, where.id, state
             )
 
 
-def elsewhere(
-    command: syntax.Command, here: IssueId | None, where: RepositorySnapshot | None, state: State
+def list_other_affected_repos(
+    command: syntax.Command,
+    thread_item: IssueId | None,
+    where: RepositorySnapshot | None,
+    state: State,
 ) -> Iterator[RepoId]:
-    """The other repositories in which ``command`` needs a right."""
-    meaning = _meaning_of(command)
-    yield from meaning.elsewhere(command, where, state)
-    if here is not None and where is not None:
-        regrouped = _list_regrouped(command, here, where, state)
+    """Yield the repositories other than ``where`` in which ``command`` needs a right."""
+    handler = _get_handler(command)
+    yield from handler.elsewhere(command, where, state)
+    if thread_item is not None and where is not None:
+        regrouped = _list_regrouped_items(command, thread_item, where, state)
         for guard in LINK_GUARDS.rows:
             yield from guard.elsewhere(
-                meaning.removes(command, here, where, state), regrouped, where.id, state
+                handler.removes(command, thread_item, where, state), regrouped, where.id, state
             )
 
 
-def awaited(command: syntax.Command) -> Iterable[Mention]:
-    return _meaning_of(command).awaits(command)
+def list_added_dependencies(command: syntax.Command) -> Iterable[Mention]:
+    """Return the mentions of the dependencies that ``command`` adds."""
+    return _get_handler(command).awaits(command)
 
 
-def subject_of(command: syntax.Command) -> Subject:
-    return _meaning_of(command).subject(command)
+def get_command_subject(command: syntax.Command) -> CommandSubject:
+    return _get_handler(command).subject(command)
 
 
-def in_order(command: syntax.Command | syntax.Mistake) -> bool:
-    return isinstance(command, syntax.Command) and _meaning_of(command).in_order
+def is_order_dependent(command: syntax.Command | syntax.Mistake) -> bool:
+    """Return whether ``command`` sees the effects of the earlier order-dependent commands in the same text."""
+    return isinstance(command, syntax.Command) and _get_handler(command).in_order
 
 
-def _meaning_of(command: syntax.Command) -> CommandHandler[Any]:
-    return _meanings()[type(command)]
+def _get_handler(command: syntax.Command) -> CommandHandler[Any]:
+    return _index_handlers_by_type()[type(command)]
 
 
 @derived
-def _meanings() -> dict[type[syntax.Command], CommandHandler[Any]]:
-    return {row.command: row for row in MEANINGS.rows}
+def _index_handlers_by_type() -> dict[type[syntax.Command], CommandHandler[Any]]:
+    return {row.command: row for row in COMMAND_HANDLERS.rows}
 
 
-def _help(command: syntax.Help, speaker: Speaker, situation: Situation) -> Answer:
-    return Answer(HelpShown(command.topic))
+def _handle_help(command: syntax.Help, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    return CommandAnswer(HelpShown(command.topic))
 
 
-def _status(command: syntax.Status, speaker: Speaker, situation: Situation) -> Answer:
-    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
-    return Answer(item if isinstance(item, MistakeNoted) else StatusShown(item))
+def _handle_status(command: syntax.Status, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    return CommandAnswer(item if isinstance(item, MistakeNoted) else StatusShown(item))
 
 
-def _graph(command: syntax.Graph, speaker: Speaker, situation: Situation) -> Answer:
-    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
-    return Answer(item if isinstance(item, MistakeNoted) else GraphShown(item))
+def _handle_graph(command: syntax.Graph, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    return CommandAnswer(item if isinstance(item, MistakeNoted) else GraphShown(item))
 
 
-def _doctor(command: syntax.Doctor, speaker: Speaker, situation: Situation) -> Answer:
+def _handle_doctor(command: syntax.Doctor, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:
-        return Answer(MistakeNoted(MistakeKind.NO_THREAD, command="doctor"))
-    return Answer(DoctorShown(speaker.origin.item, situation.observed.details.get(Lacks)))
+        return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="doctor"))
+    return CommandAnswer(DoctorShown(speaker.origin.item, situation.observed.details.get(Lacks)))
 
 
-def _why(command: syntax.Why, speaker: Speaker, situation: Situation) -> Answer:
+def _handle_why(command: syntax.Why, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if isinstance(command.subject, str):
-        return Answer(MistakeNoted(MistakeKind.NOTHING_KNOWN, command="why"))
-    item = item_meant(command.subject, Slot.TARGET, command, speaker, situation)
-    return Answer(item if isinstance(item, MistakeNoted) else WhyShown(item))
+        return CommandAnswer(MistakeNoted(MistakeKind.NOTHING_KNOWN, command="why"))
+    item = resolve_command_item(command.subject, Slot.TARGET, command, speaker, situation)
+    return CommandAnswer(item if isinstance(item, MistakeNoted) else WhyShown(item))
 
 
-MEANINGS = Registry[CommandHandler[Any]](
-    CommandHandler(syntax.Help, _help),
-    CommandHandler(syntax.Status, _status),
-    CommandHandler(syntax.Graph, _graph),
-    CommandHandler(syntax.Why, _why),
-    CommandHandler(syntax.Doctor, _doctor),
+COMMAND_HANDLERS = Registry[CommandHandler[Any]](
+    CommandHandler(syntax.Help, _handle_help),
+    CommandHandler(syntax.Status, _handle_status),
+    CommandHandler(syntax.Graph, _handle_graph),
+    CommandHandler(syntax.Why, _handle_why),
+    CommandHandler(syntax.Doctor, _handle_doctor),
 )
+"""The handlers of all commands: those of the core, and those that features register."""

@@ -8,16 +8,24 @@ from operator import attrgetter, itemgetter
 
 from bot.frozen import replace
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.blockers import note_blockers
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.entries import note_entries
-from bot.orchestrator.inputs.incoming_text import IncomingText, item_of, source_of, spoken_in
-from bot.orchestrator.inputs.moved_description import pass_on_confirmations
-from bot.orchestrator.inputs.situation import ReadText, Situation
-from bot.orchestrator.inputs.text_limits import shortfall
-from bot.orchestrator.inputs.texts_to_reread import REVEALED
-from bot.orchestrator.rules.bot_edits import keep_deleted_dependencies, keep_dependencies
-from bot.orchestrator.say.audience import other_end
+from bot.orchestrator.inputs.blockers import list_stated_blockers
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.entries import record_plan_entries
+from bot.orchestrator.inputs.incoming_text import (
+    IncomingText,
+    get_inbound_item,
+    get_inbound_source,
+    get_repository_written_in,
+)
+from bot.orchestrator.inputs.moved_description import transfer_link_confirmations
+from bot.orchestrator.inputs.situation import Situation, TextUpdate
+from bot.orchestrator.inputs.text_limits import list_truncation_notices
+from bot.orchestrator.inputs.texts_to_reread import REVEALED_DELIVERY
+from bot.orchestrator.rules.bot_edits import (
+    keep_deleted_dependencies,
+    keep_dependencies_on_bot_edit,
+)
+from bot.orchestrator.say.audience import get_other_end
 from bot.record.fact import DELETED_TEXT_TIME, EvidenceStated, Fact
 from bot.record.inbound import (
     CommentDeleted,
@@ -46,148 +54,191 @@ from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 from bot.work.pulls import has_pull_as_parent
 
 
-def link(inbound: Inbound, situation: Situation) -> Decision:
-    """Record the evidence of each new text, and restore the commands' effects on links that are back."""
+def record_links(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the links that each new text states, with their evidence, and the plan entries of each new description.
+
+    On a sweep, restore the effects of commands on links whose repository is accessible again.
+    """
     if isinstance(inbound, SweepDue):
-        return Decision(tuple(_restored(situation.known)))
+        return Decision(tuple(_restore_retained_links(situation.known)))
     if not situation.heard and not isinstance(inbound, CommentDeleted):
-        return NOTHING
-    source = source_of(inbound)
-    written_in = spoken_in(inbound)
+        return EMPTY_DECISION
+    source = get_inbound_source(inbound)
+    written_in = get_repository_written_in(inbound)
     if source is None or source.repository is None or written_in is None:
-        return NOTHING
+        return EMPTY_DECISION
     # the webhook of a deleted comment may be the first that brings a new body
-    facts = _withdraw_comment(inbound, situation) if isinstance(inbound, CommentDeleted) else []
+    facts = (
+        _record_comment_deletion(inbound, situation) if isinstance(inbound, CommentDeleted) else []
+    )
     edited = isinstance(inbound, CommentWritten) and inbound.edited
-    moved = written_in.id != source.repository.id
-    known = situation.known.repositories.get(written_in.id)
-    where = known.snapshot if known is not None else written_in
-    for heard in situation.heard:
-        if not heard.stands:
+    was_transferred = written_in.id != source.repository.id
+    repository = situation.known.repositories.get(written_in.id)
+    where = repository.snapshot if repository is not None else written_in
+    for update in situation.heard:
+        if not update.stands:
             continue
-        origin = heard.incoming.origin
-        reading = heard.reading
-        named = [*_named(heard, inbound, where, situation.known)] if reading.claims else []
-        evidence = tuple(_evidence(named, heard.incoming, situation.known))
-        missing = tuple(_missing(named, origin.item, situation.known))
-        waits = reading.unread or bool(reading.awaited) or reading.has_order
+        origin = update.incoming.origin
+        reading = update.reading
+        resolved_claims = (
+            [*_resolve_link_statements(update, inbound, where, situation.known)]
+            if reading.claims
+            else []
+        )
+        evidence = tuple(_build_evidence(resolved_claims, update.incoming, situation.known))
+        missing = tuple(_list_missing_items(resolved_claims, origin.item, situation.known))
+        waits = reading.unread or bool(reading.dependency_mentions) or reading.has_order
         if isinstance(inbound, TextDue) and inbound.for_entries:
-            evidence = tuple(_mentions(evidence, origin, situation.known))
-        part = bool(shortfall(heard, where, situation))
-        known_there = origin in situation.known.statements or heard.incoming.displaced
-        if evidence or part or missing or waits or known_there or (edited and origin.comment):
-            right = situation.right(heard.incoming.by.id, source.repository.id)
-            if moved:
-                right_there = situation.right(heard.incoming.by.id, written_in.id)
-                right = max(right, right_there, key=attrgetter("value"))
-            before = situation.known.statements.get(origin)
-            if isinstance(inbound, TextDue) and before is not None:
+            evidence = tuple(_downgrade_to_mentions(evidence, origin, situation.known))
+        is_partly_read = bool(list_truncation_notices(update, where, situation))
+        has_statement = origin in situation.known.statements or update.incoming.displaced
+        if (
+            evidence
+            or is_partly_read
+            or missing
+            or waits
+            or has_statement
+            or (edited and origin.comment)
+        ):
+            right = situation.get_permission(update.incoming.by.id, source.repository.id)
+            if was_transferred:
+                right_before_transfer = situation.get_permission(
+                    update.incoming.by.id, written_in.id
+                )
+                right = max(right, right_before_transfer, key=attrgetter("value"))
+            old_statement = situation.known.statements.get(origin)
+            if isinstance(inbound, TextDue) and old_statement is not None:
                 # its links count with the author's earlier right, if that was higher
-                right = max(right, before.provenance.right, key=attrgetter("value"))
-                earlier = _still_meant(before.evidence, heard, situation.known)
-                earlier = _drop_bare_numbers(inbound, earlier, evidence)
-                evidence = _added(earlier, evidence, origin, situation.known)
-            provenance = Provenance(heard.incoming.by.id, heard.incoming.by.login, right)
-            blockers = note_blockers(heard, evidence, where, situation.known)
-            incoming = heard.incoming
+                right = max(right, old_statement.provenance.right, key=attrgetter("value"))
+                old_evidence = _drop_misattributed_links(
+                    old_statement.evidence, update, situation.known
+                )
+                old_evidence = _drop_bare_numbers(inbound, old_evidence, evidence)
+                evidence = _merge_reread_evidence(old_evidence, evidence, origin, situation.known)
+            provenance = Provenance(update.incoming.by.id, update.incoming.by.login, right)
+            blockers = list_stated_blockers(update, evidence, where, situation.known)
+            incoming = update.incoming
             stated = EvidenceStated(
                 origin=origin,
                 text=incoming.text,
                 provenance=provenance,
                 at=incoming.at,
                 evidence=evidence,
-                partly=part,
+                partly=is_partly_read,
                 missing=missing,
                 waits=waits,
                 blockers=blockers,
             )
-            stated = keep_dependencies(stated, inbound, situation)
+            stated = keep_dependencies_on_bot_edit(stated, inbound, situation)
             facts.append(stated)
-            if moved and not origin.comment:
-                facts += pass_on_confirmations(origin.item, origin.item, stated, situation.known)
+            if was_transferred and not origin.comment:
+                facts += transfer_link_confirmations(
+                    origin.item, origin.item, stated, situation.known
+                )
         if not origin.comment:
-            facts += note_entries(heard, where, situation)
-    return Decision(tuple(facts)) if facts else NOTHING
+            facts += record_plan_entries(update, where, situation)
+    return Decision(tuple(facts)) if facts else EMPTY_DECISION
 
 
-def _mentions(found: Iterable[Evidence], origin: Origin, known: State) -> Iterator[Evidence]:
+def _downgrade_to_mentions(
+    new_evidence: Iterable[Evidence], origin: Origin, state: State
+) -> Iterator[Evidence]:
     """Downgrade links to newly named items to plain mentions, so that nothing new is mirrored on GitHub."""
-    statement = known.statements.get(origin)
+    statement = state.statements.get(origin)
     old_evidence = statement.evidence if statement else ()
-    already_named = {other_end(old.link, origin.item) for old in old_evidence}
-    for one in found:
-        other = other_end(one.link, origin.item)
-        if one.link.relation is Relation.RELATES or other not in already_named:
-            yield Evidence(Link(origin.item, Relation.RELATES, other), one.words)
+    already_named = {get_other_end(old.link, origin.item) for old in old_evidence}
+    for evidence in new_evidence:
+        other = get_other_end(evidence.link, origin.item)
+        if evidence.link.relation is Relation.RELATES or other not in already_named:
+            yield Evidence(Link(origin.item, Relation.RELATES, other), evidence.words)
 
 
-def _still_meant(
-    before: tuple[Evidence, ...], heard: ReadText, known: State
+def _drop_misattributed_links(
+    old_evidence: tuple[Evidence, ...], update: TextUpdate, state: State
 ) -> tuple[Evidence, ...]:
-    """``before`` without an entry's "depends on" and "closes" links, which earlier versions gave to the plan.
+    """Return ``old_evidence`` without an entry's "depends on" and "closes" links, which old versions gave to the plan.
 
-    A link that ecos copied to GitHub stays: only an edit may remove it there.
+    A link that ecos copied to GitHub stays, since only an edit may remove it there.
     """
-    outline = heard.reading.outline
-    ends = {one.end for one in (*outline.aside, *outline.numbers)} if outline else ()
-    wrong = (Relation.DEPENDS_ON, Relation.CLOSES)
+    outline = update.reading.outline
+    ends = {span.end for span in (*outline.aside, *outline.numbers)} if outline else ()
+    misattributed_relations = (Relation.DEPENDS_ON, Relation.CLOSES)
     return tuple(
         evidence
-        for evidence in before
+        for evidence in old_evidence
         if evidence.words.end not in ends
-        or evidence.link.relation not in wrong
-        or known.links[evidence.link].native.is_made_by_ecos
+        or evidence.link.relation not in misattributed_relations
+        or state.links[evidence.link].native.is_made_by_ecos
     )
 
 
 def _drop_bare_numbers(
-    due: TextDue, before: tuple[Evidence, ...], now: tuple[Evidence, ...]
+    due: TextDue, old_evidence: tuple[Evidence, ...], new_evidence: tuple[Evidence, ...]
 ) -> tuple[Evidence, ...]:
     """Drop the links that took ``vault #7`` for this repository's ``#7`` while ``vault`` was hidden."""
-    if due.source.delivery != REVEALED:
-        return before
+    if due.source.delivery != REVEALED_DELIVERY:
+        return old_evidence
 
     def is_local(evidence: Evidence) -> bool:
         return evidence.link.source.repo == evidence.link.target.repo
 
-    elsewhere = {evidence.words.end for evidence in now if not is_local(evidence)}
-    return tuple(old for old in before if not (is_local(old) and old.words.end in elsewhere))
+    cross_repo_ends = {evidence.words.end for evidence in new_evidence if not is_local(evidence)}
+    return tuple(
+        old for old in old_evidence if not (is_local(old) and old.words.end in cross_repo_ends)
+    )
 
 
-def _restored(known: State) -> Iterator[Fact]:
-    """The facts that restore commands about links of a repository that is accessible again, if both ends are known.
+def _restore_retained_links(state: State) -> Iterator[Fact]:
+    """Yield the facts that restore commands about the links of a repository that is accessible again.
 
-    A link that somebody declined since then stays declined.
+    A link is restored only if both of its ends are known. A link that somebody declined since then stays
+    declined.
     """
-    for link, kept in sorted(known.away.items(), key=itemgetter(0)):
-        if link.source not in known.items or link.target not in known.items:
+    for link, retained in sorted(state.away.items(), key=itemgetter(0)):
+        if link.source not in state.items or link.target not in state.items:
             continue
-        record = known.links.get(link)
-        declaration = kept.declaration
+        record = state.links.get(link)
+        declaration = retained.declaration
         if declaration is not None and not (record is not None and record.declined):
             yield LinkDeclared(link, declaration.origin, declaration.provenance, declaration.at)
-        if kept.vouched is not None:
-            yield LinkVouched(link, kept.vouched.provenance, kept.vouched.texts)
+        if retained.vouched is not None:
+            yield LinkVouched(link, retained.vouched.provenance, retained.vouched.texts)
         yield LinkRestored(link)
 
 
-def _added(
-    before: tuple[Evidence, ...], now: tuple[Evidence, ...], origin: Origin, known: State
+def _merge_reread_evidence(
+    old_evidence: tuple[Evidence, ...],
+    new_evidence: tuple[Evidence, ...],
+    origin: Origin,
+    state: State,
 ) -> tuple[Evidence, ...]:
-    """The evidence of a text that is read again: ``before``, plus what ``now`` adds.
+    """Return the evidence of a text that is read again: ``old_evidence``, plus what ``new_evidence`` adds.
 
-    Names that were read before keep their item, whichever they refer to today. In an issue they keep their relation
-    too, since another one could be copied to GitHub; a pull request's check must follow today's reading.
+    Names that were read before keep their item, whichever item they refer to today. In an issue they keep
+    their relation too, since another relation could be copied to GitHub. In a pull request they do not, since
+    its check must follow today's reading.
     """
-    meant = {one.words.end: other_end(one.link, origin.item) for one in before}
-    same = [one for one in now if meant.get(one.words.end) == other_end(one.link, origin.item)]
-    if known.items[origin.item].kind is ItemKind.PULL_REQUEST:
-        renewed = {one.words.end for one in same}
-        before = (*same, *(one for one in before if one.words.end not in renewed))
-    return (*before, *(one for one in now if one.words.end not in meant))
+    item_by_end = {
+        evidence.words.end: get_other_end(evidence.link, origin.item) for evidence in old_evidence
+    }
+    same_item_evidence = [
+        evidence
+        for evidence in new_evidence
+        if item_by_end.get(evidence.words.end) == get_other_end(evidence.link, origin.item)
+    ]
+    if state.items[origin.item].kind is ItemKind.PULL_REQUEST:
+        renewed_ends = {evidence.words.end for evidence in same_item_evidence}
+        old_evidence = (
+            *same_item_evidence,
+            *(evidence for evidence in old_evidence if evidence.words.end not in renewed_ends),
+        )
+    return (
+        *old_evidence,
+        *(evidence for evidence in new_evidence if evidence.words.end not in item_by_end),
+    )
 
 
-def _withdraw_comment(inbound: CommentDeleted, situation: Situation) -> list[Fact]:
+def _record_comment_deletion(inbound: CommentDeleted, situation: Situation) -> list[Fact]:
     """Return a tombstone for the deleted comment, so that a late ``created`` webhook does not bring it back."""
     origin = Origin(inbound.item.id, inbound.comment)
     sender = inbound.source.sender
@@ -196,66 +247,85 @@ def _withdraw_comment(inbound: CommentDeleted, situation: Situation) -> list[Fac
     return [keep_deleted_dependencies(tombstone, inbound, situation.known)]
 
 
-def _claims(heard: ReadText, inbound: Inbound, known: State) -> tuple[LinkStatement, ...]:
-    """Closing keywords count where GitHub reads them: in the description of a pull request."""
-    item = item_of(inbound)
-    claims = heard.reading.claims
-    item = item or known.items.get(heard.incoming.origin.item)
+def _list_link_statements(
+    update: TextUpdate, inbound: Inbound, state: State
+) -> tuple[LinkStatement, ...]:
+    """Return the links that the text states.
+
+    Closing keywords count only where GitHub reads them, which is in the description of a pull request.
+    """
+    item = get_inbound_item(inbound)
+    claims = update.reading.claims
+    item = item or state.items.get(update.incoming.origin.item)
     if item is None or item.kind is not ItemKind.PULL_REQUEST:
         return claims
-    return in_pull_request(claims) if heard.incoming.origin == Origin(item.id) else claims
+    return in_pull_request(claims) if update.incoming.origin == Origin(item.id) else claims
 
 
-def _named(
-    heard: ReadText, inbound: Inbound, where: RepositorySnapshot, known: State
+def _resolve_link_statements(
+    update: TextUpdate, inbound: Inbound, where: RepositorySnapshot, state: State
 ) -> Iterator[tuple[LinkStatement, IssueId]]:
-    """The statements with their items, known or not. Items outside the ecosystem count only as dependencies."""
-    awaited = heard.reading.awaited
-    for claim in _claims(heard, inbound, known):
-        found = name_lookup.look_up(claim.mention, where, known)
-        if found is None or found[1] == heard.incoming.origin.item:
+    """Yield each link that the text states, with the id of the item that it names, whether that item is known or not.
+
+    Items outside the ecosystem count only as dependencies.
+    """
+    dependencies = update.reading.dependency_mentions
+    for claim in _list_link_statements(update, inbound, state):
+        resolved = name_lookup.look_up_mention(claim.mention, where, state)
+        if resolved is None or resolved[1] == update.incoming.origin.item:
             continue
-        required = (
-            claim.relation is Relation.RELATES and not claim.guess and claim.mention in awaited
+        is_required_by_entry = (
+            claim.relation is Relation.RELATES and not claim.guess and claim.mention in dependencies
         )
-        upstream = found[1] in known.items and (claim.waits or required)
-        if upstream or name_lookup.foreign(claim.mention, where, known) is None:
+        is_known_dependency = resolved[1] in state.items and (claim.waits or is_required_by_entry)
+        if is_known_dependency or name_lookup.find_foreign_ref(claim.mention, where, state) is None:
             yield (
-                _without_pull_as_parent(claim, heard.incoming.origin.item, found[1], known),
-                found[1],
+                _downgrade_if_pull_is_parent(
+                    claim, update.incoming.origin.item, resolved[1], state
+                ),
+                resolved[1],
             )
 
 
-def _without_pull_as_parent(
-    claim: LinkStatement, item: IssueId, named: IssueId, known: State
+def _downgrade_if_pull_is_parent(
+    claim: LinkStatement, item: IssueId, named_item: IssueId, state: State
 ) -> LinkStatement:
     """Return ``claim``, or a plain mention if it would make a pull request the parent of an issue."""
-    source, target = (named, item) if claim.inverse else (item, named)
-    if has_pull_as_parent(Link(source, claim.relation, target), known):
+    source, target = (named_item, item) if claim.inverse else (item, named_item)
+    if has_pull_as_parent(Link(source, claim.relation, target), state):
         return replace(claim, relation=Relation.RELATES, inverse=False)
     return claim
 
 
-def _missing(
-    named: list[tuple[LinkStatement, IssueId]], item: IssueId, known: State
+def _list_missing_items(
+    resolved_claims: list[tuple[LinkStatement, IssueId]], item: IssueId, state: State
 ) -> Iterable[IssueId]:
-    """The items that were looked for and not found, as long as that may matter."""
-    if get_item_state(known, item) is not ItemState.OPEN:
+    """Return the named items that were looked for and not found. They matter only while ``item`` is open."""
+    if get_item_state(state, item) is not ItemState.OPEN:
         return ()
-    absent = (one for _, one in named if one not in known.items)
-    return dict.fromkeys(one for one in absent if keys.make_item_key(one) in known.versions)
+    absent = (other for _, other in resolved_claims if other not in state.items)
+    return dict.fromkeys(other for other in absent if keys.make_item_key(other) in state.versions)
 
 
-def _evidence(
-    named: list[tuple[LinkStatement, IssueId]], incoming: IncomingText, known: State
+def _build_evidence(
+    resolved_claims: list[tuple[LinkStatement, IssueId]], incoming: IncomingText, state: State
 ) -> Iterator[Evidence]:
-    """If two names mean one item, a statement wins over a guess, and a guess over a plain mention."""
+    """Yield the evidence for each link from or to a known item that the text names.
+
+    If two names mean the same item, a statement wins over a guess, and a guess wins over a plain mention.
+    """
     item = incoming.origin.item
-    found = dict[tuple[Link, int], Evidence]()
-    typed = {other for claim, other in named if claim.relation is not Relation.RELATES}
-    for claim, other in named:
-        plain = claim.relation is Relation.RELATES
-        if incoming.text is None or other not in known.items or (plain and other in typed):
+    evidence_by_link = dict[tuple[Link, int], Evidence]()
+    items_with_relation = {
+        other for claim, other in resolved_claims if claim.relation is not Relation.RELATES
+    }
+    for claim, other in resolved_claims:
+        is_plain_mention = claim.relation is Relation.RELATES
+        if (
+            incoming.text is None
+            or other not in state.items
+            or (is_plain_mention and other in items_with_relation)
+        ):
             continue
         source, target = (other, item) if claim.inverse else (item, other)
         new = Evidence(
@@ -265,7 +335,7 @@ def _evidence(
             claim.either,
             claim.known_to_github if claim.relation is Relation.CLOSES else None,
         )
-        old = found.setdefault((new.link, new.either), new)
+        old = evidence_by_link.setdefault((new.link, new.either), new)
         if (new.guess and not old.guess) or (new.keyword and not old.keyword):
-            found[new.link, new.either] = new
-    yield from found.values()
+            evidence_by_link[new.link, new.either] = new
+    yield from evidence_by_link.values()

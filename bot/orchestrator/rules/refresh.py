@@ -5,8 +5,8 @@ It deletes whole comments: after an edit, readers could still find the words in 
 
 from collections.abc import Iterator
 
-from bot.orchestrator.inputs.changes import Changes
-from bot.orchestrator.inputs.correction import corrected_in
+from bot.orchestrator.inputs.changes import DecisionChanges
+from bot.orchestrator.inputs.correction import find_obsolete_replies
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Action, CleanUp, Withdraw
 from bot.record.inbound import (
@@ -25,32 +25,41 @@ from bot.state.visibility import find_replies_naming_hidden_repos
 from bot.vocabulary import Visibility
 
 
-def refresh(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
-    """Delete what was transferred with an issue, and replies that do not apply any more."""
-    yield from _brought_along(inbound)
+def clean_up_replies(
+    inbound: Inbound, before: Situation, changes: DecisionChanges
+) -> Iterator[Action]:
+    """Yield the actions that delete what ecos wrote on a transferred issue, and its replies that no longer apply."""
+    yield from _clean_up_transferred_issue(inbound)
     if isinstance(inbound, (SweepDue, RepositoryChanged, InstallationChanged, ItemTransferred)):
-        yield from _withdrawals(changes.after)
+        yield from _list_reply_withdrawals(changes.after)
     elif isinstance(inbound, (CommentWritten, CommentDeleted)):
         item = inbound.item.id
-        gone = {*corrected_in(item, changes.after)} - {*corrected_in(item, changes.before)}
-        yield from (Withdraw(item, comment) for comment in sorted(gone))
+        obsolete = {*find_obsolete_replies(item, changes.after)} - {
+            *find_obsolete_replies(item, changes.before)
+        }
+        yield from (Withdraw(item, comment) for comment in sorted(obsolete))
 
 
-def _brought_along(inbound: Inbound) -> Iterator[CleanUp]:
+def _clean_up_transferred_issue(inbound: Inbound) -> Iterator[CleanUp]:
     """Clean up what ecos wrote on a transferred issue. Replies stay if the former repository was public."""
     if isinstance(inbound, ItemWritten) and inbound.moved_from is not None:
         hidden = inbound.moved_from.visibility is not Visibility.PUBLIC
         yield CleanUp(inbound.item.id, inbound.item.updated_at, hidden)
 
 
-def _withdrawals(state: State) -> Iterator[Withdraw]:
-    """The replies that name something hidden, and those that explain only mistakes that were corrected."""
+def _list_reply_withdrawals(state: State) -> Iterator[Withdraw]:
+    """Yield an action to delete each reply that names something hidden, or explains only mistakes that were
+    corrected.
+    """
     for item in sorted(state.spoken):
         if item.repo in state.repositories:
-            gone = {*find_replies_naming_hidden_repos(item, state), *corrected_in(item, state)}
-            until = {
-                one.comment: one.at
-                for one in state.spoken[item]
-                if one.comment == TRANSFERRED_REPLIES_ID
+            obsolete = {
+                *find_replies_naming_hidden_repos(item, state),
+                *find_obsolete_replies(item, state),
             }
-            yield from (Withdraw(item, comment, until.get(comment)) for comment in sorted(gone))
+            until = {
+                reply.comment: reply.at
+                for reply in state.spoken[item]
+                if reply.comment == TRANSFERRED_REPLIES_ID
+            }
+            yield from (Withdraw(item, comment, until.get(comment)) for comment in sorted(obsolete))

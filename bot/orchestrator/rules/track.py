@@ -3,9 +3,14 @@
 from collections.abc import Iterator
 
 from bot.frozen import replace
-from bot.orchestrator.inputs.admission import awaits_survey
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.incoming_text import is_imported, is_late, item_of, source_of
+from bot.orchestrator.inputs.admission import must_await_survey
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.incoming_text import (
+    get_inbound_item,
+    get_inbound_source,
+    is_imported,
+    is_stale_import,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.fact import (
@@ -40,28 +45,29 @@ from bot.record.observed import HeadSeen, VisibilitySeen
 from bot.state.model import State
 from bot.vocabulary import InstallationId, Instant, ItemState, RepoName, Visibility
 
-_TURNS = (ItemChange.CLOSED, ItemChange.REOPENED)
+_CLOSE_OR_REOPEN = (ItemChange.CLOSED, ItemChange.REOPENED)
 
 
-def track(inbound: Inbound, situation: Situation) -> Decision:
-    """Record what the webhook showed and what was fetched."""
-    facts = tuple(_facts(inbound, situation))
-    return Decision(facts) if facts else NOTHING
+def track_snapshots(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the repositories, installations and items as the webhook showed them, and as they were fetched."""
+    facts = tuple(_list_tracking_facts(inbound, situation))
+    return Decision(facts) if facts else EMPTY_DECISION
 
 
-def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
-    source = source_of(inbound)
+def _list_tracking_facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
+    """Yield the facts that bring the state up to date with ``inbound``, and with what was fetched for it."""
+    source = get_inbound_source(inbound)
     match inbound:
         case CommentWritten() if not inbound.imported:
-            yield from _shown(inbound, source, situation)
-        case _ if is_late(inbound, situation.known):
+            yield from _record_repository_and_item(inbound, source, situation)
+        case _ if is_stale_import(inbound, situation.known):
             return
         case ImportEnded(repo, since):
             yield Imported(repo, since)
         case CommentWritten():
             pass  # imported: its item is known already
         case InstallationChanged():
-            yield from _installation(inbound, situation)
+            yield from _record_installation(inbound, situation)
         case RepositoryChanged(source, RepositoryChange.DELETED) if source.repository:
             yield RepositoryRemoved(source.repository.id)
         case RepositoryChanged() if inbound.readers is not None:
@@ -70,231 +76,310 @@ def _facts(inbound: Inbound, situation: Situation) -> Iterator[Fact]:
             yield ItemRemoved(inbound.item)
         case ItemTransferred():
             # the ``opened`` webhook of the new issue describes it
-            home = inbound.repository
-            to = inbound.to.id if inbound.to else None
-            if home is not None and home.id not in situation.known.repositories:
-                yield RepositoryObserved(home, None)
-            moved = to is not None
-            if inbound.to is not None and to not in situation.known.items:
+            new_repository = inbound.repository
+            new_item = inbound.to.id if inbound.to else None
+            if new_repository is not None and new_repository.id not in situation.known.repositories:
+                yield RepositoryObserved(new_repository, None)
+            has_destination = new_item is not None
+            if inbound.to is not None and new_item not in situation.known.items:
                 yield ItemObserved(replace(inbound.to, body=None))  # that webhook brings its text
-            yield ItemRemoved(inbound.item, to, followed=moved, linked=moved, carried=moved)
+            yield ItemRemoved(
+                inbound.item,
+                new_item,
+                followed=has_destination,
+                linked=has_destination,
+                carried=has_destination,
+            )
         case _:
-            yield from _shown(inbound, source, situation)
+            yield from _record_repository_and_item(inbound, source, situation)
     if situation.observed.items:
-        yield from _fetched(situation, source)
+        yield from _record_fetched_items(situation, source)
 
 
-def _shown(inbound: Inbound, source: Source | None, situation: Situation) -> Iterator[Fact]:
-    """The repository and the item as ``inbound`` shows them."""
+def _record_repository_and_item(
+    inbound: Inbound, source: Source | None, situation: Situation
+) -> Iterator[Fact]:
+    """Yield the facts that record the repository and the item as ``inbound`` shows them."""
     if source is not None and not is_imported(inbound):
         if isinstance(inbound, RepositoryChanged):
-            yield from _where(source, situation, reported=True, former=inbound.former)
+            yield from _record_source_repository(
+                source, situation, is_repository_event=True, former_name=inbound.former
+            )
         else:
-            yield from _where(source, situation, reported=False, former=None)
-    item = item_of(inbound)
+            yield from _record_source_repository(
+                source, situation, is_repository_event=False, former_name=None
+            )
+    item = get_inbound_item(inbound)
     if item is not None and not _is_echo(inbound, source, situation):
-        item = _as_fetched(item, situation)
-        yield from _item(item, situation, _since(inbound, item))
-        yield from _late_turn(inbound, situation.known)
+        item = _prefer_fetched_snapshot(item, situation)
+        yield from _record_item(item, situation, _get_state_change_time(inbound, item))
+        yield from _record_late_state_change(inbound, situation.known)
     if isinstance(inbound, ItemWritten):
-        yield from _head(inbound, situation)
+        yield from _record_head_commit(inbound, situation)
 
 
-def _since(inbound: Inbound, item: ItemSnapshot) -> Instant | None:
-    """When ``item`` got its state, if ``inbound`` says so."""
+def _get_state_change_time(inbound: Inbound, item: ItemSnapshot) -> Instant | None:
+    """Return when ``item`` got its present state (such as open or closed), if ``inbound`` says so."""
     if not isinstance(inbound, ItemWritten):
         return None
-    turned = inbound.change in _TURNS and item.state is inbound.item.state
-    return inbound.since or (inbound.item.updated_at if turned else None)
+    has_changed_state = inbound.change in _CLOSE_OR_REOPEN and item.state is inbound.item.state
+    return inbound.since or (inbound.item.updated_at if has_changed_state else None)
 
 
-def _late_turn(inbound: Inbound, state: State) -> Iterator[Fact]:
-    """A late webhook of a closing or reopening still tells since when the item has its state."""
-    if isinstance(inbound, ItemWritten) and inbound.change in _TURNS:
+def _record_late_state_change(inbound: Inbound, state: State) -> Iterator[Fact]:
+    """Record since when an item has its state, if a late webhook of its closing or reopening tells that."""
+    if isinstance(inbound, ItemWritten) and inbound.change in _CLOSE_OR_REOPEN:
         item = inbound.item
-        known = state.items.get(inbound.item.id)
-        at = item.updated_at
+        known_item = state.items.get(inbound.item.id)
+        changed_at = item.updated_at
         if (
-            known
-            and known.state is item.state
-            and state.turned.get(item.id, 0) < at < known.updated_at
+            known_item
+            and known_item.state is item.state
+            and state.turned.get(item.id, 0) < changed_at < known_item.updated_at
         ):
-            yield ItemObserved(known, at)
+            yield ItemObserved(known_item, changed_at)
 
 
 def _is_echo(inbound: Inbound, source: Source | None, situation: Situation) -> bool:
-    """Whether ``inbound`` only echoes a write by ecos. Opening or closing an issue is not an echo."""
-    if source is None or source.sender.id != situation.me:
+    """Return whether ``inbound`` only echoes a write by ecos. Opening or closing an issue is not an echo."""
+    if source is None or source.sender.id != situation.own_user:
         return False
-    news = (ItemChange.OPENED, ItemChange.CLOSED)
-    return not (isinstance(inbound, ItemWritten) and (inbound.change in news or inbound.relayed))
+    real_changes = (ItemChange.OPENED, ItemChange.CLOSED)
+    return not (
+        isinstance(inbound, ItemWritten) and (inbound.change in real_changes or inbound.relayed)
+    )
 
 
-_STRICTNESS = (Visibility.PUBLIC, Visibility.INTERNAL, Visibility.PRIVATE)
+_VISIBILITIES_BY_STRICTNESS = (Visibility.PUBLIC, Visibility.INTERNAL, Visibility.PRIVATE)
 
 
-def _where(
-    source: Source, situation: Situation, reported: bool, former: RepoName | None
+def _record_source_repository(
+    source: Source, situation: Situation, is_repository_event: bool, former_name: RepoName | None
 ) -> Iterator[Fact]:
-    """Track the repository. Only an event about it (``reported``) renames or moves it, since others may be late.
+    """Yield the facts that record the repository and the installation of ``source``.
 
-    Its visibility is what GitHub shows now, or else the stricter one.
+    Only an event about the repository itself (``is_repository_event``) renames or moves it, since other
+    events may be late. For those, its visibility is what GitHub shows now, or else the stricter of the known
+    and the reported one.
     """
     repository = source.repository
     installation = source.installation
     assert repository is not None, "only news of an installation concerns no single repository"
-    known = situation.known.repositories.get(repository.id)
-    same = known and (known.snapshot, known.installation) == (repository, installation)
-    if same and not reported and installation in situation.known.installations:
+    known_repository = situation.known.repositories.get(repository.id)
+    is_unchanged = known_repository and (
+        known_repository.snapshot,
+        known_repository.installation,
+    ) == (repository, installation)
+    if is_unchanged and not is_repository_event and installation in situation.known.installations:
         return
-    if known is not None and not reported:
-        now = situation.observed.details.get(VisibilitySeen)
-        seen = (now.visibility,) if now else (known.snapshot.visibility, repository.visibility)
+    if known_repository is not None and not is_repository_event:
+        fetched_visibility = situation.observed.details.get(VisibilitySeen)
+        visibilities = (
+            (fetched_visibility.visibility,)
+            if fetched_visibility
+            else (known_repository.snapshot.visibility, repository.visibility)
+        )
         repository = replace(
             repository,
-            name=known.snapshot.name,
-            visibility=max(seen, key=_STRICTNESS.index),
-            archived=known.snapshot.archived,
+            name=known_repository.snapshot.name,
+            visibility=max(visibilities, key=_VISIBILITIES_BY_STRICTNESS.index),
+            archived=known_repository.snapshot.archived,
         )
-        installation = known.installation or installation
+        installation = known_repository.installation or installation
     if installation is not None and installation not in situation.known.installations:
         yield InstallationObserved(installation, repository.owner, repository.name.owner)
-    yield from _repository(repository, installation, situation, former)
+    yield from _record_repository(repository, installation, situation, former_name)
 
 
-def _repository(
+def _record_repository(
     repository: RepositorySnapshot,
     installation: InstallationId | None,
     situation: Situation,
-    former: RepoName | None = None,
+    former_name: RepoName | None = None,
 ) -> Iterator[Fact]:
-    known = situation.known.repositories.get(repository.id)
-    if known is not None:
+    """Yield the fact that records ``repository``, if it is new or changed, or if ``former_name`` is not known yet."""
+    known_repository = situation.known.repositories.get(repository.id)
+    if known_repository is not None:
         # not every payload contains the enterprise or the installation; known values stay
         repository = replace(
-            repository, enterprise=repository.enterprise or known.snapshot.enterprise
+            repository, enterprise=repository.enterprise or known_repository.snapshot.enterprise
         )
-        installation = installation or known.installation
-    named = former is None or situation.known.resolve_repository_name(former) is not None
+        installation = installation or known_repository.installation
+    is_former_name_known = (
+        former_name is None or situation.known.resolve_repository_name(former_name) is not None
+    )
     if (
-        not named
-        or known is None
-        or (known.snapshot, known.installation) != (repository, installation)
+        not is_former_name_known
+        or known_repository is None
+        or (known_repository.snapshot, known_repository.installation) != (repository, installation)
     ):
-        yield RepositoryObserved(repository, installation, former)
+        yield RepositoryObserved(repository, installation, former_name)
 
 
-def _item(item: ItemSnapshot, situation: Situation, since: Instant | None) -> Iterator[Fact]:
+def _record_item(item: ItemSnapshot, situation: Situation, since: Instant | None) -> Iterator[Fact]:
+    """Yield the fact that records ``item``, if it is new, or changed and not older than the known version."""
     if item == situation.known.items.get(item.id):
         return
-    kept = replace(
+    deduplicated = replace(
         item,
         title=situation.kept.get(item.title, item.title),
         body=situation.kept.get(item.body, item.body) if item.body is not None else None,
     )
-    known = situation.known.items.get(item.id)
-    dated = since is not None and since != situation.known.since.get(item.id)
-    if known is None or (known.updated_at <= item.updated_at and (known != kept or dated)):
-        yield ItemObserved(kept, since)
+    known_item = situation.known.items.get(item.id)
+    has_new_state_time = since is not None and since != situation.known.since.get(item.id)
+    if known_item is None or (
+        known_item.updated_at <= item.updated_at
+        and (known_item != deduplicated or has_new_state_time)
+    ):
+        yield ItemObserved(deduplicated, since)
 
 
-def _head(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
-    """The head commit of an open pull request, unless a newer webhook reported another head or the closing."""
-    item = _as_fetched(written.item, situation)
-    known = situation.known
-    seen = situation.observed.details.get(HeadSeen)
-    commit = seen.commit if seen else written.head
-    at = written.item.updated_at
-    if commit is None or item.state is not ItemState.OPEN or known.heads.get(item.id) == commit:
+def _record_head_commit(written: ItemWritten, situation: Situation) -> Iterator[Fact]:
+    """Record the head commit of an open pull request, unless a newer webhook reported another head or the closing."""
+    item = _prefer_fetched_snapshot(written.item, situation)
+    state = situation.known
+    fetched_head = situation.observed.details.get(HeadSeen)
+    commit = fetched_head.commit if fetched_head else written.head
+    updated_at = written.item.updated_at
+    if commit is None or item.state is not ItemState.OPEN or state.heads.get(item.id) == commit:
         return
-    before = known.items.get(item.id)
-    ended = before is not None and before.state is not ItemState.OPEN and before.updated_at > at
-    if not ended and known.headed.get(item.id, 0) <= at:
-        yield HeadObserved(item.id, commit, at)
+    known_item = state.items.get(item.id)
+    was_closed_later = (
+        known_item is not None
+        and known_item.state is not ItemState.OPEN
+        and known_item.updated_at > updated_at
+    )
+    if not was_closed_later and state.headed.get(item.id, 0) <= updated_at:
+        yield HeadObserved(item.id, commit, updated_at)
 
 
-def _as_fetched(item: ItemSnapshot, situation: Situation) -> ItemSnapshot:
-    """What GitHub showed when two changes had the same second, else what the webhook showed."""
-    for seen in situation.observed.items:
-        if seen.item is not None and seen.item.id == item.id:
-            return seen.item
+def _prefer_fetched_snapshot(item: ItemSnapshot, situation: Situation) -> ItemSnapshot:
+    """Return the snapshot of ``item`` that was fetched from GitHub if there is one, or else the webhook's ``item``.
+
+    The item is fetched when two changes had the same second.
+    """
+    for fetched in situation.observed.items:
+        if fetched.item is not None and fetched.item.id == item.id:
+            return fetched.item
     return item
 
 
-def _fetched(situation: Situation, source: Source | None) -> Iterator[Fact]:
-    own = source.repository if source is not None else None
-    for seen in situation.observed.items:
+def _record_fetched_items(situation: Situation, source: Source | None) -> Iterator[Fact]:
+    """Yield the facts that record the items and repositories which were fetched from GitHub while gathering."""
+    source_repository = source.repository if source is not None else None
+    for fetched in situation.observed.items:
         if (
-            seen.repository is not None
-            and situation.known.resolve_repository_name(seen.ref.repo) is None
+            fetched.repository is not None
+            and situation.known.resolve_repository_name(fetched.ref.repo) is None
         ):
-            known = situation.known.repositories.get(seen.repository.id)
-            snapshot = known.snapshot if known else seen.repository
-            other = seen.ref.repo if seen.ref.repo.folded() != snapshot.name.folded() else None
+            known_repository = situation.known.repositories.get(fetched.repository.id)
+            snapshot = known_repository.snapshot if known_repository else fetched.repository
+            former_name = (
+                fetched.ref.repo if fetched.ref.repo.folded() != snapshot.name.folded() else None
+            )
             # the repository's own webhooks say which installation may write there
-            installation = known.installation if known else None
-            if source is not None and own is not None and own.id == snapshot.id:
+            installation = known_repository.installation if known_repository else None
+            if (
+                source is not None
+                and source_repository is not None
+                and source_repository.id == snapshot.id
+            ):
                 installation = installation or source.installation
-            yield RepositoryObserved(snapshot, installation, other)
+            yield RepositoryObserved(snapshot, installation, former_name)
         elif (
-            home := situation.known.resolve_repository_name(seen.ref.repo)
-        ) and home.installation is None:
+            upstream_repository := situation.known.resolve_repository_name(fetched.ref.repo)
+        ) and upstream_repository.installation is None:
             # one that GitHub no longer shows is private or deleted; its links stay, in case it comes back
-            now = seen.repository or replace(home.snapshot, visibility=Visibility.PRIVATE)
-            yield from _repository(now, None, situation)
-        if seen.item is not None and _is_fetched_news(seen.item, situation.known):
-            yield ItemObserved(seen.item)
+            current_snapshot = fetched.repository or replace(
+                upstream_repository.snapshot, visibility=Visibility.PRIVATE
+            )
+            yield from _record_repository(current_snapshot, None, situation)
+        if fetched.item is not None and _should_record_fetched_item(fetched.item, situation.known):
+            yield ItemObserved(fetched.item)
 
 
-def _is_fetched_news(item: ItemSnapshot, state: State) -> bool:
-    known = state.items.get(item.id)
-    if known is None or not is_upstream(item.id, state):
-        return known is None
-    return known != item and known.updated_at <= item.updated_at
+def _should_record_fetched_item(item: ItemSnapshot, state: State) -> bool:
+    """Return whether the fetched ``item`` is unknown, or is an upstream item that has changed since its known
+    version.
+    """
+    known_item = state.items.get(item.id)
+    if known_item is None or not is_upstream(item.id, state):
+        return known_item is None
+    return known_item != item and known_item.updated_at <= item.updated_at
 
 
-def _installation(changed: InstallationChanged, situation: Situation) -> Iterator[Fact]:
-    gone = changed.change is InstallationChange.DELETED
-    if gone:
+def _record_installation(changed: InstallationChanged, situation: Situation) -> Iterator[Fact]:
+    """Yield the facts that record the change of an installation, and the repositories that it gained or lost."""
+    is_deleted = changed.change is InstallationChange.DELETED
+    if is_deleted:
         yield InstallationRemoved(changed.installation)
     else:
-        yield from _account(changed, situation)
-        if not awaits_survey(changed, situation.known):
+        yield from _record_account(changed, situation)
+        if not must_await_survey(changed, situation.known):
             for repository in changed.added:
-                yield from _repository(repository, changed.installation, situation)
-        yield from _reach(changed, situation.known)
+                yield from _record_repository(repository, changed.installation, situation)
+        yield from _record_reach_changes(changed, situation.known)
     for repo in changed.removed:
-        home = situation.known.repositories.get(repo)
+        known_repository = situation.known.repositories.get(repo)
         # A repository that has moved to another installation stays.
-        if home is None or home.installation in (None, changed.installation):
+        if known_repository is None or known_repository.installation in (
+            None,
+            changed.installation,
+        ):
             yield RepositoryRemoved(repo, returns=True)
 
 
-def _reach(changed: InstallationChanged, state: State) -> Iterator[Fact]:
-    """Record which repositories went out of reach, and which returned. Another installation starts afresh."""
+def _record_reach_changes(changed: InstallationChanged, state: State) -> Iterator[Fact]:
+    """Record which repositories went out of reach, and which returned.
+
+    A repository that belongs to another installation is skipped, since it starts afresh there.
+    """
     listed = {repository.id for repository in changed.added}
     for repo in sorted({*listed, *changed.out_of_reach}):
-        home = state.repositories.get(repo)
-        reached = repo in listed
-        if home and home.installation == changed.installation and home.is_out_of_reach is reached:
-            yield ReachChanged(repo, reached)
+        known_repository = state.repositories.get(repo)
+        is_in_reach = repo in listed
+        if (
+            known_repository
+            and known_repository.installation == changed.installation
+            and known_repository.is_out_of_reach is is_in_reach
+        ):
+            yield ReachChanged(repo, is_in_reach)
 
 
-def _account(changed: InstallationChanged, situation: Situation) -> Iterator[Fact]:
-    """Record the account and whether it is suspended. A webhook older than the state does not change the latter."""
-    known = situation.known.installations.get(changed.installation)
+def _record_account(changed: InstallationChanged, situation: Situation) -> Iterator[Fact]:
+    """Record the account of an installation, and whether the installation is suspended.
+
+    A webhook that is older than the state does not change whether it is suspended.
+    """
+    known_account = situation.known.installations.get(changed.installation)
     account = changed.account
     suspended = changed.suspended
-    at = changed.at
-    if known is not None and changed.at < known.at:
-        if suspended and not known.suspended:
+    changed_at = changed.at
+    if known_account is not None and changed.at < known_account.at:
+        if suspended and not known_account.suspended:
             # The suspension ended before ecos heard of it. What happened meanwhile is read once its start and its
             # end are both known.
-            for was, when in ((True, at), (False, known.at)):
-                yield InstallationObserved(changed.installation, known.id, known.login, was, when)
+            for was_suspended, observed_at in ((True, changed_at), (False, known_account.at)):
+                yield InstallationObserved(
+                    changed.installation,
+                    known_account.id,
+                    known_account.login,
+                    was_suspended,
+                    observed_at,
+                )
             return
-        suspended = known.suspended
-        at = known.at
-    newer = changed.change is InstallationChange.CHANGED and known is not None and at > known.at
-    if known is None or newer or (known.login, known.suspended) != (account.login, suspended):
-        yield InstallationObserved(changed.installation, account.id, account.login, suspended, at)
+        suspended = known_account.suspended
+        changed_at = known_account.at
+    is_newer_change = (
+        changed.change is InstallationChange.CHANGED
+        and known_account is not None
+        and changed_at > known_account.at
+    )
+    if (
+        known_account is None
+        or is_newer_change
+        or (known_account.login, known_account.suspended) != (account.login, suspended)
+    ):
+        yield InstallationObserved(
+            changed.installation, account.id, account.login, suspended, changed_at
+        )

@@ -1,1 +1,1 @@
-"""What the workers of one replica share: its ports, scheduler, locks, caches and limits."""
+"""The services that the workers of one replica share: its ports, scheduler, locks, caches and limits."""

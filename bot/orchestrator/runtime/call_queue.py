@@ -1,6 +1,7 @@
-"""Queues of calls that the pacer holds back; each is sent as soon as the pacer allows it.
+"""Queues the calls to GitHub that the pacer holds back, and lets each go as soon as the pacer allows it.
 
-The pacer is asked only about the first call of each queue, so the cost does not grow with their length.
+The pacer is asked only about the first call of each queue, so the cost does not grow with the length of the
+queues.
 """
 
 from collections import deque
@@ -11,45 +12,47 @@ from bot.github.port import Call
 from bot.orchestrator.runtime.scheduler import Scheduler, Signal
 from bot.vocabulary import InstallationId, Instant
 
-Like = tuple[bool, InstallationId | None, bool, bool]
-"""The key of a queue: background, installation, whether the call writes, whether it creates content."""
+CallQueueKey = tuple[bool, InstallationId | None, bool, bool]
+"""The key of a queue: whether the call is in the background, its installation, whether it writes, and whether
+it creates content.
+"""
 
 
 class CallQueue:
-    """One queue for each group of calls that the pacer treats alike."""
+    """Makes calls to GitHub wait for the pacer, in one queue for each group of calls that the pacer treats alike."""
 
     def __init__(self, pacer: Pacer, scheduler: Scheduler, now: Callable[[], Instant]) -> None:
         self._pacer = pacer
         self._scheduler = scheduler
         self._now = now
-        self._queues: dict[Like, deque[Signal]] = {}
-        self.held: dict[tuple[InstallationId | None, bool], Instant] = {}
-        """(installation, whether it writes) → until when the last held call had to wait."""
+        self._queues: dict[CallQueueKey, deque[Signal]] = {}
+        self.held_until: dict[tuple[InstallationId | None, bool], Instant] = {}
+        """Maps (installation, whether the call writes) to the time until which the last held call had to wait."""
 
-    async def admitted(self, call: Call, background: bool) -> None:
-        """Return when the pacer allows ``call``, which then counts as sent."""
-        like = (background, call.installation, call.writes, creates_content(call))
-        if like not in self._queues and self.reserve(call, background) is None:
+    async def wait_for_turn(self, call: Call, background: bool) -> None:
+        """Wait until the pacer allows ``call``, which then counts as sent."""
+        queue_key = (background, call.installation, call.writes, creates_content(call))
+        if queue_key not in self._queues and self.try_reserve(call, background) is None:
             return
-        queue = self._queues.setdefault(like, deque())
+        queue = self._queues.setdefault(queue_key, deque())
         turn = Signal(self._scheduler)
         queue.append(turn)
         if len(queue) > 1:
             await turn.wait()
-        while (ready := self.reserve(call, background)) is not None:
-            await self._scheduler.sleep_until(ready)
+        while (ready_at := self.try_reserve(call, background)) is not None:
+            await self._scheduler.sleep_until(ready_at)
         queue.popleft()
         if queue:
             queue[0].set()
         else:
-            del self._queues[like]
+            del self._queues[queue_key]
 
-    def reserve(self, call: Call, background: bool) -> Instant | None:
-        """Count ``call`` as sent if the pacer allows it now; otherwise return when to ask again."""
+    def try_reserve(self, call: Call, background: bool) -> Instant | None:
+        """Count ``call`` as sent and return None if the pacer allows it now. Otherwise return when to ask again."""
         now = self._now()
-        ready = self._pacer.ready_at(call, now, background=background)
-        if ready > now:
-            self.held[call.installation, call.writes] = ready
-            return ready
+        ready_at = self._pacer.ready_at(call, now, background=background)
+        if ready_at > now:
+            self.held_until[call.installation, call.writes] = ready_at
+            return ready_at
         self._pacer.admit(call, now)
         return None

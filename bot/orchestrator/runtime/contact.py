@@ -1,7 +1,7 @@
-"""Whether polling reaches GitHub, and how far it has read. The poller says so, and all workers share it.
+"""Tracks whether polling reaches GitHub, and how far it has read. The poller reports this, and all workers share it.
 
-So an outage gives one warning, and work that failed goes on as soon as it ends. With webhooks, each worker warns and
-retries by itself.
+As a result an outage gives only one warning, and work that failed continues as soon as the outage ends. With
+webhooks, each worker warns and retries by itself.
 """
 
 from collections import deque
@@ -11,88 +11,107 @@ from bot.github.port import REFUSED
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.vocabulary import Instant, RepoId
 
-MOST_HELD = 100
+MAX_PENDING_WARNINGS = 100
 
 
-class Contact:
-    """``polls``: no webhooks come. ``unreachable``: why GitHub does not answer since ``lost_at``, if so.
-
-    ``failing``: why the last poll of a repository failed. The poller sets ``polled``, which returns when each
-    repository was last read; ``check``, which has it ask GitHub soon; and ``is_paused``, which says that it has long
-    had no answer. ``taking_over``: the poller has not begun, since the survey of a scan's or a token's folder comes
-    first.
-    """
+class GitHubContact:
+    """The status of the connection to GitHub as the poller sees it. It also merges the warnings about failed calls."""
 
     def __init__(self, warn: Callable[[str], None], *, polls: bool) -> None:
-        self.polls = polls
-        self.taking_over = False
-        self.unreachable: str | None = None
+        self.is_polling_only = polls
+        """Whether no webhooks come, so that ecos learns of changes only by polling."""
+        self.is_taking_over = False
+        """Whether the poller has not begun, since a folder that a scan or a token filled must be surveyed first."""
+        self.outage_reason: str | None = None
+        """Why GitHub has not answered since ``lost_at``, or None if it answers."""
         self.lost_at = Instant(0)
+        """When the latest outage began."""
         self._answered_at = Instant(0)
-        self.failing: dict[RepoId, str] = {}
-        self.polled: Callable[[], Mapping[RepoId, Instant]] = dict
-        self.check: Callable[[], None] = lambda: None
+        self.poll_failures: dict[RepoId, str] = {}
+        """The reason for each repository whose last poll failed."""
+        self.get_poll_times: Callable[[], Mapping[RepoId, Instant]] = dict
+        """Returns when each repository was last read. The poller sets this callback."""
+        self.request_check: Callable[[], None] = lambda: None
+        """Makes the poller ask GitHub soon. The poller sets this callback."""
         self.is_paused: Callable[[], bool] = lambda: False
+        """Returns whether the poller has had no answer for a long time. The poller sets this callback."""
         self._warn = warn
-        self._held: deque[str] = deque(maxlen=MOST_HELD)
-        self._said: set[str] = set()
-        self._resting: dict[Signal, None] = {}
+        self._pending_warnings: deque[str] = deque(maxlen=MAX_PENDING_WARNINGS)
+        self._reported_failures: set[str] = set()
+        self._waiting_signals: dict[Signal, None] = {}
 
     @property
-    def offline(self) -> bool:
-        """Whether work waits for the end of an outage."""
-        return self.polls and self.unreachable is not None
+    def is_offline(self) -> bool:
+        """Whether polling cannot reach GitHub, so that work waits for the end of the outage."""
+        return self.is_polling_only and self.outage_reason is not None
 
     @property
     def read_until(self) -> Instant:
-        """When the repository that is most behind was read, without those that fail; 0 before all were."""
-        times = (at for repo, at in self.polled().items() if repo not in self.failing)
+        """The time at which the repository that is furthest behind was last read, or 0 until all were read.
+
+        Repositories whose poll fails are left out.
+        """
+        times = (
+            polled_at
+            for repo, polled_at in self.get_poll_times().items()
+            if repo not in self.poll_failures
+        )
         return min((self._answered_at, *times))
 
-    def warn(self, failure: str, retry: str = "") -> None:
-        """Warn of a failed call, once the poller has found that it is no outage. Without it, once for each reason."""
-        if not self.polls:
-            self._warn(failure + retry)
-        elif self.taking_over:
-            if failure not in self._said:
-                self._said.add(failure)
+    def warn_of_failure(self, failure: str, retry_note: str = "") -> None:
+        """Warn of a failed call, as soon as the poller has found that the failure is not part of an outage.
+
+        Before the poller has begun, each reason is reported once. With webhooks, the warning is given at
+        once.
+        """
+        if not self.is_polling_only:
+            self._warn(failure + retry_note)
+        elif self.is_taking_over:
+            if failure not in self._reported_failures:
+                self._reported_failures.add(failure)
                 self._warn(f"{failure}; ecos keeps trying")
-        elif not self.offline:
-            self._held.append(failure + retry)
-            self.check()
+        elif not self.is_offline:
+            self._pending_warnings.append(failure + retry_note)
+            self.request_check()
 
-    def lose(self, why: str, now: Instant) -> None:
-        """A refused token gets a warning of its own, since the user has to act."""
-        before = self.unreachable
-        self.unreachable = why
-        self._held.clear()
-        if before is None:
+    def record_outage(self, reason: str, now: Instant) -> None:
+        """Record that GitHub does not answer, and warn if the outage is new.
+
+        A refused token gets a warning of its own, since the user has to act.
+        """
+        earlier_reason = self.outage_reason
+        self.outage_reason = reason
+        self._pending_warnings.clear()
+        if earlier_reason is None:
             self.lost_at = now
-        if before is None or (REFUSED in why and REFUSED not in before):
-            self._warn(f"{why}; ecos keeps trying, and then catches up")
-        elif REFUSED in before:
-            self.unreachable = before
+        if earlier_reason is None or (REFUSED in reason and REFUSED not in earlier_reason):
+            self._warn(f"{reason}; ecos keeps trying, and then catches up")
+        elif REFUSED in earlier_reason:
+            self.outage_reason = earlier_reason
 
-    def answered(self, now: Instant) -> None:
+    def record_answer(self, now: Instant) -> None:
+        """Record that GitHub answered. Give the pending warnings, end any outage, and wake the work that
+        waits for that.
+        """
         self._answered_at = now
-        if self._said:
-            self._said.clear()
+        if self._reported_failures:
+            self._reported_failures.clear()
             self._warn("the survey has succeeded, and polling begins")
-        while self._held:
-            self._warn(self._held.popleft())
-        if self.unreachable is None:
+        while self._pending_warnings:
+            self._warn(self._pending_warnings.popleft())
+        if self.outage_reason is None:
             return
-        self.unreachable = None
-        self.failing.clear()
+        self.outage_reason = None
+        self.poll_failures.clear()
         self._warn("GitHub answers again")
-        if self.polls:
-            for signal in self._resting:
+        if self.is_polling_only:
+            for signal in self._waiting_signals:
                 signal.set()
 
-    async def rest(self, signal: Signal, until: Instant | None) -> None:
-        """Wait for ``signal``, at most until that time or the end of an outage."""
-        self._resting[signal] = None
+    async def wait_or_reconnect(self, signal: Signal, until: Instant | None) -> None:
+        """Wait until ``signal`` is set, the time ``until`` has come, or an outage ends, whichever is first."""
+        self._waiting_signals[signal] = None
         try:
             await signal.wait(until)
         finally:
-            del self._resting[signal]
+            del self._waiting_signals[signal]

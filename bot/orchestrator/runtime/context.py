@@ -1,7 +1,7 @@
-"""What the coroutines of one replica share: the state, the time, the log, GitHub, and the texts.
+"""Holds what the coroutines of one replica share: the state, the time, the log, GitHub, and the texts.
 
-A coroutine that proposes an entry continues once the state includes it. While another replica leads, nothing is
-proposed or sent.
+A coroutine that proposes an entry continues once the state includes it. While another replica leads, nothing
+is proposed or sent.
 """
 
 import asyncio
@@ -21,14 +21,14 @@ from bot.github.port import Call, NoAnswer, NoToken, Outcome
 from bot.log.outcome import Disputed, NoLeader, NotCommitted, OutcomeUnknown, Overloaded
 from bot.log.port import Fence
 from bot.orchestrator.inputs.situation import ParsedTexts, TextRequest
-from bot.orchestrator.inputs.text_parsing import fetched, parsed, unread
+from bot.orchestrator.inputs.text_parsing import fetch_texts, list_texts_to_parse, parse_texts
 from bot.orchestrator.runtime.call_queue import CallQueue
-from bot.orchestrator.runtime.contact import Contact
+from bot.orchestrator.runtime.contact import GitHubContact
 from bot.orchestrator.runtime.delays import Delays
 from bot.orchestrator.runtime.freshness import Freshness
 from bot.orchestrator.runtime.limits import Limits
-from bot.orchestrator.runtime.locks import Locks
-from bot.orchestrator.runtime.own_entries import OwnEntries
+from bot.orchestrator.runtime.locks import StateKeyLocks
+from bot.orchestrator.runtime.own_entries import PayloadCache
 from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.scheduler import Result, Scheduler, Signal
 from bot.orchestrator.runtime.text_cache import TextCache
@@ -51,50 +51,52 @@ from bot.state.repo_settings import find_master_issues
 from bot.system.notifier import Notifier
 from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, RepoId, Term, TextId
 
-GOING = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
-"""Changes after which texts may be erased."""
+ERASING_INBOUNDS = (InstallationChanged, RepositoryChanged, ItemTransferred, ItemDeleted)
+"""The types of inbounds after which texts may be erased."""
 
-SHORT = 2_000
+MAX_INLINE_PARSE_CHARS = 2_000
 """Up to this many characters are parsed on the event loop, since handing them to a thread would take longer."""
 
 MANY_LINKS = 2_000
-"""From this many on, a master issue's roll-up or proposal may take a tenth of a second."""
+"""The number of links from which rendering a master issue's roll-up or proposal may take a tenth of a second."""
 
-BUSY_PAUSE = 0.05
-"""Seconds until a proposal is offered again when the log is full or has no leader."""
+APPEND_RETRY_SECONDS = 0.05
+"""The seconds to wait before proposing an entry again when the log is full or has no leader."""
 
-CONFIRMED = Duration(250)
-"""A write that is delayed by more than this, by a new token, a slow connection or a freeze, confirms the lead again."""
+LEAD_CONFIRMATION_TTL = Duration(250)
+"""How long a confirmation that this replica leads stays valid for a write.
 
-BRIEF = Duration(60_000)
-"""A shorter absence changes nothing."""
-ABSENCES = 100
-"""So many are remembered. Each is in the log soon after it has ended, if it matters."""
+A write that a new token, a slow connection or a freeze delays for longer confirms the lead again.
+"""
+
+MIN_ABSENCE = Duration(60_000)
+"""The shortest absence (a stop, a sleep or an outage) that is recorded. A shorter one changes nothing."""
+MAX_REMEMBERED_ABSENCES = 100
+"""The number of absences that are kept in memory. An absence that matters is in the log soon after it has ended."""
 
 
 @dataclass(slots=True)
 class _Watch:
+    """A subscription that sets ``signal`` whenever a selected part of the state is replaced."""
+
     look: Callable[[State], object]
+    """Selects the watched object from the state."""
     seen: object
+    """The object that ``look`` returned last."""
     signal: Signal
 
 
 class Context:
-    """``fence``: the term that this replica leads, if it does. ``since``: when it began to lead, came back from an
-    absence, or had its clock corrected. ``absences``: from when to when it was stopped, asleep or offline.
-    ``inbounds``: the inbound of each waiting cause; ``leaving``: the causes among them that may erase
-    texts. ``surveyed``: whether a survey has finished since the start. ``upgrading``: see ``EarlierEntries``.
-    ``shut_out`` is called with an installation that gives no token, ``clock_set_back`` when all waits must restart.
-    ``broken`` is done when this replica must end.
-    ``caught_up`` wakes the writes that wait for ``freshness``.
-    """
+    """The services that all workers of one replica use to read the state, append to the log and call GitHub."""
 
     def __init__(self, ports: Ports, pacer: Pacer, pages: str, limits: Limits) -> None:
         self.state = State()
         self.history = ports.history
         self.words = TextCache(ports.history.text)
-        self.own = OwnEntries()
+        """Returns the content of a text of the side table, through a cache."""
+        self.payload_cache = PayloadCache()
         self.pages = pages
+        """The base URL of GitHub's web pages."""
         self.limits = limits
         self.crews = ports.crews
         self.session = ports.session
@@ -104,114 +106,143 @@ class Context:
         self.lookout = ports.lookout
         self.copied_upto = ports.copied_upto
         self.fence: Fence | None = None
-        self.since = Instant(0)
+        """The proof of the term that this replica leads, or None if it does not lead."""
+        self.active_since = Instant(0)
+        """When this replica last began to lead, came back from an absence, or had its clock corrected."""
         self.inbounds: dict[str, Inbound] = {}
-        self.leaving: set[str] = set()
+        """The inbound of each cause that waits for its decision."""
+        self.erasing_causes: set[str] = set()
+        """The waiting causes whose decision may erase texts."""
         self.stopping = False
         self.delays = Delays()
-        self.surveyed = False
-        self.upgrading = False
+        self.has_surveyed = False
+        """Whether a survey has finished since the start."""
+        self.is_upgrading = False
+        """Whether ``EarlierEntries`` is upgrading a log that an earlier version of ecos wrote."""
         self.unknown_rights: set[RepoId] = set()
         """The repositories with texts of a scan that must be decided again before ecos writes."""
         self.notices = Notices(ports.warn)
-        self.shut_out: Callable[[InstallationId], None] = lambda _: None
-        self.survey_wanted: Callable[[], None] = lambda: None
-        self.contact = Contact(ports.warn, polls=not limits.has_webhooks)
-        self.absences: deque[tuple[Instant, Instant]] = deque(maxlen=ABSENCES)
-        self.caught_up: Callable[[], None] = lambda: None
+        self.on_token_refused: Callable[[InstallationId], None] = lambda _: None
+        """Called with an installation for which GitHub gives no token."""
+        self.request_survey: Callable[[], None] = lambda: None
+        self.contact = GitHubContact(ports.warn, polls=not limits.has_webhooks)
+        self.absences: deque[tuple[Instant, Instant]] = deque(maxlen=MAX_REMEMBERED_ABSENCES)
+        """The start and the end of each recent period in which this replica was stopped, asleep or offline."""
+        self.on_caught_up: Callable[[], None] = lambda: None
+        """Called to wake the writes that wait for ``freshness``."""
         self.check_readers: Callable[[Iterable[RepoId]], Awaitable[None]] | None = None
         """Brings the readers of repositories up to date before ecos writes there."""
-        self.clock_set_back: Callable[[], None] = lambda: None
-        self.broken: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-        self.scheduler = Scheduler(lambda: self.now, self.broke)
+        self.on_clock_set_back: Callable[[], None] = lambda: None
+        """Called when the clock was set back, so that all waits must restart."""
+        self.termination: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+        """A future that is done when this replica must end."""
+        self.scheduler = Scheduler(lambda: self.now, self.terminate)
         self._ports = ports
-        self._machine = ports.machine or ports.now
-        self.freshness = Freshness(self, self._machine)
+        self._machine_clock = ports.machine or ports.now
+        self.freshness = Freshness(self, self._machine_clock)
         self._pacer = pacer
-        self._latest = Instant(0)
-        self._reader = ThreadPoolExecutor(1, thread_name_prefix="reader")
-        self._renderer = ThreadPoolExecutor(1, thread_name_prefix="renderer")
+        self._latest_time = Instant(0)
+        self._parse_executor = ThreadPoolExecutor(1, thread_name_prefix="reader")
+        self._render_executor = ThreadPoolExecutor(1, thread_name_prefix="renderer")
         self.rendered_at: dict[Refresh, Instant] = {}
         """When each slow text was last rendered for a write."""
         self.advanced = Notifier()
-        """Rings after each batch of entries, for requests. Workers use :meth:`watch`."""
-        self._told: dict[Index, Signal] = {}
-        self._late: dict[tuple[str, str, bytes], Signal] = {}
-        self._undecided: dict[str, list[Signal]] = {}
-        self.begin(persistent=True)
+        """Notifies API requests after each batch of log entries. Workers use :meth:`watch_state` instead."""
+        self._signals_by_index: dict[Index, Signal] = {}
+        self._signals_by_proposal: dict[tuple[str, str, bytes], Signal] = {}
+        self._signals_by_cause: dict[str, list[Signal]] = {}
+        self.reset_coroutines(persistent=True)
 
-    def begin(self, *, persistent: bool) -> None:
-        """Cancel all coroutines, the persistent ones only if ``persistent``. All pending work is in the log."""
+    def reset_coroutines(self, *, persistent: bool) -> None:
+        """Cancel the coroutines, and start afresh with no watches, locks or queued calls.
+
+        The persistent coroutines are cancelled only if ``persistent`` is true. Nothing is lost, since all
+        pending work is in the log.
+        """
         self.scheduler.cancel(persistent=persistent)
         self._watches: list[_Watch] = []
-        self.since = self.now
-        self.locks = Locks(self.scheduler)
-        self.outgoing = CallQueue(self._pacer, self.scheduler, lambda: self.now)
+        self.active_since = self.now
+        self.locks = StateKeyLocks(self.scheduler)
+        self.call_queue = CallQueue(self._pacer, self.scheduler, lambda: self.now)
 
-    def recall(self) -> None:
+    def load_past_writes(self) -> None:
         """Have the pacer count what was written before this replica began to lead."""
         self._pacer.recall(self.state.written, self.now)
 
-    def broke(self, error: BaseException | None) -> None:
-        """End this replica, with ``error`` if a coroutine did not handle it."""
+    def terminate(self, error: BaseException | None) -> None:
+        """End this replica. ``error`` is the exception that a coroutine did not handle, if that is the reason."""
         self.scheduler.cancel(persistent=True)
-        if self.broken.done():
+        if self.termination.done():
             return
         if error is None:
-            self.broken.set_result(None)
+            self.termination.set_result(None)
         else:
-            self.broken.set_exception(error)
+            self.termination.set_exception(error)
 
     def close(self) -> None:
         self.scheduler.cancel(persistent=True)
-        self._reader.shutdown(wait=False, cancel_futures=True)
-        self._renderer.shutdown(wait=False, cancel_futures=True)
+        self._parse_executor.shutdown(wait=False, cancel_futures=True)
+        self._render_executor.shutdown(wait=False, cancel_futures=True)
 
     def resume(self, state: State, inbounds: dict[str, Inbound]) -> None:
-        """Start from the state of the log; ``inbounds`` are those of its waiting causes."""
+        """Start from the ``state`` that was restored from the log. ``inbounds`` holds the inbound of each
+        waiting cause.
+        """
         self.state = state
         self.inbounds = inbounds
-        self.leaving = {cause for cause, one in inbounds.items() if isinstance(one, GOING)}
+        self.erasing_causes = {
+            cause for cause, inbound in inbounds.items() if isinstance(inbound, ERASING_INBOUNDS)
+        }
 
     @property
     def now(self) -> Instant:
-        """The current time. After a small step back of the clock, it stands still until the clock catches up."""
+        """The current time. After a small step back of the clock, it stands still until the clock catches up.
+
+        Reading it also detects a sleep of the machine, and a large step back of the clock.
+        """
         reported = self._ports.now()
-        if reported >= self._latest:
-            before = self._latest
-            self._latest = reported
-            if self.limits.asleep and before and reported - before > self.limits.asleep:
-                self.was_away(self.contact.lost_at if self.contact.offline else before)
-        elif is_beyond_clock_skew(self._latest, reported):
-            self._pacer.set_back(Duration(self._latest - reported))
-            self._latest = reported
-            self.clock_set_back()
-        return self._latest
+        if reported >= self._latest_time:
+            previous = self._latest_time
+            self._latest_time = reported
+            if self.limits.asleep and previous and reported - previous > self.limits.asleep:
+                self.record_absence(self.contact.lost_at if self.contact.is_offline else previous)
+        elif is_beyond_clock_skew(self._latest_time, reported):
+            self._pacer.set_back(Duration(self._latest_time - reported))
+            self._latest_time = reported
+            self.on_clock_set_back()
+        return self._latest_time
 
-    def was_away(self, left: Instant) -> None:
-        """Note an absence that ends now. Watches of ``since`` hear of it."""
-        if self._latest - left >= BRIEF:
-            self.absences.append((left, self._latest))
-            self.since = self._latest
-            self.scheduler.soon(self.recorded)
+    def record_absence(self, started_at: Instant) -> None:
+        """Record an absence that began at ``started_at`` and ends now, unless it was brief.
 
-    def github_answered(self) -> None:
-        """Called by the poller each time that GitHub has listed the repositories."""
+        The watches of ``active_since`` are notified.
+        """
+        if self._latest_time - started_at >= MIN_ABSENCE:
+            self.absences.append((started_at, self._latest_time))
+            self.active_since = self._latest_time
+            self.scheduler.call_soon(self.notify_watchers)
+
+    def record_github_answer(self) -> None:
+        """Record that GitHub is reachable. The poller calls this each time that GitHub has listed the repositories."""
         now = self.now
-        if self.contact.offline:
-            self.was_away(self.contact.lost_at)
-        self.contact.answered(now)
+        if self.contact.is_offline:
+            self.record_absence(self.contact.lost_at)
+        self.contact.record_answer(now)
 
-    def has_read(self, until: Instant, repo: RepoId) -> bool:
-        """Whether polling has read the changes ``until`` then and of the last absence, and works in ``repo``."""
+    def has_polled_until(self, until: Instant, repo: RepoId) -> bool:
+        """Return whether polling has read all changes up to ``until`` and those of the last absence, and
+        works in ``repo``.
+
+        With webhooks this is always true.
+        """
         contact = self.contact
-        if not contact.polls:
+        if not contact.is_polling_only:
             return True
-        is_fresh = not contact.offline and self.freshness.why_stale(repo) is None
-        return is_fresh and contact.read_until >= max(until, self.since)
+        is_fresh = not contact.is_offline and self.freshness.explain_staleness(repo) is None
+        return is_fresh and contact.read_until >= max(until, self.active_since)
 
-    def next_poll(self) -> Instant:
-        """When to ask :meth:`has_read` again."""
+    def compute_next_poll_time(self) -> Instant:
+        """Return when to call :meth:`has_polled_until` again."""
         assert self.limits.polling is not None, "asked only while polling is behind"
         return Instant(self.now + self.limits.polling.retry)
 
@@ -221,46 +252,60 @@ class Context:
         assert self.fence is not None, "asked by leaders only"
         return self.fence.term
 
-    def put_off(self, work: str, why: str, failures: int, name: str = "") -> Instant:
-        """Report why ``work`` waits after ``failures`` in a row, and return the retry time. ``name``: for logs."""
-        wait = self.limits.pause(failures)
+    def postpone_work(self, work: str, reason: str, failures: int, name: str = "") -> Instant:
+        """Report that ``work`` is delayed for ``reason``, and return the retry time after ``failures``
+        failures in a row.
+
+        If ``name`` is given, the warning uses it in place of ``work``.
+        """
+        wait = self.limits.compute_backoff(failures)
         polling = self.limits.polling
-        if polling and self.contact.polls and self.contact.taking_over:  # no poller ends the wait
+        if (
+            polling and self.contact.is_polling_only and self.contact.is_taking_over
+        ):  # no poller ends the wait
             wait = min(wait, polling.retry)
-        again = Instant(self.now + wait)
-        self.delays.note(work, why, again, self.now)
-        self.contact.warn(f"{name or work}: {why}", f"; asked again in {wait / 1000:.0f} s")
-        return again
+        retry_at = Instant(self.now + wait)
+        self.delays.record_delay(work, reason, retry_at, self.now)
+        self.contact.warn_of_failure(
+            f"{name or work}: {reason}", f"; asked again in {wait / 1000:.0f} s"
+        )
+        return retry_at
 
-    async def rest(self, again: Instant) -> None:
-        """Wait for the retry time ``again``, or for the end of an outage."""
-        if again > self.now:
-            await self.contact.rest(Signal(self.scheduler), again)
+    async def wait_for_retry(self, retry_at: Instant) -> None:
+        """Wait until the time ``retry_at``, or until an outage ends."""
+        if retry_at > self.now:
+            await self.contact.wait_or_reconnect(Signal(self.scheduler), retry_at)
 
-    def standing(self, place: Place, content: str) -> TextId | None:
-        """The text of the item's title or body if that is known to be ``content``.
+    def find_existing_text(self, place: Place, content: str) -> TextId | None:
+        """Return the id of the title or body of the item at ``place`` whose content equals ``content``, or None.
 
-        None while texts may be about to be erased: the known one would go, but the new one must stay.
+        The result is also None while texts may be about to be erased: the known text would go, but the new
+        one must stay.
         """
         item = self.state.items.get(IssueId(place.repo, place.number))
-        if item is None or self.leaving:
+        if item is None or self.erasing_causes:
             return None
         for text in (item.title, item.body):
             if text is not None and self.words(text) == content:
                 return text
         return None
 
-    def watch(self, look: Callable[[State], object], signal: Signal | None = None) -> Signal:
-        """A signal that is set whenever ``look`` returns another object than before."""
+    def watch_state(
+        self, select: Callable[[State], object], signal: Signal | None = None
+    ) -> Signal:
+        """Return a signal that is set whenever ``select``, applied to the state, returns another object than before."""
         signal = signal or Signal(self.scheduler)
-        self._watches.append(_Watch(look, look(self.state), signal))
+        self._watches.append(_Watch(select, select(self.state), signal))
         return signal
 
-    def record(self, committed: CommittedEntry) -> Payload | None:
-        """Fold one entry. Returns its payload, unless it changes nothing."""
+    def apply_entry(self, committed: CommittedEntry) -> Payload | None:
+        """Fold one committed entry into the state, and wake the coroutines that wait for it.
+
+        Return the entry's payload, or None if the entry changes nothing.
+        """
         entry = committed.entry
         before = self.state
-        payload = self.own.decode(entry) if committed.first else None
+        payload = self.payload_cache.decode(entry) if committed.first else None
         after = evolve.fold_decoded_entry(before, committed, payload)
         self.state = after
         self._ports.folded(before, after, payload)
@@ -268,70 +313,75 @@ class Context:
         waiting = after.waiting.get(entry.key)
         if type(payload) is Received:
             self.inbounds[key] = payload.inbound
-            if type(payload.inbound) in GOING:
-                self.leaving.add(key)
+            if type(payload.inbound) in ERASING_INBOUNDS:
+                self.erasing_causes.add(key)
         elif type(payload) is Erased:
-            self.words.forget(payload.texts)
+            self.words.evict_texts(payload.texts)
         if waiting is None:
             self.inbounds.pop(key, None)
-            self.leaving.discard(key)
-        if self._undecided and (waiting is None or waiting.parked is not None):
-            for signal in self._undecided.pop(key, ()):
+            self.erasing_causes.discard(key)
+        if self._signals_by_cause and (waiting is None or waiting.parked is not None):
+            for signal in self._signals_by_cause.pop(key, ()):
                 signal.set()
-        _wake(self._told, entry.index)
-        if self._late:
-            _wake(self._late, (entry.kind, key, entry.payload))
+        _pop_and_set_signal(self._signals_by_index, entry.index)
+        if self._signals_by_proposal:
+            _pop_and_set_signal(self._signals_by_proposal, (entry.kind, key, entry.payload))
         return payload
 
-    def recorded(self) -> None:
-        """After a batch of entries is folded, set the signals of the watches whose object changed."""
-        self.freshness.note_decisions()
+    def notify_watchers(self) -> None:
+        """Set the signals of the watches whose object changed. This is called after a batch of entries is folded."""
+        self.freshness.drop_decided_causes()
         self.advanced.ring()
         for watch in self._watches:
-            seen = watch.look(self.state)
-            if seen is not watch.seen:
-                watch.seen = seen
+            current = watch.look(self.state)
+            if current is not watch.seen:
+                watch.seen = current
                 watch.signal.set()
 
     async def propose(self, payload: Payload, cause: str, texts: tuple[Text, ...] = ()) -> None:
-        await self.commit(self.own.encode(payload, cause, texts))
+        """Append ``payload`` to the log under the key ``cause``, and wait until the state includes it."""
+        await self.commit(self.payload_cache.encode(payload, cause, texts))
 
     async def commit(self, *batch: Proposal) -> None:
-        """Return when the state includes all of ``batch``. With PBFT it may raise Disputed."""
+        """Append ``batch`` to the log, and wait until the state includes all of it. With PBFT this may raise
+        Disputed.
+        """
         if self.fence is not None:
-            batch = tuple([frozen.replace(one, term=self.fence.term) for one in batch])
+            batch = tuple([frozen.replace(proposal, term=self.fence.term) for proposal in batch])
         while True:
             try:
                 receipts = await self._ports.log.append(batch)
             except (Overloaded, NoLeader):
-                await asyncio.sleep(BUSY_PAUSE)
+                await asyncio.sleep(APPEND_RETRY_SECONDS)
                 continue
             except OutcomeUnknown:
-                index = await self._found(batch[-1])
+                index = await self._wait_for_proposal_index(batch[-1])
             except Disputed:
                 raise
             except Outage as error:  # without a working log nothing may be done
-                self.broke(error)
-                await self.scheduler.for_ever()
+                self.terminate(error)
+                await self.scheduler.wait_forever()
             else:
                 index = receipts[-1].index
             if index > self.state.applied:
                 signal = Signal(self.scheduler)
-                self._told[index] = signal
+                self._signals_by_index[index] = signal
                 await signal.wait()
             return
 
-    async def decided(self, cause: str) -> None:
-        """Return when ``cause`` is decided or parked."""
+    async def wait_for_decision(self, cause: str) -> None:
+        """Wait until ``cause`` is decided or parked."""
         waiting = self.state.waiting.get(cause)
         if waiting is not None and waiting.parked is None:
             signal = Signal(self.scheduler)
-            self._undecided.setdefault(cause, []).append(signal)
+            self._signals_by_cause.setdefault(cause, []).append(signal)
             await signal.wait()
 
     async def send(self, call: Call, *, background: bool = False) -> Outcome:
-        """Send ``call`` as soon as the pacer allows it. ``background``: as for the pacer."""
-        await self.outgoing.admitted(call, background)
+        """Send ``call`` to GitHub as soon as the pacer allows it. ``background`` makes the pacer treat it as
+        background work.
+        """
+        await self.call_queue.wait_for_turn(call, background)
         return await self.send_now(call)
 
     def count_affordable_reads(self, wanted: int) -> float:
@@ -343,48 +393,69 @@ class Context:
         return self._pacer.find_end_of_limit(installation)
 
     async def send_now(self, call: Call) -> Outcome:
-        """Send ``call``, which the pacer has allowed; a write only if this replica still leads."""
+        """Send ``call``, which the pacer has already allowed. A write is sent only if this replica still leads."""
         if self.stopping:
-            await self.scheduler.for_ever()
+            await self.scheduler.wait_forever()
         if call.writes:
-            call = replace(call, veto=partial(self._lapsed, self._machine()))
-            if (refusal := await self._unconfirmed()) is not None:
+            call = replace(call, veto=partial(self._recheck_lead_if_expired, self._machine_clock()))
+            if (refusal := await self._find_write_objection()) is not None:
                 return NoAnswer(refusal, sent=False)
         outcome = await self._ports.github.send(call)
         self._pacer.note(call, outcome, self.now)
         self.notices.hear(call, outcome)
         if isinstance(outcome, NoToken):
-            self.shut_out(outcome.installation)
+            self.on_token_refused(outcome.installation)
         return outcome
 
-    async def read(self, look: TextRequest) -> ParsedTexts:
-        """Fetch and parse texts of the side table, long ones off the event loop."""
-        contents = fetched(look, self.words)
-        short = sum(map(len, contents.values())) <= SHORT
-        if short or sum(len(contents[text]) for text in unread(look, contents)) <= SHORT:
-            return parsed(look, contents)
+    async def read_texts(self, request: TextRequest) -> ParsedTexts:
+        """Fetch and parse texts of the side table. Long texts are parsed off the event loop."""
+        contents = fetch_texts(request, self.words)
+        is_short = sum(map(len, contents.values())) <= MAX_INLINE_PARSE_CHARS
+        if (
+            is_short
+            or sum(len(contents[text]) for text in list_texts_to_parse(request, contents))
+            <= MAX_INLINE_PARSE_CHARS
+        ):
+            return parse_texts(request, contents)
         return await asyncio.get_running_loop().run_in_executor(
-            self._reader, parsed, look, contents
+            self._parse_executor, parse_texts, request, contents
         )
 
-    async def in_thread(self, work: Callable[[], Result]) -> Result:
+    async def run_in_thread(self, work: Callable[[], Result]) -> Result:
         # Do not use the thread that parses texts, since decisions wait for it.
         return await asyncio.to_thread(work)
 
-    def is_slow(self, item: IssueId) -> bool:
-        """Whether texts for ``item`` must be rendered off the event loop. A proposal reads all links."""
+    def is_slow_to_render(self, item: IssueId) -> bool:
+        """Return whether texts for ``item`` must be rendered off the event loop.
+
+        All links of the state count here, since a proposal reads them all.
+        """
         return len(self.state.links) >= MANY_LINKS and item in find_master_issues(self.state)
 
-    async def rendered(self, render: Callable[[Callable[[TextId], str | None]], Result]) -> Result:
-        """In one thread for all, since each further one delays the event loop. ``render`` gets a reader of texts."""
-        with self.words.lent() as words:
-            return await asyncio.get_running_loop().run_in_executor(self._renderer, render, words)
+    async def render_in_thread(
+        self, render: Callable[[Callable[[TextId], str | None]], Result]
+    ) -> Result:
+        """Call ``render`` in the rendering thread with a function that reads texts, and return its result.
+
+        All rendering shares one thread, since each further thread delays the event loop.
+        """
+        with self.words.open_thread_reader() as words:
+            return await asyncio.get_running_loop().run_in_executor(
+                self._render_executor, render, words
+            )
 
     def tail(self, after: Index) -> AsyncIterator[tuple[CommittedEntry, ...]]:
+        """Return an iterator over the batches of entries committed after the index ``after``, which waits for
+        new ones.
+        """
         return self._ports.log.tail(after)
 
-    async def _unconfirmed(self) -> str | None:
-        """Why this replica must not write now, if so: another replica may have taken the lead during a long pause."""
+    async def _find_write_objection(self) -> str | None:
+        """Return why this replica must not write to GitHub now, or None if it may.
+
+        Another replica may have taken the lead during a long pause, or another installation of ecos may be
+        writing too.
+        """
         assert self.fence is not None, "only a leader writes"
         try:
             await self._ports.log.confirm(self.fence)
@@ -394,21 +465,31 @@ class Context:
             return "another installation of ecos seems to write too"
         return None
 
-    async def _lapsed(self, asked: Instant) -> str | None:
-        return None if 0 <= self._machine() - asked < CONFIRMED else await self._unconfirmed()
+    async def _recheck_lead_if_expired(self, confirmed_at: Instant) -> str | None:
+        """Confirm the lead again if the confirmation at ``confirmed_at`` has expired. Return why not to
+        write, or None.
+        """
+        return (
+            None
+            if 0 <= self._machine_clock() - confirmed_at < LEAD_CONFIRMATION_TTL
+            else await self._find_write_objection()
+        )
 
-    async def _found(self, proposal: Proposal) -> Index:
-        """The index of ``proposal`` in the log. A leader's entry is lost only with its lead or its disk."""
-        wanted = (proposal.kind, proposal.key, proposal.payload)
-        for one in self.history.by_key(proposal.key):
-            if (one.entry.kind, one.entry.key, one.entry.payload) == wanted:
-                return one.entry.index
+    async def _wait_for_proposal_index(self, proposal: Proposal) -> Index:
+        """Return the index of ``proposal`` in the log, waiting for it if it is not committed yet.
+
+        Waiting is safe, since a leader's entry is lost only together with its lead or its disk.
+        """
+        identity = (proposal.kind, proposal.key, proposal.payload)
+        for committed in self.history.by_key(proposal.key):
+            if (committed.entry.kind, committed.entry.key, committed.entry.payload) == identity:
+                return committed.entry.index
         signal = Signal(self.scheduler)
-        self._late[wanted] = signal
+        self._signals_by_proposal[identity] = signal
         await signal.wait()
         return self.state.applied
 
 
-def _wake(signals: dict[Any, Signal], key: object) -> None:
+def _pop_and_set_signal(signals: dict[Any, Signal], key: object) -> None:
     if (signal := signals.pop(key, None)) is not None:
         signal.set()

@@ -1,36 +1,45 @@
-"""Why and until when work is delayed. Kept in memory for the terminal; the work itself is in the log."""
+"""Records why and until when work is delayed, so that the terminal can show it.
+
+The delays are kept only in memory. The work itself is in the log.
+"""
 
 from collections.abc import Mapping
 
 from bot.frozen import dataclass
 from bot.vocabulary import Instant
 
-FEW = 1_000
+MIN_PRUNE_THRESHOLD = 1_000
+"""Expired delays are not dropped until more than this many delays are stored."""
 
 
 @dataclass(frozen=True, slots=True)
 class Delay:
-    """``planned``: the delay is intended, not caused by a failure."""
+    """The reason why a piece of work waits, and the time until which it waits."""
 
     why: str
     until: Instant
     planned: bool = False
+    """Whether the delay is intended, and not caused by a failure."""
 
 
 class Delays:
-    """The delays by name of work, as in :mod:`bot.state.backlog`. Expired ones are dropped when there are many."""
+    """Stores the delay of each piece of work, by the name that :mod:`bot.state.backlog` gives the work.
+
+    Expired delays are dropped when there are many.
+    """
 
     def __init__(self) -> None:
-        self._known: dict[str, Delay] = {}
-        self._most = FEW
+        self._delays_by_work: dict[str, Delay] = {}
+        self._prune_threshold = MIN_PRUNE_THRESHOLD
 
-    def note(
-        self, work: str, why: str, until: Instant, now: Instant, *, planned: bool = False
+    def record_delay(
+        self, work: str, reason: str, until: Instant, now: Instant, *, planned: bool = False
     ) -> None:
-        self._known[work] = Delay(why, until, planned)
-        if len(self._known) > self._most:
-            self._known = dict(self.at(now))
-            self._most = max(FEW, 2 * len(self._known))
+        self._delays_by_work[work] = Delay(reason, until, planned)
+        if len(self._delays_by_work) > self._prune_threshold:
+            self._delays_by_work = dict(self.list_active(now))
+            self._prune_threshold = max(MIN_PRUNE_THRESHOLD, 2 * len(self._delays_by_work))
 
-    def at(self, now: Instant) -> Mapping[str, Delay]:
-        return {work: one for work, one in self._known.items() if one.until > now}
+    def list_active(self, now: Instant) -> Mapping[str, Delay]:
+        """Return the delays that have not expired at ``now``, by the name of their work."""
+        return {work: delay for work, delay in self._delays_by_work.items() if delay.until > now}

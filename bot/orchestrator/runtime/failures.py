@@ -13,43 +13,53 @@ from bot.record.payload import Received
 from bot.vocabulary import Instant, IssueId, RepoId
 
 
-def broken(error: Exception, doing: str) -> str:
-    """The reason for parking. It lacks the error's message, which may quote somebody's text."""
-    return f"{type(error).__name__} while {doing}"
+def describe_failure(error: Exception, activity: str) -> str:
+    """Return the reason to record for work that is parked because it raised ``error`` during ``activity``.
+
+    The reason lacks the error's message, which may quote somebody's text.
+    """
+    return f"{type(error).__name__} while {activity}"
 
 
-def raised_at(error: Exception) -> str:
-    """Where ``error`` was raised, for a bug report."""
-    last = extract_tb(error.__traceback__)[-1]
-    return f"a bug in ecos, raised in {last.name}, line {last.lineno}"
+def describe_error_location(error: Exception) -> str:
+    """Return a phrase that names the function and line where ``error`` was raised, for a bug report."""
+    frame = extract_tb(error.__traceback__)[-1]
+    return f"a bug in ecos, raised in {frame.name}, line {frame.lineno}"
 
 
-def park(
+def park_failed_work(
     context: Context,
     error: Exception,
-    doing: str,
+    activity: str,
     item: IssueId | None = None,
     repo: RepoId | None = None,
 ) -> None:
-    """Park the work that raised ``error``, unless the same is parked already. See ``WorkFailed`` for the places."""
-    failed = WorkFailed(broken(error, doing), item, repo)
+    """Park the work that raised ``error``, unless the same failure is parked already.
+
+    ``item`` and ``repo`` say what a retry checks or imports again; see ``WorkFailed``.
+    """
+    failed = WorkFailed(describe_failure(error, activity), item, repo)
     if failed not in context.inbounds.values():
         digest = sha256(codec.to_bytes(failed)).hexdigest()[:8]
         cause = f"failed:{context.state.applied}:{digest}"
-        context.warn(f"parked {cause}: {failed.reason} ({raised_at(error)}); see `ecos parked`")
+        context.warn(
+            f"parked {cause}: {failed.reason} ({describe_error_location(error)}); see `ecos parked`"
+        )
         context.scheduler.start(context.propose(Received(failed), cause))
 
 
-async def restarted(context: Context, name: str, run: Callable[[], Awaitable[None]]) -> None:
-    """Run a worker; after a bug, run it again with growing pauses."""
+async def run_with_restarts(
+    context: Context, name: str, run: Callable[[], Awaitable[None]]
+) -> None:
+    """Run a worker. If it raises an exception, park the failure and run the worker again, with growing pauses."""
     for failures in count():
         try:
             return await run()
         except Stopped:
             raise
         except Exception as error:  # noqa: BLE001 whatever it is, the other workers go on
-            park(context, error, f"{name} ran")
+            park_failed_work(context, error, f"{name} ran")
             await context.scheduler.sleep_until(
-                Instant(context.now + context.limits.pause(failures))
+                Instant(context.now + context.limits.compute_backoff(failures))
             )
     return None

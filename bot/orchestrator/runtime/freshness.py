@@ -1,6 +1,7 @@
-"""Whether a repository was read again since the last start, sleep or outage, and its changes are decided.
+"""Tracks whether each repository is fresh: read again since the last start, sleep or outage, with its changes decided.
 
-Whatever gives out or publishes work asks here before it proposes anything. No rule does, so a replay needs none of it.
+All code that hands out or publishes work asks here before it proposes anything. No rule does, so a replay
+needs none of this.
 """
 
 from collections import defaultdict
@@ -9,279 +10,325 @@ from typing import Protocol
 
 from bot.frozen import dataclass
 from bot.log.port import Fence
-from bot.orchestrator.runtime.contact import Contact
+from bot.orchestrator.runtime.contact import GitHubContact
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.runtime.scheduler import Scheduler
-from bot.orchestrator.say.wording import minute
+from bot.orchestrator.say.wording import format_minute
 from bot.state.imports import get_import_progress
 from bot.state.model import State
 from bot.vocabulary import Duration, Index, InstallationId, Instant, RepoId, Term
 
-PATIENCE = Duration(200_000)
+MAX_WAIT_FOR_POLLING = Duration(200_000)
 """How long roll-ups wait for polling, and how long a repository may fail before nobody waits for it any more."""
-UNREAD = "not read again yet"
+NOT_READ_REASON = "not read again yet"
 
 
 @dataclass(frozen=True, slots=True)
 class Staleness:
-    """``message``: which repositories are stale, and why. ``is_lasting``: they keep failing, so nobody waits."""
+    """A summary of why ecos's state of some repositories may be out of date."""
 
     message: str
+    """A sentence that says which repositories are stale, and why."""
     is_lasting: bool = False
+    """Whether these repositories keep failing, so that nobody should wait for them."""
 
 
 @dataclass(frozen=True, slots=True)
 class LeaderReport:
-    """What the leader of ``term`` tells the other members of a group: why repositories are stale.
-
-    ``partly_imported``: those whose import has read all that GitHub shows.
-    """
+    """The report in which the leader of ``term`` tells the other members of a group which repositories are stale."""
 
     term: Term | None = None
     reasons: tuple[tuple[RepoId, str], ...] = ()
+    """Each stale repository, with the reason."""
     lasting: tuple[RepoId, ...] = ()
+    """The stale repositories that keep failing."""
     partly_imported: tuple[RepoId, ...] = ()
+    """The repositories whose import is still open, but has read all that GitHub shows."""
 
 
 @dataclass(frozen=True, slots=True)
 class _ImportFailure:
-    """The import that entry ``began`` started has been failing ``since`` then."""
+    """Records that the import of a repository is failing, since when, and why."""
 
     began: Index
+    """The index of the log entry that started the import."""
     since: Instant
     why: str
 
 
-class Surroundings(Protocol):
-    """What is needed of the replica's ``Context``."""
+class FreshnessContext(Protocol):
+    """The parts of the replica's ``Context`` that ``Freshness`` needs."""
 
     state: State
-    since: Instant
+    active_since: Instant
     fence: Fence | None
-    surveyed: bool
-    contact: Contact
+    has_surveyed: bool
+    contact: GitHubContact
     limits: Limits
     scheduler: Scheduler
-    caught_up: Callable[[], None]
+    on_caught_up: Callable[[], None]
 
     @property
     def now(self) -> Instant: ...
 
-    def recorded(self) -> None: ...
+    def notify_watchers(self) -> None: ...
 
     def find_end_of_limit(self, installation: InstallationId | None) -> Instant: ...
 
 
 class Freshness:
-    """The poller reports what it has read; with webhooks, the worker that fetches the missed ones does.
+    """Tells whether the state of a repository is up to date with GitHub, and if not, why.
 
-    ``listeners`` are called when a repository may have become fresh. ``trouble``: why missed webhooks cannot be listed.
-    ``is_exempt``: this replica neither reads nor gives out work, as one that only decides in a PBFT group.
+    The poller reports here what it has read. With webhooks, the worker that fetches the missed webhooks does.
     """
 
-    def __init__(self, context: Surroundings, machine: Callable[[], Instant]) -> None:
+    def __init__(self, context: FreshnessContext, machine_clock: Callable[[], Instant]) -> None:
         self.listeners: list[Callable[[], None]] = []
-        self.trouble: str | None = None
+        """The callbacks to call when a repository may have become fresh."""
+        self.listing_failure: str | None = None
+        """Why the missed webhooks cannot be listed, or None."""
         self.is_exempt = False
-        self._of_leader = LeaderReport()
+        """Whether this replica neither reads nor hands out work, like one that only decides in a PBFT group."""
+        self._leader_report = LeaderReport()
         self._partly_imported: dict[RepoId, Index] = {}
         self._import_failures: dict[RepoId, _ImportFailure] = {}
         self._context = context
-        self._machine = machine
-        self._machine_ahead: int | None = None
-        self._resumed = Instant(0)
-        self._has_released = False
-        self._restart(Instant(0))
+        self._machine_clock = machine_clock
+        self._machine_clock_offset: int | None = None
+        self._resumed_at = Instant(0)
+        self._has_released_hold = False
+        self._reset_progress(Instant(0))
 
     @property
     def since(self) -> Instant:
-        """When the last start, sleep or outage ended. Asking notices a sleep that no worker has seen yet."""
-        self._notice_sleep()
-        if self._context.since != self._resumed:
-            self._resumed = self._context.since
-            self._restart(self._resumed)
+        """The time at which the last start, sleep or outage ended.
+
+        Reading this property also detects a sleep that no worker has noticed yet.
+        """
+        self._detect_sleep()
+        if self._context.active_since != self._resumed_at:
+            self._resumed_at = self._context.active_since
+            self._reset_progress(self._resumed_at)
         return self._since
 
-    def why_stale(self, repo: RepoId) -> str | None:
-        """Say why the state of ``repo`` may be out of date; ``None`` if it is not."""
+    def explain_staleness(self, repo: RepoId) -> str | None:
+        """Return why the state of ``repo`` may be out of date, or None if it is fresh."""
         context = self._context
         contact = self._context.contact
-        if self.is_exempt or not can_change(repo, context.state):
+        if self.is_exempt or not can_repo_change(repo, context.state):
             return None
-        if self._awaits_import(repo):
+        if self._is_waiting_for_import(repo):
             failure = self._find_import_failure(repo)
             return f"being imported: {failure.why}" if failure else "being imported"
         if context.fence is None:
-            is_current = self._of_leader.term == context.state.term
-            return dict(self._of_leader.reasons).get(repo) if is_current else UNREAD
-        if contact.offline:
-            return self._explain_limit(repo) or contact.unreachable
-        if contact.polls and repo in contact.failing:
-            return contact.failing[repo]
+            is_current = self._leader_report.term == context.state.term
+            return dict(self._leader_report.reasons).get(repo) if is_current else NOT_READ_REASON
+        if contact.is_offline:
+            return self._explain_rate_limit(repo) or contact.outage_reason
+        if contact.is_polling_only and repo in contact.poll_failures:
+            return contact.poll_failures[repo]
         if not self.is_read(repo) or contact.is_paused():
-            return self._explain_limit(repo) or self.trouble or UNREAD
-        return "its changes are being processed" if repo in self._undecided else None
+            return self._explain_rate_limit(repo) or self.listing_failure or NOT_READ_REASON
+        return "its changes are being processed" if repo in self._undecided_causes else None
 
     def find_staleness(
         self, repos: Iterable[RepoId], visible: Collection[RepoId] | None = None
     ) -> Staleness | None:
-        """Sum up :meth:`why_stale` for ``repos``. The message names only those that are ``visible``."""
+        """Summarize why any of ``repos`` may be out of date, or return None if all are fresh.
+
+        The message names only repositories that are in ``visible``, if that is given.
+        """
         state = self._context.state
-        reasons = {repo: why for repo in repos if (why := self.why_stale(repo))}
+        reasons = {repo: reason for repo in repos if (reason := self.explain_staleness(repo))}
         if not reasons:
             is_leading = self._context.fence is not None and not self.is_exempt
-            is_unknown = is_leading and not (state.repositories or self._context.surveyed)
+            is_unknown = is_leading and not (state.repositories or self._context.has_surveyed)
             return Staleness("ecos has not listed the repositories yet.") if is_unknown else None
-        is_lasting = all(map(self._keeps_failing, reasons))
-        named = [repo for repo in reasons if visible is None or repo in visible]
-        if not named:
+        is_lasting = all(map(self._is_failing_persistently, reasons))
+        visible_stale = [repo for repo in reasons if visible is None or repo in visible]
+        if not visible_stale:
             return Staleness("ecos has not caught up with GitHub.", is_lasting)
-        first = min(named, key=lambda repo: (repo not in self._context.contact.failing, repo))
+        first = min(
+            visible_stale, key=lambda repo: (repo not in self._context.contact.poll_failures, repo)
+        )
         name = state.repositories[first].snapshot.name
-        more = f" and {len(named) - 1} more" if named[1:] else ""
+        others_note = f" and {len(visible_stale) - 1} more" if visible_stale[1:] else ""
         return Staleness(
-            f"ecos has not caught up with {name} ({reasons[first]}){more}.", is_lasting
+            f"ecos has not caught up with {name} ({reasons[first]}){others_note}.", is_lasting
         )
 
     def find_end_of_hold(self) -> Instant | None:
-        """Until when at most roll-ups, labels and checks wait for polling. Each may show any repository."""
+        """Return the latest time until which roll-ups, labels and checks wait for polling, or None if they
+        need not wait.
+
+        They wait for all repositories, since each of them may show any repository.
+        """
         context = self._context
-        end = Instant(self.since + PATIENCE)
-        if not context.contact.polls or self._has_released or context.now >= end:
+        end = Instant(self.since + MAX_WAIT_FOR_POLLING)
+        if not context.contact.is_polling_only or self._has_released_hold or context.now >= end:
             return None
-        self._has_released = all(
-            repo in context.contact.failing or (repo in self._read and repo not in self._undecided)
+        self._has_released_hold = all(
+            repo in context.contact.poll_failures
+            or (repo in self._read_repos and repo not in self._undecided_causes)
             for repo in context.state.repositories
-            if can_change(repo, context.state)
+            if can_repo_change(repo, context.state)
         )
-        return None if self._has_released else end
+        return None if self._has_released_hold else end
 
     def is_read(self, repo: RepoId | None) -> bool:
-        """Whether the log has what changed in ``repo`` before :attr:`since`. ``None`` stands for all repositories."""
+        """Return whether the log has what changed in ``repo`` before :attr:`since`. None stands for all
+        repositories.
+        """
         _ = self.since  # forgets what was read before a sleep
-        return repo in self._read or None in self._read
+        return repo in self._read_repos or None in self._read_repos
 
-    def fall_behind(self) -> None:
-        """Note that polling goes on after a pause."""
+    def mark_all_stale(self) -> None:
+        """Mark all repositories as not read yet, because polling continues after a pause."""
         _ = self.since
-        self._restart(self._context.now)
+        self._reset_progress(self._context.now)
 
     def note_read(self, repo: RepoId | None, began: Instant) -> None:
-        """Note that the log has all that changed in ``repo`` before ``began``. ``None`` stands for all repositories."""
+        """Record that the log has all that changed in ``repo`` before ``began``. None stands for all repositories."""
         if began < self.since or self.is_read(repo):
             return
-        self._read.add(repo)
+        self._read_repos.add(repo)
         state = self._context.state
-        read = state.repositories if repo is None else (repo,)
-        changing = {candidate for candidate in read if can_change(candidate, state)}
+        read_repos = state.repositories if repo is None else (repo,)
+        changing = {candidate for candidate in read_repos if can_repo_change(candidate, state)}
         for cause, waiting in state.waiting.items():
             if waiting.repo is not None and waiting.repo in changing:
-                self._undecided[waiting.repo].append(cause)
-        self.note_decisions()
-        self.announce()
+                self._undecided_causes[waiting.repo].append(cause)
+        self.drop_decided_causes()
+        self.notify_listeners()
 
     def note_unlisted(self, repo: RepoId) -> None:
         """Note that GitHub does not list ``repo``. If it returns, it is stale until it is read again."""
-        self._read.discard(repo)
+        self._read_repos.discard(repo)
 
     def note_partly_imported(self, repo: RepoId, began: Index) -> None:
-        """Note that an import has read all that GitHub shows. It stays open for the other lists, but no work waits."""
-        self._partly_imported[repo] = began
-        self.announce()
+        """Record that the import of ``repo`` has read all that GitHub shows.
 
-    def note_import_failed(self, repo: RepoId, began: Index, why: str) -> None:
+        The import stays open for the other lists, but no work waits for it.
+        """
+        self._partly_imported[repo] = began
+        self.notify_listeners()
+
+    def note_import_failed(self, repo: RepoId, began: Index, reason: str) -> None:
         earlier = self._find_import_failure(repo)
         since = earlier.since if earlier else self._context.now
-        self._import_failures[repo] = _ImportFailure(began, since, why)
+        self._import_failures[repo] = _ImportFailure(began, since, reason)
 
-    def note_decisions(self) -> None:
-        """Forget the changes that are decided or parked by now."""
+    def drop_decided_causes(self) -> None:
+        """Stop waiting for the causes that are decided or parked by now, and announce each repository that
+        has none left.
+        """
         waiting = self._context.state.waiting
-        for repo, causes in [*self._undecided.items()]:
+        for repo, causes in [*self._undecided_causes.items()]:
             while causes and (causes[-1] not in waiting or waiting[causes[-1]].parked is not None):
                 causes.pop()
             if not causes:
-                del self._undecided[repo]
-                self.announce()
+                del self._undecided_causes[repo]
+                self.notify_listeners()
 
-    def report_to_members(self) -> LeaderReport:
+    def build_leader_report(self) -> LeaderReport:
         state = self._context.state
-        reasons = tuple((repo, why) for repo in state.repositories if (why := self.why_stale(repo)))
-        lasting = tuple(repo for repo, _ in reasons if self._keeps_failing(repo))
-        partly_imported = tuple(repo for repo in state.imports if not self._awaits_import(repo))
+        reasons = tuple(
+            (repo, reason)
+            for repo in state.repositories
+            if (reason := self.explain_staleness(repo))
+        )
+        lasting = tuple(repo for repo, _ in reasons if self._is_failing_persistently(repo))
+        partly_imported = tuple(
+            repo for repo in state.imports if not self._is_waiting_for_import(repo)
+        )
         return LeaderReport(state.term, reasons, lasting, partly_imported)
 
-    def hear_leader(self, report: LeaderReport) -> None:
-        if report != self._of_leader:
-            self._of_leader = report
-            self.announce()
+    def receive_leader_report(self, report: LeaderReport) -> None:
+        if report != self._leader_report:
+            self._leader_report = report
+            self.notify_listeners()
 
-    def announce(self) -> None:
-        """Have all who wait for a repository look again."""
-        self._context.caught_up()
+    def notify_listeners(self) -> None:
+        """Tell everything that waits for a fresh repository to check again."""
+        self._context.on_caught_up()
         for listener in self.listeners:
             listener()
 
-    def _explain_limit(self, repo: RepoId) -> str | None:
-        """Say until when a rate limit holds up the reading of ``repo``, or the listing that comes before it."""
+    def _explain_rate_limit(self, repo: RepoId) -> str | None:
+        """Return a phrase that says until when a rate limit delays the reading of ``repo``, or None if none does.
+
+        A limit on the listing of repositories, which comes before the reading, counts too.
+        """
         context = self._context
         installation = context.state.repositories[repo].installation
         end = max(context.find_end_of_limit(installation), context.find_end_of_limit(None))
         if end <= context.now:
             return None
-        return f"GitHub's rate limit lets ecos read again at {minute(end)}"
+        return f"GitHub's rate limit lets ecos read again at {format_minute(end)}"
 
-    def _restart(self, since: Instant) -> None:
+    def _reset_progress(self, since: Instant) -> None:
+        """Forget which repositories were read, so that each must be read again after ``since``."""
         self._since = since
-        self._read: set[RepoId | None] = set()
-        self._undecided = defaultdict[RepoId, list[str]](list)
-        self._has_released = False
+        self._read_repos: set[RepoId | None] = set()
+        self._undecided_causes = defaultdict[RepoId, list[str]](list)
+        self._has_released_hold = False
 
-    def _notice_sleep(self) -> None:
-        """Reading the time notices most sleeps. If ecos's own clock stood still, only the machine's has jumped."""
+    def _detect_sleep(self) -> None:
+        """Detect that the machine has slept, and if so, move the context's ``active_since`` to now.
+
+        Reading the context's time detects most sleeps. If ecos's own clock stood still, only the machine's
+        clock has jumped.
+        """
         context = self._context
         now = context.now
-        before = self._machine_ahead
-        self._machine_ahead = self._machine() - now
-        asleep = context.limits.asleep
-        if asleep and before is not None and self._machine_ahead - max(before, 0) > asleep:
-            context.since = now
-            context.scheduler.soon(context.recorded)
+        previous_offset = self._machine_clock_offset
+        self._machine_clock_offset = self._machine_clock() - now
+        sleep_threshold = context.limits.asleep
+        if (
+            sleep_threshold
+            and previous_offset is not None
+            and self._machine_clock_offset - max(previous_offset, 0) > sleep_threshold
+        ):
+            context.active_since = now
+            context.scheduler.call_soon(context.notify_watchers)
 
-    def _awaits_import(self, repo: RepoId) -> bool:
+    def _is_waiting_for_import(self, repo: RepoId) -> bool:
         began = self._context.state.imports.get(repo)
         if began is None:
             return False
         if self._context.fence is None:
-            return repo not in self._of_leader.partly_imported
+            return repo not in self._leader_report.partly_imported
         return self._partly_imported.get(repo) != began
 
     def _find_import_failure(self, repo: RepoId) -> _ImportFailure | None:
-        """Find why the present import failed, unless it has read a page since."""
+        """Return the failure of the present import of ``repo``, unless the import has read a page since."""
         state = self._context.state
         failure = self._import_failures.get(repo)
         if failure is None or failure.began != state.imports.get(repo):
             return None
-        read = get_import_progress(state, repo)
-        return None if read is not None and read.at > failure.since else failure
+        import_progress = get_import_progress(state, repo)
+        return (
+            None if import_progress is not None and import_progress.at > failure.since else failure
+        )
 
-    def _keeps_failing(self, repo: RepoId) -> bool:
+    def _is_failing_persistently(self, repo: RepoId) -> bool:
+        """Return whether polling or importing ``repo`` has failed for so long that nobody should wait for it."""
         contact = self._context.contact
         if self._context.fence is None:
-            return repo in self._of_leader.lasting
-        if contact.offline:
+            return repo in self._leader_report.lasting
+        if contact.is_offline:
             return False
-        if self._awaits_import(repo) and (failure := self._find_import_failure(repo)):
-            return self._context.now >= max(self.since, failure.since) + PATIENCE
-        if not contact.polls or repo not in contact.failing:
+        if self._is_waiting_for_import(repo) and (failure := self._find_import_failure(repo)):
+            return self._context.now >= max(self.since, failure.since) + MAX_WAIT_FOR_POLLING
+        if not contact.is_polling_only or repo not in contact.poll_failures:
             return False
-        last_read = contact.polled().get(repo, Instant(0))
-        return self._context.now >= max(self.since, last_read) + PATIENCE
+        last_read = contact.get_poll_times().get(repo, Instant(0))
+        return self._context.now >= max(self.since, last_read) + MAX_WAIT_FOR_POLLING
 
 
-def can_change(repo: RepoId, state: State) -> bool:
-    """Whether ``repo`` is served, and neither cut off nor archived. Only these are read again."""
-    home = state.repositories.get(repo)
-    if home is None or home.installation is None:
+def can_repo_change(repo: RepoId, state: State) -> bool:
+    """Return whether ``repo`` is served, and neither cut off nor archived. Only such repositories are read again."""
+    repository = state.repositories.get(repo)
+    if repository is None or repository.installation is None:
         return False
-    return not (state.is_inaccessible(home) or home.snapshot.archived)
+    return not (state.is_inaccessible(repository) or repository.snapshot.archived)

@@ -1,4 +1,4 @@
-"""Papers, and the port that looks them up in arXiv and Crossref by id, title or domain."""
+"""Defines research papers, and the port that looks them up in arXiv and Crossref by id, title or domain."""
 
 import re
 from collections.abc import Awaitable, Callable
@@ -12,95 +12,98 @@ from bot.text.relations import unaccented
 
 ARXIV_ID = re.compile(r"[0-9]{2}(?:0[1-9]|1[0-2])\.[0-9]{4,5}|[a-z-]{2,10}/[0-9]{7}")
 DOI = re.compile(r"(?!\S*/\.\.?(?:/|$))10\.[0-9]{4,9}/[\w.;:()<>/+-]{1,150}", re.ASCII)
-"""Without dot segments, which would lead to another path."""
+"""Matches a DOI that has no dot segments, which would lead to another path in a URL."""
 
-_LETTERS = str.maketrans({"ł": "l", "ø": "o", "đ": "d", "ı": "i", "æ": "ae", "œ": "oe"})
-_FILLER = re.compile(
+_ASCII_REPLACEMENTS = str.maketrans({"ł": "l", "ø": "o", "đ": "d", "ı": "i", "æ": "ae", "œ": "oe"})
+_STOP_WORDS = re.compile(
     "an?|the|of|in|on|for|to|and|or|not|andnot|with|by|via|l[ae]?|les|d[eu]?|des|et"
 )
 
 
 @dataclass(frozen=True, slots=True)
 class Paper:
-    """``id``: a DOI in lower case or an arXiv id. ``years``: of each edition that is known, the main one first.
-
-    ``agency``: who registered the DOI, if nothing else is known of it.
-    """
+    """A research paper, as arXiv or Crossref describes it."""
 
     id: str
+    """A DOI in lower case, or an arXiv id."""
     title: str
     authors: tuple[str, ...] = ()
     years: tuple[int, ...] = ()
+    """The year of each edition that is known, the main one first."""
     agency: str = ""
+    """The agency that registered the DOI, if nothing else is known of the paper."""
 
     @property
-    def link(self) -> str | None:
-        """``None`` if the id is not valid."""
+    def url(self) -> str | None:
+        """The URL of the paper at arxiv.org or doi.org, or None if its id is not valid."""
         if ARXIV_ID.fullmatch(self.id):
             return f"https://arxiv.org/abs/{self.id}"
         return f"https://doi.org/{quote(self.id)}" if DOI.fullmatch(self.id) else None
 
 
-def words(text: str) -> list[str]:
-    """In lower case, without accents and punctuation."""
-    return re.findall(r"[^\W_]+", unaccented(text).casefold().translate(_LETTERS))
+def split_normalized_words(text: str) -> list[str]:
+    """Split ``text`` into words in lower case, without accents and punctuation."""
+    return re.findall(r"[^\W_]+", unaccented(text).casefold().translate(_ASCII_REPLACEMENTS))
 
 
-def keywords(text: str) -> list[str]:
-    return [word for word in words(text) if not _FILLER.fullmatch(word)]
+def extract_keywords(text: str) -> list[str]:
+    """Return the normalized words of ``text``, without English and French stop words."""
+    return [word for word in split_normalized_words(text) if not _STOP_WORDS.fullmatch(word)]
 
 
-PAGE = 20
+RESULTS_PER_PAGE = 20
 
 
-class Service(StrEnum):
+class PaperService(StrEnum):
     CROSSREF = "Crossref"
     ARXIV = "arXiv"
 
 
-INTERVALS = {Service.CROSSREF: 1.0, Service.ARXIV: 3.0}
-"""Seconds between two requests."""
+REQUEST_INTERVAL_SECONDS = {PaperService.CROSSREF: 1.0, PaperService.ARXIV: 3.0}
+"""The seconds to wait between two requests to each service."""
 
 
 @dataclass(frozen=True, slots=True)
-class Query:
-    """One request: for an ``id``, for a ``title`` with ``authors``, or for a ``page`` about a ``domain``.
-
-    arXiv takes several ids, separated by commas. ``agency``: it asks only who registered the DOI.
+class PaperQuery:
+    """One request to a paper service: for an ``id``, for a ``title`` with ``authors``, or for a ``page``
+    about a ``domain``.
     """
 
-    service: Service
+    service: PaperService
     id: str = ""
+    """The id of the paper. arXiv takes several ids, separated by commas."""
     title: str = ""
     authors: tuple[str, ...] = ()
     domain: str = ""
     page: int = 0
     agency: bool = False
+    """Whether the request asks only who registered the DOI."""
 
 
 class ServiceUnavailable(Outage):
-    """A service gave no usable answer. It quotes no query. ``wait``: the seconds that the service asked for."""
+    """Raised when a paper service gives no usable answer. The message quotes no query."""
 
-    def __init__(self, why: str, wait: float = 0) -> None:
-        super().__init__(why)
+    def __init__(self, reason: str, wait: float = 0) -> None:
+        super().__init__(reason)
         self.wait = wait
+        """The number of seconds that the service asked ecos to wait."""
 
 
 class IdRefused(Exception):
-    """arXiv says that one of the ids is malformed, and so answers for none of them."""
+    """Raised when arXiv says that one of the ids is malformed, and so answers for none of them."""
 
 
-Ask = Callable[[Query], Awaitable[tuple[Paper, ...]]]
-"""Raises ServiceUnavailable or IdRefused."""
+PaperLookup = Callable[[PaperQuery], Awaitable[tuple[Paper, ...]]]
+"""A function that sends a query and returns the papers found. It raises ServiceUnavailable or IdRefused."""
 
 
-async def _absent(query: Query) -> tuple[Paper, ...]:
+async def _raise_not_configured(query: PaperQuery) -> tuple[Paper, ...]:
     raise ServiceUnavailable("no address is set")
 
 
 @dataclass(frozen=True, slots=True)
-class Library:
-    """Both services, as a replica uses them."""
+class PaperLibrary:
+    """A replica's access to arXiv and Crossref: the function that queries them, and its settings."""
 
-    ask: Ask = _absent
+    ask: PaperLookup = _raise_not_configured
     settings: ResearchSettings = ResearchSettings("", "")

@@ -1,4 +1,4 @@
-"""How long a replica tolerates failures, and how much it does at once."""
+"""Defines a replica's timeouts, retry delays, polling intervals and limits on concurrency."""
 
 from bot.crews import settings
 from bot.frozen import dataclass, field
@@ -6,38 +6,44 @@ from bot.github.writes.task import WriteTimeouts
 from bot.record.draft import PROPOSAL_EXPIRY, ModelUsage
 from bot.vocabulary import DAY, HOUR, Duration
 
-MOST_DOUBLINGS = 20
-"""Limits the exponent; the longest pause is reached long before."""
+MAX_BACKOFF_DOUBLINGS = 20
+"""The largest exponent of the backoff. The longest pause is reached long before it."""
 
 
 @dataclass(frozen=True, slots=True)
-class Polling:
-    """How often the issues of an ``active`` and of a ``quiet`` repository are listed, and their other lists.
-
-    ``repositories``: how often those are listed; ``retry``: at least, while GitHub does not answer. ``relations``,
-    ``deletions``: how often they are looked for. ``overlap``: how late a list may show a change. ``per_minute``: the
-    requests while nothing changes, besides 12 for CI. ``wait``: how long a change is left to its webhook; 0 if none
-    come.
-    """
+class PollingSettings:
+    """Says how often ecos polls GitHub for each kind of change."""
 
     active: Duration = Duration(10_000)
+    """How often the issues of an active repository are listed."""
     quiet: Duration = Duration(100_000)
+    """How often the issues of a quiet repository are listed."""
     active_others: Duration = Duration(2 * 60_000)
+    """How often the other lists of an active repository are read."""
     quiet_others: Duration = Duration(30 * 60_000)
+    """How often the other lists of a quiet repository are read."""
     repositories: Duration = Duration(60_000)
+    """How often the repositories themselves are listed."""
     retry: Duration = Duration(20_000)
+    """The longest interval between two listings of the repositories while GitHub does not answer."""
     relations: Duration = HOUR
+    """How often ecos looks for changed relations."""
     deletions: Duration = DAY
+    """How often ecos looks for deletions."""
     overlap: Duration = Duration(5 * 60_000)
+    """How late a list of GitHub may show a change."""
     per_minute: int = 258
+    """The number of requests a minute while nothing changes, besides 12 for CI."""
     wait: Duration = Duration(0)
+    """How long a change is left to its webhook. It is 0 if no webhooks come."""
 
     @property
-    def beside_webhooks(self) -> bool:
+    def is_beside_webhooks(self) -> bool:
+        """Whether webhooks come too, so that polling only finds what they miss."""
         return self.wait > 0
 
 
-SLOW_POLLING = Polling(
+SLOW_POLLING = PollingSettings(
     active=HOUR,
     quiet=HOUR,
     active_others=DAY,
@@ -47,54 +53,63 @@ SLOW_POLLING = Polling(
     relations=DAY,
     wait=Duration(15 * 60_000),
 )
-"""Beside webhooks, for those that GitHub never sent."""
+"""The settings for polling in addition to webhooks, which finds the webhooks that GitHub never sent."""
 
 
 @dataclass(frozen=True, slots=True)
 class Limits:
-    """``first_retry`` doubles up to ``longest_retry``. A cause is parked once gathering has failed for ``outage``, or
-    its decision was superseded ``superseded`` times. ``gathering``: concurrent causes. ``acting``: concurrent actions
-    of one kind in one installation; GitHub asks for few. ``roll_up_gap``: the minimum time between two edits of a
-    roll-up. ``suspended``: the retry interval for a suspended installation, and for a list that GitHub refused.
-    ``reconcile``: how often GitHub's deliveries are listed, without those younger than ``grace``, which may still
-    arrive. ``overlap``: how far each listing overlaps the previous one, since GitHub may list a delivery late.
-    ``renamed``: the retry delay of a reply after a 404; the names of repositories are looked up meanwhile. ``thumbs``:
-    how often a proposal is polled for reactions. ``redraft``: the delay between a change of its facts and a new draft
-    of a section, so that a burst leads to one draft. ``expiry``: how long a proposal waits for an answer. ``run``,
-    ``day``: the model budget of one draft, and of all drafts of a day (UTC). ``asleep``: after so long without a look
-    at the clock, the machine has slept; only where something looks more often. ``finds_plan_files``: whether the
-    files of repositories are listed, which only a dashboard shows.
-    """
+    """The timeouts, intervals, budgets and limits on concurrency of one replica."""
 
     first_retry: Duration = Duration(1_000)
+    """The delay before the first retry. It doubles with each failure, up to ``longest_retry``."""
     longest_retry: Duration = Duration(5 * 60_000)
     outage: Duration = Duration(24 * 3_600_000)
+    """A cause is parked once gathering for it has failed for this long."""
     suspended: Duration = Duration(3_600_000)
+    """The retry interval for a suspended installation, and for a list that GitHub refused."""
     reconcile: Duration = Duration(5 * 60_000)
+    """How often GitHub's webhook deliveries are listed."""
     grace: Duration = Duration(30_000)
+    """Deliveries that are younger than this are left out of the listing, since they may still arrive."""
     overlap: Duration = Duration(30 * 60_000)
+    """How far each listing of deliveries overlaps the previous one, since GitHub may list a delivery late."""
     renamed: Duration = Duration(10_000)
+    """The retry delay of a reply after a 404. The names of the repositories are looked up meanwhile."""
     superseded: int = 10
+    """A cause is parked once its decision was superseded this many times."""
     roll_up_gap: Duration = Duration(30_000)
+    """The minimum time between two edits of a roll-up."""
     thumbs: Duration = Duration(60_000)
+    """How often a proposal is polled for reactions."""
     redraft: Duration = Duration(60_000)
+    """The delay between a change of a section's facts and its new draft, so that a burst leads to one draft."""
     expiry: Duration = PROPOSAL_EXPIRY
+    """How long a proposal waits for an answer."""
     run: ModelUsage = settings.RUN
+    """The model budget of one draft."""
     split_run: ModelUsage | None = None
     day: ModelUsage = settings.DAY
+    """The model budget of all drafts of one day (UTC)."""
     model_reads_code: bool = False
     gathering: int = 64
+    """The number of causes that are gathered concurrently."""
     acting: int = 4
-    polling: Polling | None = None
+    """The number of concurrent actions of one kind in one installation. GitHub asks for few."""
+    polling: PollingSettings | None = None
     asleep: Duration | None = None
+    """If the clock was not read for this long, the machine has slept.
+
+    It is set only where something reads the clock more often.
+    """
     finds_plan_files: bool = False
+    """Whether the files of repositories are listed. Only a dashboard shows them."""
     timeouts: WriteTimeouts = field(default_factory=WriteTimeouts)
 
     @property
     def has_webhooks(self) -> bool:
-        return self.polling is None or self.polling.beside_webhooks
+        return self.polling is None or self.polling.is_beside_webhooks
 
-    def pause(self, failures: int) -> Duration:
-        """How long to wait before the next try after ``failures`` in a row."""
-        doubled = self.first_retry << min(failures, MOST_DOUBLINGS)
+    def compute_backoff(self, failures: int) -> Duration:
+        """Return how long to wait before the next try, after ``failures`` failures in a row."""
+        doubled = self.first_retry << min(failures, MAX_BACKOFF_DOUBLINGS)
         return Duration(min(doubled, self.longest_retry))

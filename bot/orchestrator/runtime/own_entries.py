@@ -5,19 +5,22 @@ from bot.record.entry import Entry, Proposal
 from bot.record.payload import Payload
 from bot.record.text import Text
 
-MOST = 256
-"""The size of the cache. It is cleared when it is full."""
+MAX_CACHED_PAYLOADS = 256
+"""The maximum number of payloads in the cache. The cache is cleared when it is full."""
 
 
-class OwnEntries:
-    """The codec's ``encode`` and ``decode`` with a cache. Relies on decoding to return an equal value."""
+class PayloadCache:
+    """Encodes and decodes log entries like the codec, but skips decoding the payloads that it has encoded itself.
+
+    This relies on decoding to return a value that equals the encoded one.
+    """
 
     def __init__(self) -> None:
         self._proposed: dict[tuple[str, bytes], Payload] = {}
 
     def encode(self, payload: Payload, key: str, texts: tuple[Text, ...] = ()) -> Proposal:
         proposal = codec.encode(payload, key, texts)
-        if len(self._proposed) >= MOST:
+        if len(self._proposed) >= MAX_CACHED_PAYLOADS:
             self._proposed.clear()
         self._proposed[proposal.kind, proposal.payload] = payload
         return proposal

@@ -1,4 +1,4 @@
-"""The interfaces of a replica to the outside. Production, the simulation and tests each pass in their own."""
+"""Defines a replica's interfaces to the outside. Production, the simulation and tests each pass in their own."""
 
 from collections.abc import Awaitable, Callable
 from typing import Protocol
@@ -12,7 +12,7 @@ from bot.github.own.lookout import Lookout
 from bot.github.port import GitHub
 from bot.log.history import Reading
 from bot.log.port import Log
-from bot.orchestrator.runtime.library import Library
+from bot.orchestrator.runtime.library import PaperLibrary
 from bot.record.payload import Payload
 from bot.record.session import SessionId
 from bot.state.feature_tables.sessions import SessionContents
@@ -20,8 +20,11 @@ from bot.state.model import State
 from bot.vocabulary import Index, Instant
 
 
-def _warn(text: str) -> None:
-    """Gets the logger on each call: one from before ``configure_logs`` would not redact."""
+def _log_warning(text: str) -> None:
+    """Log ``text`` as a warning.
+
+    The logger is fetched on each call, since one from before the logs were configured would not redact.
+    """
     structlog.get_logger().warning(text)
 
 
@@ -34,27 +37,29 @@ class SessionReader(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class Ports:
-    """``history``: what ``log`` committed, on this replica's disk. ``folded`` gets the states around each entry.
-
-    ``session`` reads a session with its document, and may raise Outage. Without it, only the log has notes.
-    ``machine``: the machine's own clock, if ``now`` hides its jumps. It shows that the machine has slept.
-    ``as_user``: ``github`` has a user's token. ``attributed`` does to a webhook what ``Attributed`` does to an answer.
-    ``pages``: the address of GitHub's web pages. ``lookout``: the one to which ``github`` shows comments.
-    ``copied_upto``: the last entry that ``history`` has from a backup or another copy.
-    """
+    """Everything outside of itself that a replica uses: the clock, the log, GitHub, the crews and other services."""
 
     now: Callable[[], Instant]
     history: Reading
+    """The entries that ``log`` has committed, on this replica's disk."""
     log: Log
     github: GitHub
     crews: Crews = field(default_factory=WordMatcher)
-    warn: Callable[[str], None] = _warn
+    warn: Callable[[str], None] = _log_warning
     folded: Callable[[State, State, Payload | None], None] = lambda *_: None
+    """Called for each entry with the state before it, the state after it, and its payload."""
     session: SessionReader | None = None
-    library: Library = Library()
+    """Reads a session with its document, and may raise Outage. Without it, only the log has notes."""
+    library: PaperLibrary = PaperLibrary()
     machine: Callable[[], Instant] | None = None
+    """The machine's own clock, if ``now`` hides its jumps. It shows that the machine has slept."""
     as_user: bool = False
+    """Whether ``github`` has a user's token."""
     attributed: Callable[[bytes], bytes] = lambda payload: payload
+    """Rewrites the payload of a webhook in the way in which ``Attributed`` rewrites an answer of GitHub."""
     pages: str = "https://github.com"
+    """The base URL of GitHub's web pages."""
     lookout: Lookout = field(default_factory=Lookout)
+    """The lookout to which ``github`` shows the comments that it reads."""
     copied_upto: Index = Index(0)
+    """The last entry that ``history`` has from a backup or another copy."""

@@ -1,6 +1,7 @@
-"""Restores the state from a history: its newest snapshot, if that is sound, and what was committed after it.
+"""Restores the state from the log: from its newest snapshot, if that is valid, and the entries committed after it.
 
-A snapshot only saves time. If it does not load as the state that it names, it is ignored and the whole log is folded.
+A snapshot only saves time. If it does not load as the state that it names, it is ignored and the whole log is
+folded.
 """
 
 from hashlib import sha256
@@ -17,13 +18,16 @@ from bot.state.fold import evolve
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, StateHash, Term
 
-_RECEIVED = codec.get_kind_name(Received)
+_RECEIVED_KIND = codec.get_kind_name(Received)
 
 
-def refuse_newer(fold: int, decision: CommittedEntry | None) -> None:
-    """Raise NewerLedger if a newer ecos made the newest snapshot, with its version of the ``fold``, or ``decision``."""
-    if fold > evolve.FOLD_VERSION:
-        versions = f"fold {fold}, this one has {evolve.FOLD_VERSION}"
+def refuse_newer_ledger(fold_version: int, decision: CommittedEntry | None) -> None:
+    """Raise NewerLedger if a newer version of ecos wrote the newest snapshot or ``decision``.
+
+    ``fold_version`` is the version of the fold with which that snapshot was made.
+    """
+    if fold_version > evolve.FOLD_VERSION:
+        versions = f"fold {fold_version}, this one has {evolve.FOLD_VERSION}"
         raise NewerLedger("the ledger was", versions)
     try:
         decided = None if decision is None else codec.decode(decision.entry)
@@ -36,27 +40,27 @@ def refuse_newer(fold: int, decision: CommittedEntry | None) -> None:
         raise NewerLedger("the ledger was", versions)
 
 
-def recover(history: Reading, upto: Index | None = None) -> State:
-    """The state at the end of ``history``, or at entry ``upto``."""
+def recover_state(history: Reading, upto: Index | None = None) -> State:
+    """Return the state at the end of ``history``, or at the entry ``upto``."""
     end = history.head().index if upto is None else upto
-    start = from_snapshot(history, end) or State()
+    start = load_latest_snapshot(history, end) or State()
     return evolve.fold_entries_up_to(history.rows(start.applied), end, start)
 
 
-def from_snapshot(history: Reading, end: Index) -> State | None:
-    """The state of the newest snapshot, if it is sound and not past ``end``."""
-    kept = history.latest_snapshot(evolve.FOLD_VERSION)
-    if kept is None or kept.index > end or sha256(kept.blob).hexdigest() != kept.state_hash:
+def load_latest_snapshot(history: Reading, end: Index) -> State | None:
+    """Return the state of the newest snapshot, or None if there is none, it is damaged, or it is past ``end``."""
+    stored = history.latest_snapshot(evolve.FOLD_VERSION)
+    if stored is None or stored.index > end or sha256(stored.blob).hexdigest() != stored.state_hash:
         return None
     try:
-        state = snapshot.deserialize_state(kept.blob)
+        state = snapshot.deserialize_state(stored.blob)
     except BrokenInvariant:
         return None
-    return state if state.applied == kept.index else None
+    return state if state.applied == stored.index else None
 
 
-def received(history: Reading, cause: str) -> Inbound:
-    """The inbound of ``cause``. Invariant: the log contains it."""
+def load_inbound(history: Reading, cause: str) -> Inbound:
+    """Return the inbound that was received for ``cause``. Raise BrokenInvariant if the log does not contain it."""
     for committed in history.by_key(cause):
         payload = codec.decode(committed.entry) if committed.first else None
         if isinstance(payload, Received):
@@ -64,49 +68,56 @@ def received(history: Reading, cause: str) -> Inbound:
     raise BrokenInvariant(f"{cause} waits, yet the log does not hold what it received")
 
 
-def waiting_inbounds(history: Reading, state: State) -> dict[str, Inbound]:
-    """The inbound of each waiting cause, oldest first."""
+def load_waiting_inbounds(history: Reading, state: State) -> dict[str, Inbound]:
+    """Return the inbound of each cause that waits for its decision, oldest first."""
     causes = sorted(state.waiting, key=lambda cause: state.waiting[cause].received)
-    return {cause: received(history, cause) for cause in causes}
+    return {cause: load_inbound(history, cause) for cause in causes}
 
 
-def happened_before(history: Reading, cause: str, term: Term, began: Instant) -> Instant | None:
-    """When ``cause`` happened, if that may be before this ``term``, which ``began`` at that time.
+def find_time_if_before_term(
+    history: Reading, cause: str, term: Term, term_began: Instant
+) -> Instant | None:
+    """Return when ``cause`` happened if that may be before ``term``, which started at ``term_began``; otherwise None.
 
-    The log may be a restored backup, so the cause may have been answered although no entry says so.
+    The log may be a restored backup, so such a cause may have been answered although no entry says so.
     """
-    entries = [one.entry for one in history.by_key(cause)]
-    arrival = next((one for one in entries if one.kind == _RECEIVED), None)
+    entries = [committed.entry for committed in history.by_key(cause)]
+    arrival = next((entry for entry in entries if entry.kind == _RECEIVED_KIND), None)
     if arrival is None:
         return None
-    match received(history, cause):
+    match load_inbound(history, cause):
         case CommentWritten(comment=written) | ItemWritten(item=written):
-            at = written.updated_at
+            happened_at = written.updated_at
         case _:
-            at = arrival.recorded_at
-    missed = entries[0] is not arrival
-    earlier = missed or arrival.term != term or at < began - began % 1000
-    return min(at, began) if earlier else None
+            happened_at = arrival.recorded_at
+    was_missed = entries[0] is not arrival
+    may_be_earlier = (
+        was_missed or arrival.term != term or happened_at < term_began - term_began % 1000
+    )
+    return min(happened_at, term_began) if may_be_earlier else None
 
 
-def recorded_at(history: Reading, index: Index) -> Instant:
-    """When the entry at ``index`` was recorded. Invariant: the log contains it."""
-    found = history.entry(index)
-    assert found is not None, f"entry {index} is not in the log"
-    return found.entry.recorded_at
+def get_entry_time(history: Reading, index: Index) -> Instant:
+    """Return when the entry at ``index`` was recorded. The log must contain that entry."""
+    committed = history.entry(index)
+    assert committed is not None, f"entry {index} is not in the log"
+    return committed.entry.recorded_at
 
 
-def snapshot_of(state: State) -> Snapshot:
+def build_snapshot(state: State) -> Snapshot:
     blob = snapshot.serialize_state(state)
     digest = StateHash(sha256(blob).hexdigest())
     return Snapshot(state.applied, evolve.FOLD_VERSION, digest, blob)
 
 
-def last_active(history: Reading, now: Instant) -> Instant:
-    """The time of the last entry that no start wrote. ecos was stopped then or later; ``now`` if it never ran."""
-    starting = (codec.get_kind_name(TermStarted), codec.get_kind_name(PolicyAdopted))
+def find_last_active_time(history: Reading, now: Instant) -> Instant:
+    """Return the time of the last entry that was not written by a start of ecos, or ``now`` if ecos never ran.
+
+    ecos was stopped at that time or later.
+    """
+    startup_kinds = (codec.get_kind_name(TermStarted), codec.get_kind_name(PolicyAdopted))
     for index in range(history.head().index, 0, -1):
         committed = history.entry(Index(index))
-        if committed is not None and committed.entry.kind not in starting:
+        if committed is not None and committed.entry.kind not in startup_kinds:
             return committed.entry.recorded_at
     return now

@@ -1,6 +1,7 @@
-"""The coroutines of one replica: which run, which wait for a signal or a time, and whether anything is in progress.
+"""Runs the coroutines of one replica, lets them wait for a signal or a time, and knows whether any is in progress.
 
-Waits use the wall clock, which may jump; the event loop's own clock only says when to check it again.
+Waits use the wall clock, which may jump. The event loop's own clock only says when to check the wall clock
+again.
 """
 
 import asyncio
@@ -13,14 +14,14 @@ from bot.vocabulary import Instant
 
 Result = TypeVar("Result")
 
-TIMER_SLACK = 0.01
+TIMER_SLACK_SECONDS = 0.01
 """Seconds by which a timer may miss its time before it is set again."""
 
 
 class Signal:
-    """Wakes the one coroutine that waits for it: when it is set, or at a given time.
+    """An event that wakes the one coroutine that waits for it, either when it is set or at a given time.
 
-    If it is set while none waits, the next wait returns at once.
+    If it is set while no coroutine waits, the next wait returns at once.
     """
 
     __slots__ = ("_future", "_scheduler", "_set", "queued", "until")
@@ -30,6 +31,7 @@ class Signal:
         self._future: asyncio.Future[None] | None = None
         self._set = False
         self.until: Instant | None = None
+        """The time at which the current wait ends, if it has one."""
         self.queued: set[Instant] = set()
         """The times at which the scheduler checks this signal."""
 
@@ -37,7 +39,7 @@ class Signal:
         if self._future is None:
             self._set = True
         elif not self._future.done():
-            self._scheduler.resting -= 1
+            self._scheduler.waiting_count -= 1
             self._future.set_result(None)
 
     async def wait(self, until: Instant | None = None) -> None:
@@ -47,157 +49,172 @@ class Signal:
         assert self._future is None, "one coroutine waits for a signal"
         future = asyncio.get_running_loop().create_future()
         self._future = future
-        self._scheduler.resting += 1
+        self._scheduler.waiting_count += 1
         self.until = until
         if until is not None:
-            self._scheduler.schedule(self, until)
-        self._scheduler.look_around()
+            self._scheduler.schedule_wake(self, until)
+        self._scheduler.notify_if_idle()
         try:
             await future
         finally:
             if future.cancelled():
-                self._scheduler.resting -= 1
+                self._scheduler.waiting_count -= 1
             self._future = None
             self.until = None
 
     @property
-    def waits(self) -> bool:
+    def has_waiter(self) -> bool:
         return self._future is not None and not self._future.done()
 
 
 class Scheduler:
-    """``now``: the wall clock. ``broke`` is called with an error that a coroutine did not handle."""
+    """Starts and cancels the coroutines of one replica, and wakes them at times of the wall clock ``now``.
 
-    def __init__(self, now: Callable[[], Instant], broke: Callable[[BaseException], None]) -> None:
+    ``on_error`` is called with any error that a coroutine did not handle.
+    """
+
+    def __init__(
+        self, now: Callable[[], Instant], on_error: Callable[[BaseException], None]
+    ) -> None:
         self._now = now
-        self._broke = broke
+        self._on_error = on_error
         self._tasks: dict[asyncio.Task[Any], bool] = {}
-        self._times: list[tuple[Instant, int, Signal]] = []
-        self._order = count()
+        self._wake_heap: list[tuple[Instant, int, Signal]] = []
+        self._tie_breaker = count()
         self._loop = asyncio.get_running_loop()
         self._timer: asyncio.TimerHandle | None = None
         self._timer_at = 0.0  # uvloop's handle for a delay of 0 has no when()
-        self._quiet: asyncio.Future[None] | None = None
-        self.resting = 0
+        self._idle_future: asyncio.Future[None] | None = None
+        self.waiting_count = 0
+        """The number of coroutines that wait for a signal or a time."""
 
     def start(
         self, work: Coroutine[Any, Any, Result], *, persistent: bool = False
     ) -> "asyncio.Task[Result]":
-        """Start ``work``. ``persistent``: it keeps running when the other coroutines are restarted."""
+        """Start the coroutine ``work`` as a task. A ``persistent`` task keeps running when the others are restarted."""
         task = self._loop.create_task(work)
         self._tasks[task] = persistent
-        task.add_done_callback(self._ended)
+        task.add_done_callback(self._on_task_done)
         return task
 
-    def soon(self, call: Callable[[], None]) -> None:
-        """Call after everything that is ready now."""
-        self._loop.call_soon(self._guarded, call)
+    def call_soon(self, call: Callable[[], None]) -> None:
+        """Schedule ``call`` to run after everything that is ready now."""
+        self._loop.call_soon(self._call_and_report_errors, call)
 
-    async def together(self, works: Sequence[Coroutine[Any, Any, Result]]) -> tuple[Result, ...]:
-        """Run ``works`` concurrently, and return their results in order. None may raise."""
-        if len(works) == 1:
-            return (await works[0],)
+    async def run_concurrently(
+        self, coroutines: Sequence[Coroutine[Any, Any, Result]]
+    ) -> tuple[Result, ...]:
+        """Run ``coroutines`` concurrently, and return their results in order. None of them may raise."""
+        if len(coroutines) == 1:
+            return (await coroutines[0],)
         done = Signal(self)
-        tasks = [self.start(work) for work in works]
+        tasks = [self.start(coroutine) for coroutine in coroutines]
         for task in tasks:
             task.add_done_callback(lambda _: done.set())
         while not all(task.done() for task in tasks):
             await done.wait()
         return tuple(task.result() for task in tasks)
 
-    async def sleep_until(self, at: Instant) -> None:
-        if at > self._now():
-            await Signal(self).wait(at)
+    async def sleep_until(self, wake_at: Instant) -> None:
+        if wake_at > self._now():
+            await Signal(self).wait(wake_at)
 
-    async def let_others_go(self) -> None:
-        """Yield to all coroutines that are ready."""
+    async def yield_control(self) -> None:
+        """Let all other coroutines that are ready run first."""
         await asyncio.sleep(0)
 
-    async def for_ever(self) -> None:
-        """Wait until the replica stops or does not lead any more."""
+    async def wait_forever(self) -> None:
+        """Wait until the coroutine is cancelled, which happens when the replica stops or no longer leads."""
         while True:
             await Signal(self).wait()
 
     def cancel(self, *, persistent: bool) -> None:
-        """Cancel all coroutines; the persistent ones only if ``persistent``."""
-        for task, lasts in [*self._tasks.items()]:
-            if persistent or not lasts:
+        """Cancel all coroutines. The persistent ones are cancelled only if ``persistent`` is true."""
+        for task, is_persistent in [*self._tasks.items()]:
+            if persistent or not is_persistent:
                 task.cancel()
 
     @property
-    def idle(self) -> bool:
+    def is_idle(self) -> bool:
         """Whether all coroutines wait for a signal or a time."""
-        return self.resting >= len(self._tasks)
+        return self.waiting_count >= len(self._tasks)
 
-    async def idled(self) -> None:
-        """Return as soon as all are idle."""
-        while not self.idle:
-            self._quiet = self._loop.create_future()
-            await self._quiet
+    async def wait_until_idle(self) -> None:
+        """Wait until all coroutines are waiting for a signal or a time."""
+        while not self.is_idle:
+            self._idle_future = self._loop.create_future()
+            await self._idle_future
 
     @property
-    def sleeps_until(self) -> Instant | None:
-        """The next time that a coroutine waits for."""
-        self._forget()
-        return self._times[0][0] if self._times else None
+    def next_wake_time(self) -> Instant | None:
+        """The earliest time that a coroutine waits for, or None if none waits for a time."""
+        self._drop_unused_wake_times()
+        return self._wake_heap[0][0] if self._wake_heap else None
 
-    def schedule(self, signal: Signal, at: Instant) -> None:
-        if at not in signal.queued:
-            signal.queued.add(at)
-            heappush(self._times, (at, next(self._order), signal))
+    def schedule_wake(self, signal: Signal, wake_at: Instant) -> None:
+        """Arrange for ``signal`` to be checked at the time ``wake_at``."""
+        if wake_at not in signal.queued:
+            signal.queued.add(wake_at)
+            heappush(self._wake_heap, (wake_at, next(self._tie_breaker), signal))
         self._set_timer()
 
-    def look_around(self) -> None:
-        """Called when a coroutine waits or has ended."""
-        if self._quiet is not None and self.idle and not self._quiet.done():
-            self._quiet.set_result(None)
+    def notify_if_idle(self) -> None:
+        """Wake the caller of :meth:`wait_until_idle` if all coroutines are idle.
 
-    def tick(self) -> None:
+        This is called whenever a coroutine begins to wait or has ended.
+        """
+        if self._idle_future is not None and self.is_idle and not self._idle_future.done():
+            self._idle_future.set_result(None)
+
+    def wake_due(self) -> None:
         """Wake all coroutines whose time has come."""
         now = self._now()
-        while self._times and self._times[0][0] <= now:
-            at, _, signal = heappop(self._times)
-            signal.queued.remove(at)
-            if signal.waits and signal.until is not None:
+        while self._wake_heap and self._wake_heap[0][0] <= now:
+            wake_at, _, signal = heappop(self._wake_heap)
+            signal.queued.remove(wake_at)
+            if signal.has_waiter and signal.until is not None:
                 if signal.until <= now:
                     signal.set()
                 else:
-                    self.schedule(signal, signal.until)
+                    self.schedule_wake(signal, signal.until)
         self._set_timer()
 
-    def _forget(self) -> None:
-        """Drop the times that nothing waits for any more."""
-        while self._times and not self._times[0][-1].waits:
-            at, _, signal = heappop(self._times)
-            signal.queued.remove(at)
+    def _drop_unused_wake_times(self) -> None:
+        """Drop the earliest wake times, as long as no coroutine waits for them any more."""
+        while self._wake_heap and not self._wake_heap[0][-1].has_waiter:
+            wake_at, _, signal = heappop(self._wake_heap)
+            signal.queued.remove(wake_at)
 
     def _set_timer(self) -> None:
-        """Set a timer for the next time. One from before the clock jumped may be too early or too late."""
-        self._forget()
-        if not self._times:
+        """Set the event loop's timer for the next wake time.
+
+        A timer that was set before the clock jumped may be too early or too late, and is then replaced.
+        """
+        self._drop_unused_wake_times()
+        if not self._wake_heap:
             return
-        delay = max(0, self._times[0][0] - self._now()) / 1000
+        delay = max(0, self._wake_heap[0][0] - self._now()) / 1000
         if self._timer is not None:
-            if abs(self._timer_at - self._loop.time() - delay) <= TIMER_SLACK:
+            if abs(self._timer_at - self._loop.time() - delay) <= TIMER_SLACK_SECONDS:
                 return
             self._timer.cancel()
         self._timer_at = self._loop.time() + delay
-        self._timer = self._loop.call_later(delay, self._timed)
+        self._timer = self._loop.call_later(delay, self._on_timer)
 
-    def _timed(self) -> None:
+    def _on_timer(self) -> None:
         self._timer = None
-        self._guarded(self.tick)
+        self._call_and_report_errors(self.wake_due)
 
-    def _guarded(self, call: Callable[[], None]) -> None:
-        """Errors in a callback reach no coroutine, so they are reported here."""
+    def _call_and_report_errors(self, call: Callable[[], None]) -> None:
+        """Run ``call``, and pass any exception to the error handler, since errors in a callback reach no coroutine."""
         try:
             call()
         except Exception as error:  # noqa: BLE001 whatever it is, it ends the replica
-            self._broke(error)
+            self._on_error(error)
 
-    def _ended(self, task: "asyncio.Task[Any]") -> None:
+    def _on_task_done(self, task: "asyncio.Task[Any]") -> None:
         del self._tasks[task]
         error = None if task.cancelled() else task.exception()
         if error is not None:
-            self._broke(error)
-        self.look_around()
+            self._on_error(error)
+        self.notify_if_idle()

@@ -1,1 +1,4 @@
-"""The core's replies in threads, and which items a text may name for its readers. Pure. The words are in templates."""
+"""Renders the core's replies in threads, and decides which items a text may name for its readers.
+
+The modules are pure. The words of the replies are in templates.
+"""

@@ -1,7 +1,7 @@
-"""The readers of a text by ecos, and so which items it may name, and how.
+"""Describes the readers of a text by ecos, which determines the items that the text may name, and how.
 
-Pure. Everything that a thread shows of an item goes through here, so that nothing private shows: no name, no number, no
-gap.
+Everything that a thread shows of an item goes through here, so that nothing private is revealed by a name, a
+number or a gap. The module is pure.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from functools import cache, partial
 from typing import Any, Generic, TypeVar
 
-from bot.orchestrator.inputs.name_lookup import is_ours
+from bot.orchestrator.inputs.name_lookup import is_in_ecosystem
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.record.fact import PlanEntry
 from bot.record.inbound import RepositorySnapshot
@@ -28,17 +28,24 @@ from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
 from bot.work.status import Work
 
-TASK_WORDS = 200
-"""Code points of an entry of a checklist that are kept."""
-_WITHOUT_TRACE = {"https://github.com": "https://redirect.github.com"}
-"""Links to this host leave no entry in the timeline of their target. GitHub Enterprise Server has no such host."""
+MAX_TASK_CHARS = 200
+"""The number of code points that are kept of a checklist entry."""
+_REDIRECT_HOSTS = {"https://github.com": "https://redirect.github.com"}
+"""Maps GitHub's address to a host whose links leave no entry in the timeline of their target.
+
+GitHub Enterprise Server has no such host.
+"""
 
 
-def _may_name(state: State, where: RepositorySnapshot | None, repo: RepoId) -> bool:
-    return not state.is_out_of_reach(repo) and _may_name_in_reach(state, where, repo)
+def _can_name_repo(state: State, where: RepositorySnapshot | None, repo: RepoId) -> bool:
+    """Return whether ``repo`` is in reach, and a text in ``where`` may name it."""
+    return not state.is_out_of_reach(repo) and _can_name_repo_ignoring_reach(state, where, repo)
 
 
-def _may_name_in_reach(state: State, where: RepositorySnapshot | None, repo: RepoId) -> bool:
+def _can_name_repo_ignoring_reach(
+    state: State, where: RepositorySnapshot | None, repo: RepoId
+) -> bool:
+    """Return whether a text in ``where`` could name ``repo`` if that repository were in reach."""
     repository = state.repositories.get(repo)
     if repository is None:
         return False
@@ -49,155 +56,175 @@ def _may_name_in_reach(state: State, where: RepositorySnapshot | None, repo: Rep
 
 @dataclass(frozen=True, slots=True)
 class Audience:
-    """``where`` is ``None`` for the terminal, whose reader may read everything.
-
-    ``words`` returns a text of the side table, ``None`` once it is erased. ``pages``: the base URL of GitHub's pages,
-    without a trailing slash. ``now`` defaults to the time of the newest entry. ``named`` collects the repositories
-    whose items were named, ``titled`` the items whose titles were shown. ``prepared``: for a message, the session that
-    was read for it, or the result of its search.
-    """
+    """The readers of one text by ecos. It tells what they may see, and renders the names of items for them."""
 
     state: State
     words: Callable[[TextId], str | None]
+    """Returns the content of a text of the side table, or None once the text is erased."""
     pages: str
+    """The base URL of GitHub's web pages, without a trailing slash."""
     where: RepositorySnapshot | None = None
+    """The repository of the thread. It is None for the terminal, whose reader may read everything."""
     now: Instant | None = None
+    """The current time. It defaults to the time of the newest log entry."""
     named: set[RepoId] = field(default_factory=set, compare=False)
+    """Collects the repositories whose items were named."""
     titled: set[IssueId] = field(default_factory=set, compare=False)
+    """Collects the items whose titles were shown."""
     prepared: Mapping[Message, Any] = field(default_factory=dict, compare=False)
+    """Maps a message to the session that was read for it, or to the result of its search."""
     _work: list[Work] = field(default_factory=list, compare=False, init=False)
 
     @property
     def work(self) -> Work:
-        """What is done, blocked and ready for these readers."""
+        """The model of work for these readers, which says what is done, blocked and ready."""
         if not self._work:  # with a bound method, only the garbage collector could free the state
-            sees = cache(partial(_may_name, self.state, self.where))
-            wider = self.state.include_unreachable_repos()
-            would_see = partial(_may_name_in_reach, wider, self.where)
-            self._work.append(Work(self.state, sees, self.now, would_see))
+            can_see = cache(partial(_can_name_repo, self.state, self.where))
+            full_state = self.state.include_unreachable_repos()
+            would_see = partial(_can_name_repo_ignoring_reach, full_state, self.where)
+            self._work.append(Work(self.state, can_see, self.now, would_see))
         return self._work[0]
 
-    def tasks(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:
-        """The words of these ``entries`` of ``plan``; an ellipsis for each once they are erased."""
+    def get_entry_texts(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:
+        """Return the words of each of these ``entries`` of ``plan``, or an ellipsis for each once they are erased."""
         source = self.words(PLAN_ENTRIES.of(self.state)[plan].text) if entries else None
-        words = task_words(source, TASK_WORDS) if source else {}
-        return [words.get(one.start, "…") for one in entries]
+        words = task_words(source, MAX_TASK_CHARS) if source else {}
+        return [words.get(entry.start, "…") for entry in entries]
 
     @property
     def language(self) -> Language:
-        """The language of the thread's repository; on the terminal English."""
+        """The language of the thread's repository, or English on the terminal."""
         if self.where is None:
             return Language.ENGLISH
         return resolve_settings(self.state, self.where).language
 
     @property
-    def reads_statuses(self) -> bool:
-        """Whether checks are commit statuses, since ecos writes with a user's token."""
+    def uses_commit_statuses(self) -> bool:
+        """Whether ecos's checks are commit statuses, which is so if it writes with a user's token."""
         return self.state.app is not None and self.state.app.as_user
 
-    def readable(self, item: IssueId) -> bool:
-        return self.may_name(item.repo)
+    def can_see_item(self, item: IssueId) -> bool:
+        return self.can_name_repo(item.repo)
 
-    def may_name(self, repo: RepoId) -> bool:
-        return _may_name(self.state, self.where, repo)
+    def can_name_repo(self, repo: RepoId) -> bool:
+        return _can_name_repo(self.state, self.where, repo)
 
     def has_lost_links(self, item: IssueId) -> bool:
-        """Whether ``item`` has a link that is hidden here only because its other end is out of reach."""
-        wider = self.state.include_unreachable_repos()
+        """Return whether ``item`` has a link that is hidden here only because its other end is out of reach."""
+        full_state = self.state.include_unreachable_repos()
         links = (
-            link for link in wider.list_links_in_effect(item) if wider.links[link].is_confirmed
+            link
+            for link in full_state.list_links_in_effect(item)
+            if full_state.links[link].is_confirmed
         )
-        repos = {other_end(link, item).repo for link in links}
-        lost = filter(wider.is_out_of_reach, repos)
-        return any(_may_name_in_reach(wider, self.where, repo) for repo in lost)
+        repos = {get_other_end(link, item).repo for link in links}
+        unreachable_repos = filter(full_state.is_out_of_reach, repos)
+        return any(
+            _can_name_repo_ignoring_reach(full_state, self.where, repo)
+            for repo in unreachable_repos
+        )
 
-    def shown(self, item: IssueId, *, confirmed: bool = True) -> list[Link]:
-        """The links at ``item`` whose other end may be named here; ``confirmed=False`` includes unconfirmed ones."""
+    def list_visible_links(self, item: IssueId, *, confirmed: bool = True) -> list[Link]:
+        """Return the confirmed links at ``item`` whose other end may be named here.
+
+        With ``confirmed=False``, unconfirmed links are included.
+        """
         return [
             link
             for link in self.state.list_links_in_effect(item)
-            if self.readable(other_end(link, item))
+            if self.can_see_item(get_other_end(link, item))
             and (self.state.links[link].is_confirmed or not confirmed)
         ]
 
-    def onward(self, relation: Relation) -> SuccessorFunction:
-        """A function from an item to the visible items to which it has ``relation``."""
-        steps = make_successor_function(self.state, relation)
-        return lambda item: filter(self.readable, steps(item))
+    def build_successor_lookup(self, relation: Relation) -> SuccessorFunction:
+        """Return a function that maps an item to the visible items to which it has ``relation``."""
+        list_successors = make_successor_function(self.state, relation)
+        return lambda item: filter(self.can_see_item, list_successors(item))
 
-    def open(self, item: IssueId) -> bool:
-        return self.state_of(item) is ItemState.OPEN
+    def is_open(self, item: IssueId) -> bool:
+        return self.get_item_state(item) is ItemState.OPEN
 
-    def state_of(self, item: IssueId) -> ItemState | None:
-        """``None`` while ecos does not know the item."""
-        known = self.state.items.get(item)
-        return known.state if known else None
+    def get_item_state(self, item: IssueId) -> ItemState | None:
+        """Return the state of ``item``, such as open or merged, or None while ecos does not know the item."""
+        snapshot = self.state.items.get(item)
+        return snapshot.state if snapshot else None
 
-    def silent_until(self, item: IssueId) -> Instant | None:
-        """When ecos may write in the thread of ``item`` again, if it may not now."""
+    def get_mute_end(self, item: IssueId) -> Instant | None:
+        """Return when ecos may write in the thread of ``item`` again, or None if the thread is not muted now."""
         until = get_silence_end(item, self.state)
         return until if until > (self.now or self.state.recorded_at) else None
 
-    def since(self, item: IssueId) -> Instant:
-        """Since when ``item`` has its state; 0 while ecos does not know it."""
+    def get_state_change_time(self, item: IssueId) -> Instant:
+        """Return the time since which ``item`` has its state, or 0 while ecos does not know the item."""
         return self.state.since.get(item, Instant(0))
 
-    def name(self, item: IssueId) -> Markdown:
-        """``REPO#12`` as a link that leaves no entry in the other item's timeline.
+    def render_item_link(self, item: IssueId) -> Markdown:
+        """Render ``item`` as ``REPO#12``, in a link that leaves no entry in that item's timeline.
 
-        Where GitHub has no host for such links, an upstream item is named in code.
+        Where GitHub has no host for such links, an upstream item is named in a code span. The terminal gets
+        the plain name.
         """
-        short = self.short(item)
+        short_name = self.render_short_name(item)
         if self.where is None:
-            return short
-        if self.pages not in _WITHOUT_TRACE and is_upstream(item, self.state):
-            return Markdown(quoted(short))
-        pages = _WITHOUT_TRACE.get(self.pages, self.pages)
+            return short_name
+        if self.pages not in _REDIRECT_HOSTS and is_upstream(item, self.state):
+            return Markdown(quoted(short_name))
+        pages = _REDIRECT_HOSTS.get(self.pages, self.pages)
         name = self.state.repositories[item.repo].snapshot.name
-        return Markdown(f"[{escaped(short)}]({pages}/{name}/issues/{item.number})")
+        return Markdown(f"[{escaped(short_name)}]({pages}/{name}/issues/{item.number})")
 
-    def short(self, item: IssueId) -> Markdown:
-        """The name as people in the thread would type it. Only for items that are :meth:`readable`."""
-        return Markdown(f"{self.repository(item.repo)}#{item.number}")
+    def render_short_name(self, item: IssueId) -> Markdown:
+        """Render the name of ``item`` as people in the thread would type it, such as ``REPO#12``.
 
-    def repository(self, repo: RepoId) -> Markdown:
-        """The name of ``repo``, with its owner if that differs from the thread's. Requires :meth:`may_name`."""
+        Call this only for items for which :meth:`can_see_item` is true.
+        """
+        return Markdown(f"{self.render_repo_name(item.repo)}#{item.number}")
+
+    def render_repo_name(self, repo: RepoId) -> Markdown:
+        """Render the name of ``repo``, with its owner if that differs from the thread's owner.
+
+        Call this only for repositories for which :meth:`can_name_repo` is true.
+        """
         self.named.add(repo)
         name = self.state.repositories[repo].snapshot.name
         if self.where is not None:
-            away = self.where.name.owner.casefold() != name.owner.casefold()
+            needs_owner = self.where.name.owner.casefold() != name.owner.casefold()
         else:
-            unserved = self.state.repositories[repo].installation is None
-            away = unserved and not is_ours(name, None, self.state)
-        return Markdown(str(name) if away else name.name)
+            is_unserved = self.state.repositories[repo].installation is None
+            needs_owner = is_unserved and not is_in_ecosystem(name, None, self.state)
+        return Markdown(str(name) if needs_owner else name.name)
 
-    def title(self, item: IssueId) -> Markdown:
-        """The title, quoted and with a blank before it; empty once it is erased."""
-        words = self.title_words(item)
+    def render_title(self, item: IssueId) -> Markdown:
+        """Render the title of ``item``, quoted and with a blank before it. The result is empty once the title
+        is erased.
+        """
+        words = self.get_title_text(item)
         return Markdown(f" {quoted(words)}" if words else "")
 
-    def describe(self, item: IssueId) -> dict[str, Any]:
-        """Describe a readable item as JSON."""
+    def describe_as_json(self, item: IssueId) -> dict[str, Any]:
+        """Return the name, title, state and URL of a visible ``item`` as a JSON object."""
         name = self.state.repositories[item.repo].snapshot.name
-        state = self.state_of(item)
+        state = self.get_item_state(item)
         return {
             "name": f"{name.name}#{item.number}",
             "repository": str(name),
             "number": item.number,
-            "title": self.title_words(item) or "",
+            "title": self.get_title_text(item) or "",
             "state": state.value if state else None,
             "url": f"{self.pages}/{name}/issues/{item.number}",
         }
 
-    def title_words(self, item: IssueId) -> str | None:
-        known = self.state.items.get(item)
-        if known is None:
+    def get_title_text(self, item: IssueId) -> str | None:
+        """Return the plain title of ``item``, or None if it is unknown or erased, and note that the title was shown."""
+        snapshot = self.state.items.get(item)
+        if snapshot is None:
             return None
         self.titled.add(item)
-        return self.words(known.title)
+        return self.words(snapshot.title)
 
 
-def other_end(link: Link, item: IssueId) -> IssueId:
+def get_other_end(link: Link, item: IssueId) -> IssueId:
+    """Return the item at the end of ``link`` that is not ``item``."""
     return link.target if link.source == item else link.source
 
 
@@ -206,12 +233,12 @@ AnyMessage = TypeVar("AnyMessage", bound=Message)
 
 @dataclass(frozen=True, slots=True)
 class MessageRenderer(Generic[AnyMessage]):
-    """``text`` renders a ``message`` for its audience. ``session``: the session to read first, and as of when.
-
-    ``search``: slow work that runs in a thread before a reply is written.
-    """
+    """Says how one class of message is rendered as text, and what must be prepared first."""
 
     message: type[AnyMessage]
     text: Callable[[AnyMessage, Audience], str]
+    """Renders the message for its audience."""
     session: Callable[[AnyMessage], tuple[SessionId, Instant | None]] | None = None
+    """Returns the session to read before rendering, and the time as of which to read it."""
     search: Callable[[AnyMessage, Audience], object] | None = None
+    """Does slow work for the message. It runs in a thread before the reply is written."""

@@ -1,12 +1,17 @@
-"""What a pull request waits for, as far as its readers may know it. Pure."""
+"""Finds what a pull request waits for, as far as its readers may know it. All functions are pure."""
 
 from collections.abc import Collection, Iterator
 
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.guesses import guesses
-from bot.orchestrator.say.unresolved import Cause, Unresolved, find_inherited, unresolved
+from bot.orchestrator.say.guesses import find_guessed_links
+from bot.orchestrator.say.unresolved import (
+    UnresolvedCause,
+    UnresolvedDependency,
+    find_inherited_unresolved,
+    find_unresolved_dependencies,
+)
 from bot.record.link import Link, Origin
 from bot.state.cycles import ItemPath, find_cycle_through_link
 from bot.state.feature_tables.branches import list_base_pulls
@@ -20,171 +25,221 @@ from bot.work.status import Work
 
 @dataclass(frozen=True, slots=True)
 class Dependency:
-    """``proof``: the words that state the dependency, if any. ``done``: it is met. ``since``: when it was stated.
-    ``closes``: the issue from which the pull request inherits it by closing that issue. ``either``: it is one of
-    several alternatives.
-    """
+    """An item that a pull request or an issue depends on, with the status of that dependency."""
 
     item: IssueId
     state: ItemState | None
     proof: Proof | None
+    """The words that state the dependency, if any."""
     done: bool
+    """Whether the dependency is met."""
     since: Instant
+    """When the dependency was stated."""
     closes: IssueId | None = None
+    """The issue from which the pull request inherits the dependency by closing that issue."""
     waived: bool = False
     either: bool = False
+    """Whether the dependency is one of several alternatives."""
 
 
 @dataclass(frozen=True, slots=True)
-class Findings:
-    """``open``, ``waived`` and ``done``: the dependencies of ``item``. ``needed_by``: its dependents.
+class DependencyFindings:
+    """Everything that decides whether the pull request ``item`` may merge, and the notes that go with it.
 
-    ``unread``: the dependencies that it states or inherits and that lead to no link. ``misread``: those of them that
-    count as open. ``circle``: a cycle through ``item``.
-
-    The other fields never block. ``guessed``: dependencies that words may mean. ``based_on``: the open pull requests
-    from its base branch. ``left_open``: the issues that it says it closes, and that its merge will not close.
-    ``closed``: those that ecos will close.
+    Only ``open`` and ``misread`` block the merge. ``guessed``, ``based_on``, ``left_open`` and ``closed`` are
+    notes.
     """
 
     item: IssueId
     open: tuple[Dependency, ...] = ()
+    """The dependencies of ``item`` that are neither met nor waived."""
     waived: tuple[Dependency, ...] = ()
+    """The dependencies of ``item`` that are not met, but waived."""
     done: tuple[Dependency, ...] = ()
+    """The dependencies of ``item`` that are met."""
     needed_by: tuple[IssueId, ...] = ()
-    unread: tuple[Unresolved, ...] = ()
-    misread: tuple[Unresolved, ...] = ()
+    """The items that depend on ``item``."""
+    unread: tuple[UnresolvedDependency, ...] = ()
+    """The dependencies that ``item`` states or inherits, and that lead to no link."""
+    misread: tuple[UnresolvedDependency, ...] = ()
+    """Those of ``unread`` that count as open dependencies."""
     guessed: tuple[tuple[Link, Proof], ...] = ()
+    """The dependencies that the words of a text may mean."""
     based_on: tuple[IssueId, ...] = ()
+    """The open pull requests from the base branch of ``item``."""
     left_open: tuple[tuple[IssueId, Closer], ...] = ()
+    """The issues that ``item`` says it closes, and that its merge will not close."""
     closed: tuple[IssueId, ...] = ()
+    """The issues that ``item`` says it closes, and that ecos will close."""
     circle: ItemPath | None = None
+    """A cycle of dependencies through ``item``, if there is one."""
     waiver: Waiver | None = None
 
     @property
-    def free(self) -> bool:
+    def can_merge(self) -> bool:
         """Whether the pull request may merge."""
         return not self.open and not self.misread
 
     @property
-    def excused(self) -> bool:
+    def relies_on_waiver(self) -> bool:
         """Whether the pull request would have to wait without the waiver."""
-        lines = not self.misread and any(not one.inverse for one in self.unread)
-        return bool(self.waived) or lines
+        has_waived_references = not self.misread and any(
+            not reference.inverse for reference in self.unread
+        )
+        return bool(self.waived) or has_waived_references
 
     @property
-    def silent(self) -> bool:
+    def is_empty(self) -> bool:
         """Whether there is nothing to report."""
         notes = self.guessed or self.based_on or self.left_open
         return not (self.open or self.waived or self.done or self.unread or notes)
 
 
-def findings(item: IssueId, audience: Audience, beside: Collection[IssueId] = ()) -> Findings:
-    """``beside``: pull requests that merge together with ``item``, so that it need not wait for them."""
+def collect_dependency_findings(
+    item: IssueId, audience: Audience, merging_together: Collection[IssueId] = ()
+) -> DependencyFindings:
+    """Collect what the pull request ``item`` waits for, as far as ``audience`` may know it.
+
+    ``merging_together`` holds the pull requests that merge together with ``item``, so that it need not wait
+    for them.
+    """
     state = audience.state
     waiver = WAIVERS.of(audience.state).get(item)
-    needed = needs(item, audience, beside)
-    left = [one for one in needed if not one.done]
-    waived = tuple(one for one in left if one.waived)
-    inherited = tuple(find_inherited(item, audience))
-    unread = (*unresolved(item, audience), *inherited)
-    if audience.state.app is not None and not inherited and _has_lost(item, audience):
-        unread += (Unresolved(Origin(item), 1, "", Cause.LOST),)
+    dependencies = list_dependencies(item, audience, merging_together)
+    unmet = [dependency for dependency in dependencies if not dependency.done]
+    waived = tuple(dependency for dependency in unmet if dependency.waived)
+    inherited = tuple(find_inherited_unresolved(item, audience))
+    unread = (*find_unresolved_dependencies(item, audience), *inherited)
+    if audience.state.app is not None and not inherited and _has_lost_dependency(item, audience):
+        unread += (UnresolvedDependency(Origin(item), 1, "", UnresolvedCause.LOST),)
     closers = determine_issue_closers(item, audience.work).items()
-    stated = {one.item for one in needed}
-    return Findings(
+    stated_items = {dependency.item for dependency in dependencies}
+    return DependencyFindings(
         item,
-        open=tuple(one for one in left if one not in waived),
+        open=tuple(dependency for dependency in unmet if dependency not in waived),
         waived=waived,
-        done=tuple(one for one in needed if one.done),
+        done=tuple(dependency for dependency in dependencies if dependency.done),
         needed_by=tuple(sorted(audience.work.find_stated_dependents(item))),
         unread=unread,
         misread=tuple(
-            one for one in unread if not one.inverse and not is_text_waived(item, one.origin, state)
+            reference
+            for reference in unread
+            if not reference.inverse and not is_text_waived(item, reference.origin, state)
         ),
-        guessed=tuple(one for one in _guessed(item, audience) if one[0].target not in stated),
-        based_on=tuple(one for one in list_base_pulls(item, state) if one not in stated),
-        left_open=tuple(one for one in closers if not one[1].closes_issue),
-        closed=tuple(issue for issue, by in closers if by is Closer.ECOS),
-        circle=_cycle(item, left, audience),
+        guessed=tuple(
+            guess
+            for guess in _list_guessed_dependencies(item, audience)
+            if guess[0].target not in stated_items
+        ),
+        based_on=tuple(
+            base_pull for base_pull in list_base_pulls(item, state) if base_pull not in stated_items
+        ),
+        left_open=tuple(closing for closing in closers if not closing[1].closes_issue),
+        closed=tuple(issue for issue, closer in closers if closer is Closer.ECOS),
+        circle=_find_dependency_cycle(item, unmet, audience),
         waiver=waiver,
     )
 
 
-def needs(
-    item: IssueId, audience: Audience, beside: Collection[IssueId] = ()
+def list_dependencies(
+    item: IssueId, audience: Audience, merging_together: Collection[IssueId] = ()
 ) -> tuple[Dependency, ...]:
-    """What ``item`` depends on, done or not."""
-    return tuple({one.item: one for one in _needed(item, audience, beside)}.values())
+    """Return the dependencies of ``item``, met or not, with one for each item that it depends on."""
+    return tuple(
+        {
+            dependency.item: dependency
+            for dependency in _list_inherited_and_own_dependencies(item, audience, merging_together)
+        }.values()
+    )
 
 
-def _needed(item: IssueId, audience: Audience, beside: Collection[IssueId]) -> Iterator[Dependency]:
-    """The dependencies of the issues that ``item`` closes, then its own, which override them."""
+def _list_inherited_and_own_dependencies(
+    item: IssueId, audience: Audience, merging_together: Collection[IssueId]
+) -> Iterator[Dependency]:
+    """Yield the dependencies of the issues that ``item`` closes, and then its own, which override them."""
     state = audience.state
-    for one, closes in audience.work.find_merge_dependencies(item):
-        record = state.links[one.link]
-        done = audience.work.is_dependency_met(item, one) or one.item in beside
+    for dependency, closes in audience.work.find_merge_dependencies(item):
+        record = state.links[dependency.link]
+        done = (
+            audience.work.is_dependency_met(item, dependency) or dependency.item in merging_together
+        )
         yield Dependency(
-            item=one.item,
-            state=audience.state_of(one.item),
+            item=dependency.item,
+            state=audience.get_item_state(dependency.item),
             proof=next(
-                (proof for proof in record.active_proofs if audience.readable(proof.origin.item)),
+                (
+                    proof
+                    for proof in record.active_proofs
+                    if audience.can_see_item(proof.origin.item)
+                ),
                 None,
             ),
             done=done,
             since=record.began_at,
             closes=closes,
-            waived=not done and not audience.work.is_blocked_by(item, one),
+            waived=not done and not audience.work.is_blocked_by(item, dependency),
             either=record.is_alternative,
         )
 
 
-def _cycle(item: IssueId, left: list[Dependency], audience: Audience) -> ItemPath | None:
-    def onward(step: IssueId) -> Iterator[IssueId]:
+def _find_dependency_cycle(
+    item: IssueId, unmet: list[Dependency], audience: Audience
+) -> ItemPath | None:
+    """Return a cycle of open items that leads through ``item`` and one of its ``unmet`` dependencies, or None."""
+
+    def list_open_dependencies(step: IssueId) -> Iterator[IssueId]:
         return filter(
-            audience.open, (one.item for one in audience.work.find_direct_dependencies(step))
+            audience.is_open,
+            (dependency.item for dependency in audience.work.find_direct_dependencies(step)),
         )
 
-    for one in left:
-        path = find_cycle_through_link(Link(item, Relation.DEPENDS_ON, one.item), onward)
+    for dependency in unmet:
+        path = find_cycle_through_link(
+            Link(item, Relation.DEPENDS_ON, dependency.item), list_open_dependencies
+        )
         if path is not None:
             return path
     return None
 
 
-def _guessed(item: IssueId, audience: Audience) -> Iterator[tuple[Link, Proof]]:
-    """The guessed open dependencies of ``item``, from texts by its author or by people with triage rights."""
+def _list_guessed_dependencies(item: IssueId, audience: Audience) -> Iterator[tuple[Link, Proof]]:
+    """Yield the guessed open dependencies of ``item``, from texts by its author or by people with triage rights."""
     state = audience.state
-    known = state.items.get(item)
-    for link, proof in guesses(audience.shown(item, confirmed=False), state).items():
-        counts = proof.has_triage_rights or (
-            known is not None and proof.provenance.by == known.author.id
+    snapshot = state.items.get(item)
+    for link, proof in find_guessed_links(
+        audience.list_visible_links(item, confirmed=False), state
+    ).items():
+        is_trusted = proof.has_triage_rights or (
+            snapshot is not None and proof.provenance.by == snapshot.author.id
         )
-        waits = link.source == item and link.relation is Relation.DEPENDS_ON
-        if waits and counts and audience.open(link.target):
+        is_dependency = link.source == item and link.relation is Relation.DEPENDS_ON
+        if is_dependency and is_trusted and audience.is_open(link.target):
             yield link, proof
 
 
-def _has_lost(item: IssueId, audience: Audience) -> bool:
-    """Whether ``item`` depends on an upstream item that is no longer public and that its own texts do not name, or
-    on one that is out of reach.
+def _has_lost_dependency(item: IssueId, audience: Audience) -> bool:
+    """Return whether ``item`` depends on an item that ecos can no longer read.
 
-    This reveals nothing: GitHub answers alike for another owner's private and deleted repositories.
+    That is an item that is out of reach, or an upstream item that is no longer public and that the own texts
+    of ``item`` do not name. This reveals nothing, since GitHub answers alike for another owner's private and
+    deleted repositories.
     """
     state = audience.state
     if audience.work.has_unreachable_merge_blocker(item):
         return True
-    lost = {
+    lost_repos = {
         repo
-        for repo, one in state.repositories.items()
-        if one.installation is None and not audience.may_name(repo)
-        if not name_lookup.is_ours(one.snapshot.name, audience.where, state)
+        for repo, repository in state.repositories.items()
+        if repository.installation is None and not audience.can_name_repo(repo)
+        if not name_lookup.is_in_ecosystem(repository.snapshot.name, audience.where, state)
     }
-    if not lost:
+    if not lost_repos:
         return False
-    work = Work(state, lambda repo: repo in lost or audience.may_name(repo), audience.now)
+    work = Work(
+        state, lambda repo: repo in lost_repos or audience.can_name_repo(repo), audience.now
+    )
     return any(
-        one.item.repo in lost and not work.is_dependency_met(item, one)
-        for one, _ in work.find_merge_dependencies(item)
-        if one.of != item or not state.links[one.link].active_proofs
+        dependency.item.repo in lost_repos and not work.is_dependency_met(item, dependency)
+        for dependency, _ in work.find_merge_dependencies(item)
+        if dependency.of != item or not state.links[dependency.link].active_proofs
     )

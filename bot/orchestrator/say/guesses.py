@@ -1,32 +1,35 @@
-"""Guesses: links that a text may mean, and that count only once somebody confirms them. Pure."""
+"""Finds guesses, which are links that a text may mean and that count only once somebody confirms them.
+
+All functions are pure.
+"""
 
 from collections.abc import Iterable, Iterator
 
-from bot.orchestrator.say.audience import other_end
+from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.state.model import Proof, State
 from bot.vocabulary import Relation
 from bot.work.pulls import has_pull_as_parent
 
 
-def guesses(mentions: Iterable[Link], state: State) -> dict[Link, Proof]:
-    """The guesses in the texts that prove ``mentions``, each with its words, unless the link is known."""
-    found: dict[Link, Proof] = {}
+def find_guessed_links(mentions: Iterable[Link], state: State) -> dict[Link, Proof]:
+    """Return the links that the texts behind ``mentions`` may mean, each with its words. Known links are left out."""
+    proof_by_link: dict[Link, Proof] = {}
     for mention in mentions:
         if mention.relation is not Relation.RELATES:
             continue
-        for link, proof in _guessed(mention, state):
+        for link, proof in _list_guesses_for_mention(mention, state):
             if link not in state.links and not has_pull_as_parent(link, state):
-                found.setdefault(link, proof)
-    return found
+                proof_by_link.setdefault(link, proof)
+    return proof_by_link
 
 
-def _guessed(mention: Link, state: State) -> Iterator[tuple[Link, Proof]]:
+def _list_guesses_for_mention(mention: Link, state: State) -> Iterator[tuple[Link, Proof]]:
     for proof in state.links[mention].active_proofs:
         item = proof.origin.item
         statement = state.statements.get(proof.origin)
         if not statement:
             continue
-        for one in statement.evidence:
-            if one.link == mention and one.guess is not None:
-                yield one.guess.make_link(item, other_end(mention, item)), proof
+        for evidence in statement.evidence:
+            if evidence.link == mention and evidence.guess is not None:
+                yield evidence.guess.make_link(item, get_other_end(mention, item)), proof

@@ -1,4 +1,7 @@
-"""The words of the items that an audience may see, for a search. It reads thousands of texts: run it in a thread."""
+"""Extracts search terms from the items that an audience may see.
+
+This reads thousands of texts, so run it in a thread.
+"""
 
 import heapq
 import re
@@ -10,35 +13,44 @@ from bot.text.plain import plain
 from bot.text.tfidf import BODY, Terms, terms
 from bot.vocabulary import IssueId
 
-SEARCHED = 10_000
+MAX_SEARCHED_ITEMS = 10_000
 """The most items that are searched."""
-_START = 4_000
-"""Code points of a body that are read to find its first visible words."""
-_FORM = re.compile(
+_BODY_PREFIX_CHARS = 4_000
+"""The number of code points of a body that are read to find its first visible words."""
+_TEMPLATE_BOILERPLATE = re.compile(
     r"^(?:#{1,6} [^<>\n]*|\*\*[^*<>\n]+\*\*:?|- \[[ xX]\] (?:I|Je?)[ '’][^<>\n]*|_No response_)\r?$",
     re.MULTILINE,
 )
-"""What a form or template puts into every description: headings, "I have searched…". No end of a comment is taken."""
+"""Matches the lines that a form or template puts into every description, such as headings and "I have searched…".
+
+It never matches the end of an HTML comment.
+"""
 
 
-def item_terms(audience: Audience) -> Iterator[tuple[IssueId, Terms]]:
-    """Of the newest items, newest first."""
-    repos = {*filter(audience.may_name, audience.state.repositories)}
-    seen = (one for one in audience.state.items.values() if one.id.repo in repos)
-    for item in heapq.nlargest(SEARCHED, seen, key=age_order):
-        yield item.id, terms_of(item, audience)
+def list_item_terms(audience: Audience) -> Iterator[tuple[IssueId, Terms]]:
+    """Yield the newest items that ``audience`` may see, each with its search terms, the newest first."""
+    repos = {*filter(audience.can_name_repo, audience.state.repositories)}
+    visible_items = (
+        snapshot for snapshot in audience.state.items.values() if snapshot.id.repo in repos
+    )
+    for item in heapq.nlargest(MAX_SEARCHED_ITEMS, visible_items, key=get_creation_sort_key):
+        yield item.id, extract_item_terms(item, audience)
 
 
-def terms_of(item: ItemSnapshot, audience: Audience) -> Terms:
+def extract_item_terms(item: ItemSnapshot, audience: Audience) -> Terms:
+    """Return the search terms of the title and the body of ``item``."""
     title = audience.words(item.title) if item.title else None
     body = audience.words(item.body) if item.body else None
-    return terms_in(title or "", body or "")
+    return extract_text_terms(title or "", body or "")
 
 
-def terms_in(title: str, body: str) -> Terms:
-    return terms(plain(title, BODY), plain(_FORM.sub("", body[:_START]), BODY))
+def extract_text_terms(title: str, body: str) -> Terms:
+    """Return the search terms of ``title`` and of the start of ``body``, without the boilerplate of templates."""
+    return terms(
+        plain(title, BODY), plain(_TEMPLATE_BOILERPLATE.sub("", body[:_BODY_PREFIX_CHARS]), BODY)
+    )
 
 
-def age_order(item: ItemSnapshot) -> tuple[int, int, int]:
-    """Sorts the oldest first."""
+def get_creation_sort_key(item: ItemSnapshot) -> tuple[int, int, int]:
+    """Return a sort key that puts the oldest item first."""
     return item.created_at, item.id.number, item.id.repo

@@ -1,4 +1,4 @@
-"""How ``ecos why`` describes the contents of the log, for people on the terminal."""
+"""Provides the types and helpers with which ``ecos why`` describes the contents of the log on the terminal."""
 
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
@@ -21,87 +21,97 @@ from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
 
 @dataclass(frozen=True, slots=True)
-class LogText:
-    """Names things for ``ecos why``, with current names and the texts of the side table."""
+class LogFormatter:
+    """Formats items, links and texts for ``ecos why``, using current names and the texts of the side table."""
 
     audience: Audience
 
-    def item(self, item: IssueId) -> str:
-        known = self.audience.state.repositories.get(item.repo)
-        name = known.snapshot.name.name if known else f"repository {item.repo} "
+    def format_item(self, item: IssueId) -> str:
+        repository = self.audience.state.repositories.get(item.repo)
+        name = repository.snapshot.name.name if repository else f"repository {item.repo} "
         return f"{name}#{item.number}"
 
-    def repository(self, repo: RepoId) -> str:
-        known = self.audience.state.repositories.get(repo)
-        return str(known.snapshot.name) if known else f"repository {repo}"
+    def format_repository(self, repo: RepoId) -> str:
+        repository = self.audience.state.repositories.get(repo)
+        return str(repository.snapshot.name) if repository else f"repository {repo}"
 
-    def place(self, origin: Origin) -> str:
-        item = self.item(origin.item)
+    def format_origin(self, origin: Origin) -> str:
+        """Return a phrase that names the comment or the description at ``origin``."""
+        item = self.format_item(origin.item)
         return (
             f"{describe_comment(origin.comment)} of {item}"
             if origin.comment
             else f"the text of {item}"
         )
 
-    def link(self, link: Link) -> str:
-        return f"{self.item(link.source)} {link.relation.value} {self.item(link.target)}"
+    def format_link(self, link: Link) -> str:
+        return (
+            f"{self.format_item(link.source)} {link.relation.value} {self.format_item(link.target)}"
+        )
 
-    def text(self, text: TextId | None) -> str:
+    def quote_text(self, text: TextId | None) -> str:
         words = self.audience.words(text) if text else None
         return quoted(words) if words is not None else "(no text, or erased)"
 
-    def words(self, span: Span) -> str:
+    def quote_span(self, span: Span) -> str:
         words = self.audience.words(span.text)
         return quoted(words[span.start : span.end]) if words is not None else "(erased)"
 
 
-Found = TypeVar("Found", bound=Fact | WriteDetail | FeatureInbound)
+AnyLogged = TypeVar("AnyLogged", bound=Fact | WriteDetail | FeatureInbound)
 
 
 @dataclass(frozen=True, slots=True)
-class LogDescription(Generic[Found]):
-    """``text`` describes a ``fact``, the end of a write, or an inbound of a feature."""
+class LogDescription(Generic[AnyLogged]):
+    """Says how ``ecos why`` describes one class of fact, end of a write, or inbound of a feature."""
 
-    fact: type[Found]
-    text: Callable[[Found, LogText], str]
+    fact: type[AnyLogged]
+    """The class that is described."""
+    text: Callable[[AnyLogged, LogFormatter], str]
+    """Returns the description of an instance of that class."""
 
 
-def when(instant: Instant) -> str:
-    """``2026-11-05 20:00:00.000Z``."""
+def format_timestamp(instant: Instant) -> str:
+    """Format ``instant`` in UTC with milliseconds, such as ``2026-11-05 20:00:00.000Z``."""
     stamp = datetime.fromtimestamp(instant / 1000, UTC)
     return f"{stamp:%Y-%m-%d %H:%M:%S}.{instant % 1000:03}Z"
 
 
-def right_name(right: Permission) -> str:
+def format_permission(right: Permission) -> str:
+    """Return the name of ``right`` as it is written before the word "rights", such as "admin" or "no"."""
     return "no" if right is Permission.NONE else right.name.lower()
 
 
-def known_login(login: str) -> str:
-    """Return ``login``, or nothing if it only stands in for an account that GitHub did not name."""
+def hide_ghost_login(login: str) -> str:
+    """Return ``login``, or an empty string if it only stands in for an account that GitHub did not name."""
     return "" if login == GHOST.login else login
 
 
-def who(by: Provenance) -> str:
-    """``anna (admin rights)``, or ``somebody`` if GitHub did not say who."""
-    if not known_login(by.login):
+def format_provenance(provenance: Provenance) -> str:
+    """Format a person and their right as ``anna (admin rights)``, or as ``somebody`` if GitHub did not say
+    who it was.
+    """
+    if not hide_ghost_login(provenance.login):
         return "somebody"
-    return f"{by.login} ({right_name(by.right)} rights)"
+    return f"{provenance.login} ({format_permission(provenance.right)} rights)"
 
 
 @dataclass(frozen=True, slots=True)
-class Traced:
-    """The history of one thing: its entries, and the lines that people read."""
+class TracedHistory:
+    """The history of one named thing for ``ecos why``: its log entries, and the lines that describe it to people."""
 
     entries: tuple[Entry, ...]
     lines: Iterable[str]
 
 
 @dataclass(frozen=True, slots=True)
-class Trace:
-    """``named`` finds the history of a thing by its name. ``at`` describes all such things at an item."""
+class HistoryTracer:
+    """Lets ``ecos why`` find the history of a feature's things that have a name of their own."""
 
-    named: Callable[[str, Reading, LogText], Traced | None]
-    at: Callable[[IssueId, Reading, LogText], Iterable[str]]
+    named: Callable[[str, Reading, LogFormatter], TracedHistory | None]
+    """Finds the history of a thing by its name."""
+    at: Callable[[IssueId, Reading, LogFormatter], Iterable[str]]
+    """Describes all such things at an item."""
 
 
-TRACES = Registry[Trace]()
+HISTORY_TRACERS = Registry[HistoryTracer]()

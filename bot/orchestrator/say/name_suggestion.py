@@ -1,12 +1,12 @@
 """Suggests a repository for a name that does not exist, among those that the readers of a thread may know.
 
-Pure. A hidden repository is treated as nonexistent, so that nobody can probe for it.
+A hidden repository is treated as nonexistent, so that nobody can probe for it. All functions are pure.
 """
 
 import re
 
 from bot.commands.arguments import likeness
-from bot.orchestrator.inputs.name_lookup import is_ours, names_in
+from bot.orchestrator.inputs.name_lookup import build_name_resolver, is_in_ecosystem
 from bot.orchestrator.say.audience import Audience
 from bot.state.repo_settings import resolve_settings
 from bot.vocabulary import RepoName
@@ -14,38 +14,49 @@ from bot.vocabulary import RepoName
 _REFERENCE = re.compile(r"`?(?:([\w.-]+)/)?([\w.-]+)`?\s?(#[1-9][0-9]{0,9})[`>,;]*", re.ASCII)
 
 
-def nearest(written: str, audience: Audience) -> str | None:
-    """``written``, such as ``fluense#3``, with the nearest name; ``None`` if its name is right, or similar to none."""
+def suggest_reference(written: str, audience: Audience) -> str | None:
+    """Return the reference ``written``, such as ``fluense#3``, with its repository name replaced by the most
+    similar one.
+
+    Return None if the name is right, or is similar to none.
+    """
     match = _REFERENCE.fullmatch(written)
     if match is None:
         return None
     owner, name, number = match.groups()
-    names = names_in(audience.where, audience.state)
-    right = names.meant(name.casefold()) if owner is None else RepoName(owner, name)
-    known = audience.state.find_repository_by_name(right) if right is not None else None
-    if known is not None and audience.may_name(known.snapshot.id):
+    resolver = build_name_resolver(audience.where, audience.state)
+    exact_name = resolver.resolve_name(name.casefold()) if owner is None else RepoName(owner, name)
+    exact_repository = (
+        audience.state.find_repository_by_name(exact_name) if exact_name is not None else None
+    )
+    if exact_repository is not None and audience.can_name_repo(exact_repository.snapshot.id):
         return None
-    near = likeness(name, _sayable(audience))
-    found = names.meant(near) if near is not None else None
-    meant = audience.state.find_repository_by_name(found) if found is not None else None
-    if meant is None or near is None:
+    similar_name = likeness(name, _list_visible_repo_names(audience))
+    suggested_name = resolver.resolve_name(similar_name) if similar_name is not None else None
+    suggested_repository = (
+        audience.state.find_repository_by_name(suggested_name)
+        if suggested_name is not None
+        else None
+    )
+    if suggested_repository is None or similar_name is None:
         return None
-    audience.named.add(meant.snapshot.id)
-    own = meant.snapshot.name.name
-    return f"{own if own.casefold() == near else near}{number}"
+    audience.named.add(suggested_repository.snapshot.id)
+    spelled_name = suggested_repository.snapshot.name.name
+    return f"{spelled_name if spelled_name.casefold() == similar_name else similar_name}{number}"
 
 
-def _sayable(audience: Audience) -> set[str]:
-    """The folded names and short names of the repositories that may be named."""
+def _list_visible_repo_names(audience: Audience) -> set[str]:
+    """Return the case-folded names and aliases of the repositories that may be named to ``audience``."""
     state = audience.state
-    borne = {
-        one.snapshot.name.name.casefold()
-        for repo, one in state.repositories.items()
-        if audience.may_name(repo) and is_ours(one.snapshot.name, audience.where, state)
+    repo_names = {
+        repository.snapshot.name.name.casefold()
+        for repo, repository in state.repositories.items()
+        if audience.can_name_repo(repo)
+        and is_in_ecosystem(repository.snapshot.name, audience.where, state)
     }
-    short = {
+    aliases = {
         row.alias.casefold()
         for row in resolve_settings(state, audience.where).aliases
-        if (repo := state.names.get(row.repo.folded())) is not None and audience.may_name(repo)
+        if (repo := state.names.get(row.repo.folded())) is not None and audience.can_name_repo(repo)
     }
-    return borne | short
+    return repo_names | aliases

@@ -1,7 +1,8 @@
-"""The replies to the commands of the core: what they contain, and in which order. Their words are in templates.
+"""Renders the replies to the core's commands: what they contain, and in which order. Their words are in templates.
 
-Pure: a text is rendered from a message, the state and the words of the side table when it is written. It contains
-nothing that the readers of a thread may not read: no name, no number, no gap.
+The functions are pure. A reply is rendered when it is written, from a message, the state and the texts of the
+side table. It reveals nothing that the readers of a thread may not read, whether by a name, a number or a
+gap.
 """
 
 from collections.abc import Callable, Iterable, Iterator
@@ -12,22 +13,26 @@ from bot.commands.catalogue import catalogue, row_named
 from bot.commands.row import CommandSpec
 from bot.github.writes.classify import REASON_LENGTH
 from bot.orchestrator.inputs import adoption
-from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
+from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.orchestrator.say import mermaid
-from bot.orchestrator.say.audience import Audience, MessageRenderer, other_end
-from bot.orchestrator.say.guesses import guesses
-from bot.orchestrator.say.log_text import known_login
-from bot.orchestrator.say.name_suggestion import nearest
-from bot.orchestrator.say.unresolved import Cause, locate_reference, unresolved
+from bot.orchestrator.say.audience import Audience, MessageRenderer, get_other_end
+from bot.orchestrator.say.guesses import find_guessed_links
+from bot.orchestrator.say.log_text import hide_ghost_login
+from bot.orchestrator.say.name_suggestion import suggest_reference
+from bot.orchestrator.say.unresolved import (
+    UnresolvedCause,
+    find_unresolved_dependencies,
+    locate_reference,
+)
 from bot.orchestrator.say.wording import (
     TEXTS,
-    cut,
-    end_of,
-    linking,
-    listed,
-    minute,
-    native_name,
-    phrase,
+    format_end_time,
+    format_minute,
+    render_link_command,
+    render_link_phrase,
+    render_native_relation,
+    take_rows_that_fit,
+    truncate_list,
 )
 from bot.record.comment import split_comment_id
 from bot.record.inbound import RepositorySnapshot
@@ -59,55 +64,61 @@ from bot.work.reasons import ReasonKind
 from bot.work.references import BlockerReference
 from bot.work.texts import describe_why_reference_is_unresolved, render_reasons, render_status
 
-BODY_LIMIT = 60_000
-"""Code points of one comment; GitHub refuses more than 65,536 and the marker needs room."""
+MAX_COMMENT_CHARS = 60_000
+"""The maximum number of code points in one comment. GitHub refuses more than 65,536, and the marker needs room."""
 
-PARTLY = 10
-"""The most names or texts that are listed."""
+MAX_LISTED_NAMES = 10
+"""The maximum number of names or texts that a notice in a reply lists."""
 
 
-def reply(messages: tuple[Message, ...], audience: Audience) -> str:
-    """One comment that answers all commands of one text."""
-    answers = (str(_say(message, audience)) for message in messages)
+def render_reply(messages: tuple[Message, ...], audience: Audience) -> str:
+    """Render ``messages`` as one comment that answers all commands of one text."""
+    answers = (str(_render_message(message, audience)) for message in messages)
     unique = list(dict.fromkeys(answers))  # equal answers once
     if audience.where is None:
         return "\n\n".join(unique)
-    kept = cut(unique, BODY_LIMIT)
-    left_out = len(unique) - len(kept)
-    more = TEXTS[audience.language].unanswered(count=left_out)
-    return "\n\n".join([*kept, more] if left_out else kept)
+    fitting = take_rows_that_fit(unique, MAX_COMMENT_CHARS)
+    left_out = len(unique) - len(fitting)
+    left_out_note = TEXTS[audience.language].unanswered(count=left_out)
+    return "\n\n".join([*fitting, left_out_note] if left_out else fitting)
 
 
-def _say(message: Message, audience: Audience) -> str:
-    if not all(audience.readable(item) for item in _named(message)):
+def _render_message(message: Message, audience: Audience) -> str:
+    """Render one message. If an item in it is hidden by now, say instead that there is no such item."""
+    if not all(audience.can_see_item(item) for item in _find_items_in(message)):
         return TEXTS[audience.language].no_such_item()  # it was hidden after the decision
-    return wordings()[type(message)].text(message, audience)
+    return index_renderers_by_type()[type(message)].text(message, audience)
 
 
 @derived
-def wordings() -> dict[type[Message], MessageRenderer[Any]]:
-    return {row.message: row for row in WORDINGS.rows}
+def index_renderers_by_type() -> dict[type[Message], MessageRenderer[Any]]:
+    return {row.message: row for row in MESSAGE_RENDERERS.rows}
 
 
-def _named(noun: object) -> Iterator[IssueId]:
-    """The items anywhere in ``noun``: whatever a message is about can be hidden between decision and reply."""
-    if isinstance(noun, IssueId):
-        yield noun
-    elif isinstance(noun, tuple):
-        yield from (item for one in noun for item in _named(one))
-    elif is_dataclass(noun):
-        yield from (item for field in fields(noun) for item in _named(getattr(noun, field.name)))
+def _find_items_in(value: object) -> Iterator[IssueId]:
+    """Yield the items anywhere inside ``value``, searching its tuples and dataclasses.
+
+    Any item that a message is about can become hidden between the decision and the reply.
+    """
+    if isinstance(value, IssueId):
+        yield value
+    elif isinstance(value, tuple):
+        yield from (item for element in value for item in _find_items_in(element))
+    elif is_dataclass(value):
+        yield from (
+            item for field in fields(value) for item in _find_items_in(getattr(value, field.name))
+        )
 
 
-def _help(message: HelpShown, audience: Audience) -> str:
+def _render_help(message: HelpShown, audience: Audience) -> str:
     language = audience.language
     row = row_named(message.topic) if message.topic else None
     if row is None and audience.where is None:
         commands = [{"usage": row.usage, "help": row.help(language)} for row in catalogue()]
         return TEXTS[language].help_list(commands=commands)
     if row is None:
-        common = [_help_line(spec, language) for spec in catalogue() if spec.common]
-        others = [_help_line(spec, language) for spec in catalogue() if not spec.common]
+        common = [_build_help_line(spec, language) for spec in catalogue() if spec.common]
+        others = [_build_help_line(spec, language) for spec in catalogue() if not spec.common]
         return TEXTS[language].help_folded(common=common, others=others)
     return TEXTS[language].help_one(
         usage=row.usage,
@@ -118,96 +129,107 @@ def _help(message: HelpShown, audience: Audience) -> str:
     )
 
 
-def _help_line(row: CommandSpec[Any], language: Language) -> dict[str, str]:
+def _build_help_line(row: CommandSpec[Any], language: Language) -> dict[str, str]:
     natural = row.natural[0] if row.aliases or row.nameless else ""
     return {"form": row.shortest, "natural": natural, "help": row.help(language)}
 
 
-def _doctor(message: DoctorShown, audience: Audience) -> str:
+def _render_doctor(message: DoctorShown, audience: Audience) -> str:
     item = message.item
     state = audience.state
-    say = TEXTS[audience.language]
-    known = state.repositories[item.repo]
-    muted = audience.silent_until(item)
-    stuck = [one for one in state.waiting.values() if one.repo == item.repo and one.parked]
+    texts = TEXTS[audience.language]
+    repository = state.repositories[item.repo]
+    mute_end = audience.get_mute_end(item)
+    parked_causes = [
+        waiting
+        for waiting in state.waiting.values()
+        if waiting.repo == item.repo and waiting.parked
+    ]
     faults = (
-        "" if known.installation in state.installations else say.not_installed(),
-        *_lacking(message.lacks, audience),
-        say.parked(count=len(stuck)) if stuck else "",
-        *_mistaken_files(known.snapshot, audience),
+        "" if repository.installation in state.installations else texts.not_installed(),
+        *_render_missing_grants(message.lacks, audience),
+        texts.parked(count=len(parked_causes)) if parked_causes else "",
+        *_render_config_mistakes(repository.snapshot, audience),
     )
     notes = (
-        "" if adoption.adopted(item.repo, state) else say.not_adopted(),
+        "" if adoption.is_adopted(item.repo, state) else texts.not_adopted(),
         ""
         if item in repo_settings.find_master_issues(state)
-        else say.no_master(name=audience.name(item)),
-        "" if muted is None else say.muted(until=end_of(muted)),
+        else texts.no_master(name=audience.render_item_link(item)),
+        "" if mute_end is None else texts.muted(until=format_end_time(mute_end)),
     )
     rows = [*filter(None, (*faults, *notes))]
-    return say.doctor(name=str(known.snapshot.name), faults=any(faults), rows=rows)
+    return texts.doctor(name=str(repository.snapshot.name), faults=any(faults), rows=rows)
 
 
-def _mistaken_files(where: RepositorySnapshot, audience: Audience) -> Iterator[str]:
-    """The configuration files with mistakes that apply in ``where``, as far as its readers may know of them."""
+def _render_config_mistakes(where: RepositorySnapshot, audience: Audience) -> Iterator[str]:
+    """Yield a line for each configuration file with mistakes that applies in ``where``, if its readers may
+    know of it.
+    """
     for place, file in repo_settings.find_faulty_config_files(audience.state, where):
-        if audience.may_name(place.repo):
+        if audience.can_name_repo(place.repo):
             audience.named.add(place.repo)
             name = audience.state.repositories[place.repo].snapshot.name
             lines = ", ".join(map(str, file.wrong))
             yield TEXTS[audience.language].file_wrong(path=place.path, name=str(name), lines=lines)
 
 
-def _lacking(lacks: Lacks | None, audience: Audience) -> Iterator[str]:
-    say = TEXTS[audience.language]
+def _render_missing_grants(lacks: Lacks | None, audience: Audience) -> Iterator[str]:
+    """Yield the lines that name the permissions and events which the App lacks, or say that this is unknown."""
+    texts = TEXTS[audience.language]
     if lacks is None:
-        yield say.grant_unknown()
+        yield texts.grant_unknown()
     else:
-        for problem, missing in (
-            (say.permissions_missing, lacks.permissions),
-            (say.events_missing, lacks.events),
+        for render_problem, missing in (
+            (texts.permissions_missing, lacks.permissions),
+            (texts.events_missing, lacks.events),
         ):
             if missing:
-                yield problem(
-                    missing=Markdown(", ").join(Markdown("`{}`").format(one) for one in missing)
+                yield render_problem(
+                    missing=Markdown(", ").join(Markdown("`{}`").format(name) for name in missing)
                 )
 
 
-def _status(message: StatusShown, audience: Audience) -> str:
+def _render_status(message: StatusShown, audience: Audience) -> str:
     item = message.item
-    say = TEXTS[audience.language]
-    links = audience.shown(item)
-    known = audience.state.items.get(item)
-    head = say.status(
-        name=audience.name(item),
-        title=audience.title(item),
-        state=say.state(value=known.state.value) if known else "",
-        work=_standing(item, audience) if known else "",
+    texts = TEXTS[audience.language]
+    links = audience.list_visible_links(item)
+    snapshot = audience.state.items.get(item)
+    heading = texts.status(
+        name=audience.render_item_link(item),
+        title=audience.render_title(item),
+        state=texts.state(value=snapshot.state.value) if snapshot else "",
+        work=_render_work_status(item, audience) if snapshot else "",
     )
     notices = (
-        say.lost_links() if audience.has_lost_links(item) else "",
-        _unfound(item, audience),
-        _list_unfound_entries(item, audience),
-        _unconfirmed(item, audience),
+        texts.lost_links() if audience.has_lost_links(item) else "",
+        _render_unresolved_notice(item, audience),
+        _render_unresolved_entries(item, audience),
+        _render_unconfirmed_notice(item, audience),
     )
-    mentions = "\n\n".join(filter(None, notices))
-    if known is None and not links and not mentions:
-        return say.unknown(name=audience.name(item))
+    notice_text = "\n\n".join(filter(None, notices))
+    if snapshot is None and not links and not notice_text:
+        return texts.unknown(name=audience.render_item_link(item))
     if not links:
-        return f"{head} {mentions or say.unlinked()}"
+        return f"{heading} {notice_text or texts.unlinked()}"
     rows = "\n".join(
-        listed([*dict.fromkeys(_row(item, link, audience) for link in links)], audience)
+        truncate_list(
+            [*dict.fromkeys(_render_link_row(item, link, audience) for link in links)], audience
+        )
     )
     return "\n\n".join(
-        part for part in (head, rows, _guesses(item, links, audience), mentions) if part
+        part
+        for part in (heading, rows, _render_guesses(item, links, audience), notice_text)
+        if part
     )
 
 
-def _standing(item: IssueId, audience: Audience) -> Markdown:
-    """The status of ``item`` with its reasons, and the progress of its work."""
+def _render_work_status(item: IssueId, audience: Audience) -> Markdown:
+    """Render the status of ``item`` with its reasons, and the progress of its work."""
     standing = audience.work.explain_status(item)
     language = audience.language
-    found = compute_progress(item, audience.work)
-    counted = found.items or item in audience.work.masters
+    work_progress = compute_progress(item, audience.work)
+    shows_total = work_progress.items or item in audience.work.masters
     reasons = standing.reasons
     if not _may_quote_references(audience):
         reasons = tuple(
@@ -216,238 +238,297 @@ def _standing(item: IssueId, audience: Audience) -> Markdown:
         )
     return TEXTS[language].standing(
         status=render_status(standing.status, language),
-        reasons=render_reasons(reasons, audience.name, language, audience.words),
-        done=found.done,
-        total=found.total if counted else 0,
+        reasons=render_reasons(reasons, audience.render_item_link, language, audience.words),
+        done=work_progress.done,
+        total=work_progress.total if shows_total else 0,
     )
 
 
 def _may_quote_references(audience: Audience) -> bool:
-    """Not in public: the words may name a private repository, and a reply would outlast their correction."""
+    """Return whether a reply may quote unresolved references, which it may not in a public repository.
+
+    The words may name a private repository, and a reply would outlast their correction.
+    """
     return audience.where is None or audience.where.visibility is not Visibility.PUBLIC
 
 
-def _row(item: IssueId, link: Link, audience: Audience) -> str:
-    other = other_end(link, item)
+def _render_link_row(item: IssueId, link: Link, audience: Audience) -> str:
+    """Render the list row for one link of ``item``: the relation, and the other item with its title and state."""
+    other = get_other_end(link, item)
     if link.relation is Relation.RELATES:
         link = audience.work.find_part_link(item, other) or link
-    known = audience.state.items.get(other)
-    say = TEXTS[audience.language]
-    state = f" · {say.state(value=known.state.value)}" if known else ""
+    snapshot = audience.state.items.get(other)
+    texts = TEXTS[audience.language]
+    state_suffix = f" · {texts.state(value=snapshot.state.value)}" if snapshot else ""
     if get_end_reason(other, audience.state) is ReasonKind.UNMERGED:
-        state = f" · {say.unmerged()}"
-    return f"- {phrase(item, link, audience)}{audience.title(other)}{state}"
+        state_suffix = f" · {texts.unmerged()}"
+    return (
+        f"- {render_link_phrase(item, link, audience)}{audience.render_title(other)}{state_suffix}"
+    )
 
 
-def _unfound(item: IssueId, audience: Audience) -> str:
-    """The notice about stated dependencies of ``item`` that its own readers cannot find."""
+def _render_unresolved_notice(item: IssueId, audience: Audience) -> str:
+    """Render the notice about stated dependencies of ``item`` that its own readers cannot find."""
     if references := audience.work.list_unresolved_references(item):
         places = dict.fromkeys(
-            _describe_place(reference, audience) for reference in references[:PARTLY]
+            _describe_reference_location(reference, audience)
+            for reference in references[:MAX_LISTED_NAMES]
         )
         return TEXTS[audience.language].check_references(places=Markdown(", ").join(places))
-    home = audience.state.repositories[item.repo].snapshot
-    found = unresolved(item, replace(audience, where=home)) if audience.open(item) else ()
-    named = (one for one in found if one.words and one.cause is not Cause.LATE)
-    count = sum(not one.inverse for one in named)
+    repository = audience.state.repositories[item.repo].snapshot
+    unresolved_dependencies = (
+        find_unresolved_dependencies(item, replace(audience, where=repository))
+        if audience.is_open(item)
+        else ()
+    )
+    named = (
+        dependency
+        for dependency in unresolved_dependencies
+        if dependency.words and dependency.cause is not UnresolvedCause.LATE
+    )
+    count = sum(not dependency.inverse for dependency in named)
     causes = describe_why_reference_is_unresolved(audience.language)
     return TEXTS[audience.language].unfound(count=count, causes=causes) if count else ""
 
 
-def _list_unfound_entries(plan: IssueId, audience: Audience) -> str:
-    """List the entries of ``plan`` whose item is missing or hidden. They have no link that could show them."""
+def _render_unresolved_entries(plan: IssueId, audience: Audience) -> str:
+    """Render the entries of ``plan`` whose item is missing or hidden. They have no link that could show them."""
     entries = [entry for entry in audience.work.get_listing(plan).entries if entry.unresolved]
     if not entries:
         return ""
-    say = TEXTS[audience.language]
+    texts = TEXTS[audience.language]
     source = audience.words(PLAN_ENTRIES.of(audience.state)[plan].text)
     if source is None:
         return ""
     rows = [
-        say.unfound_entry(
+        texts.unfound_entry(
             line=source.count("\n", 0, entry.start) + 1,
             words=Markdown(quoted(words)) if _may_quote_references(audience) else "",
         )
-        for entry, words in zip(entries, audience.tasks(plan, entries), strict=True)
+        for entry, words in zip(entries, audience.get_entry_texts(plan, entries), strict=True)
     ]
-    return say.unfound_entries(
-        rows=map(Markdown, listed(rows, audience, PARTLY)),
+    return texts.unfound_entries(
+        rows=map(Markdown, truncate_list(rows, audience, MAX_LISTED_NAMES)),
         causes=describe_why_reference_is_unresolved(audience.language),
     )
 
 
-def _describe_place(reference: BlockerReference, audience: Audience) -> Markdown:
+def _describe_reference_location(reference: BlockerReference, audience: Audience) -> Markdown:
     origin = reference.origin
     return TEXTS[audience.language].reference_place(
-        name=audience.name(origin.item),
+        name=audience.render_item_link(origin.item),
         line=locate_reference(reference, audience).line,
         login=audience.state.statements[origin].provenance.login if origin.comment else "",
     )
 
 
-def _guesses(item: IssueId, links: list[Link], audience: Audience) -> str:
-    say = TEXTS[audience.language]
+def _render_guesses(item: IssueId, links: list[Link], audience: Audience) -> str:
+    """Render the links that the texts behind ``links`` may mean, each with the command that confirms it."""
+    texts = TEXTS[audience.language]
     rows = [
-        say.guess(link=phrase(item, link, audience), command=linking(link, audience, "confirm"))
-        for link in guesses(links, audience.state)
+        texts.guess(
+            link=render_link_phrase(item, link, audience),
+            command=render_link_command(link, audience, "confirm"),
+        )
+        for link in find_guessed_links(links, audience.state)
     ]
-    return "\n".join((say.guesses(), *listed(rows, audience, PARTLY))) if rows else ""
+    return (
+        "\n".join((texts.guesses(), *truncate_list(rows, audience, MAX_LISTED_NAMES)))
+        if rows
+        else ""
+    )
 
 
-def _unconfirmed(item: IssueId, audience: Audience) -> str:
-    confirmed = audience.shown(item)
+def _render_unconfirmed_notice(item: IssueId, audience: Audience) -> str:
+    """Render the notice that names the items to which ``item`` has unconfirmed links."""
+    confirmed = audience.list_visible_links(item)
     others = {
-        other_end(link, item)
-        for link in audience.shown(item, confirmed=False)
+        get_other_end(link, item)
+        for link in audience.list_visible_links(item, confirmed=False)
         if link not in confirmed
     }
-    names = Markdown(", ").join(audience.name(other) for other in sorted(others)[:PARTLY])
-    more = max(0, len(others) - PARTLY)
-    return TEXTS[audience.language].unconfirmed(names=names, more=more) if others else ""
+    names = Markdown(", ").join(
+        audience.render_item_link(other) for other in sorted(others)[:MAX_LISTED_NAMES]
+    )
+    left_out = max(0, len(others) - MAX_LISTED_NAMES)
+    return TEXTS[audience.language].unconfirmed(names=names, more=left_out) if others else ""
 
 
-def _graph(message: GraphShown, audience: Audience) -> str:
+def _render_graph(message: GraphShown, audience: Audience) -> str:
     item = message.item
-    say = TEXTS[audience.language]
-    near = mermaid.neighbourhood(item, audience)
-    if not near:
-        why = say.lost_links() if audience.has_lost_links(item) else say.unlinked()
-        return f"{say.nothing_to_draw(name=audience.name(item))} {why}"
-    drawing = mermaid.graph(item, near, audience)
-    left_out = len(near) + 1 - mermaid.NODES
-    return f"{drawing}\n\n{say.left_out(count=left_out)}" if left_out > 0 else drawing
+    texts = TEXTS[audience.language]
+    neighbours = mermaid.find_neighbours(item, audience)
+    if not neighbours:
+        explanation = texts.lost_links() if audience.has_lost_links(item) else texts.unlinked()
+        return f"{texts.nothing_to_draw(name=audience.render_item_link(item))} {explanation}"
+    drawing = mermaid.render_neighbourhood(item, neighbours, audience)
+    left_out = len(neighbours) + 1 - mermaid.MAX_NODES
+    return f"{drawing}\n\n{texts.left_out(count=left_out)}" if left_out > 0 else drawing
 
 
-def _why(message: WhyShown, audience: Audience) -> str:
+def _render_why(message: WhyShown, audience: Audience) -> str:
     item = message.item
-    say = TEXTS[audience.language]
-    links = audience.shown(item, confirmed=False)
-    rows = listed(["\n".join(_reasons(item, link, audience)) for link in links], audience)
-    name = audience.name(item)
-    linked = say.why(name=name, rows=map(Markdown, rows)) if rows else say.why_not(name=name)
-    more = "\n".join(line for tell in REASONS.rows for line in tell(item, audience))
+    texts = TEXTS[audience.language]
+    links = audience.list_visible_links(item, confirmed=False)
+    rows = truncate_list(
+        ["\n".join(_render_link_reasons(item, link, audience)) for link in links], audience
+    )
+    name = audience.render_item_link(item)
+    link_section = (
+        texts.why(name=name, rows=map(Markdown, rows)) if rows else texts.why_not(name=name)
+    )
+    feature_lines = "\n".join(
+        line for explain in WHY_EXPLAINERS.rows for line in explain(item, audience)
+    )
     return "\n\n".join(
         part
-        for part in (linked, _explain_order(item, audience), _partly(item, audience), more)
+        for part in (
+            link_section,
+            _explain_order(item, audience),
+            _render_partly_read_notice(item, audience),
+            feature_lines,
+        )
         if part
     )
 
 
 def _explain_order(item: IssueId, audience: Audience) -> str:
-    """Quote the words by which a plan makes ``item`` wait. They are no link."""
+    """Quote the words by which a plan's order makes ``item`` wait. Such an order is not stored as a link."""
     reasons = [
         reason
         for reason in audience.work.explain_status(item).reasons
         if reason.why is ReasonKind.ORDER
     ]
-    words = render_reasons(reasons, audience.name, audience.language, audience.words)
-    return f"{audience.name(item)} {words}." if reasons else ""
+    words = render_reasons(reasons, audience.render_item_link, audience.language, audience.words)
+    return f"{audience.render_item_link(item)} {words}." if reasons else ""
 
 
-def _partly(item: IssueId, audience: Audience) -> str:
-    """The notice about texts of ``item`` that were read or linked only in part."""
-    say = TEXTS[audience.language]
-    known = (
-        (one, audience.state.statements[one]) for one in audience.state.origins_of.get(item, ())
+def _render_partly_read_notice(item: IssueId, audience: Audience) -> str:
+    """Render the notice about texts of ``item`` that were read or linked only in part."""
+    templates = TEXTS[audience.language]
+    statements = (
+        (origin, audience.state.statements[origin])
+        for origin in audience.state.origins_of.get(item, ())
     )
     texts = [
-        say.partly_read(
+        templates.partly_read(
             comment=bool(origin.comment),
             login=statement.provenance.login,
-            at=minute(statement.at),
+            at=format_minute(statement.at),
         )
-        for origin, statement in known
+        for origin, statement in statements
         if statement.partly
     ]
-    named = Markdown("; ").join(texts[:PARTLY])
-    return say.partly(texts=named, more=max(0, len(texts) - PARTLY)) if texts else ""
+    joined_texts = Markdown("; ").join(texts[:MAX_LISTED_NAMES])
+    return (
+        templates.partly(texts=joined_texts, more=max(0, len(texts) - MAX_LISTED_NAMES))
+        if texts
+        else ""
+    )
 
 
-def _reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
-    """The link, and below it why it exists."""
+def _render_link_reasons(item: IssueId, link: Link, audience: Audience) -> Iterator[str]:
+    """Yield a line for ``link``, followed by indented lines that say why the link exists."""
     record = audience.state.links[link]
-    say = TEXTS[audience.language]
-    unsure = "" if record.is_confirmed else Markdown(" {}").format(say.not_confirmed())
-    yield Markdown("- {}{}").format(phrase(item, link, audience), unsure)
-    grounds = []
+    texts = TEXTS[audience.language]
+    unconfirmed_note = "" if record.is_confirmed else Markdown(" {}").format(texts.not_confirmed())
+    yield Markdown("- {}{}").format(render_link_phrase(item, link, audience), unconfirmed_note)
+    reasons = []
     if record.declaration is not None:
-        by = record.declaration.provenance
-        grounds.append(say.by_command(login=by.login, right=by.right.name.lower()))
+        provenance = record.declaration.provenance
+        reasons.append(
+            texts.by_command(login=provenance.login, right=provenance.right.name.lower())
+        )
     if record.vouched is not None:
-        by = record.vouched.provenance
-        grounds.append(say.confirmed_by(login=by.login, right=by.right.name.lower()))
+        provenance = record.vouched.provenance
+        reasons.append(
+            texts.confirmed_by(login=provenance.login, right=provenance.right.name.lower())
+        )
     if record.native.by is not None:
-        login = known_login(record.native.by.login)
-        grounds.append(say.made_native(login=login, native=native_name(link, audience)))
+        login = hide_ghost_login(record.native.by.login)
+        reasons.append(
+            texts.made_native(login=login, native=render_native_relation(link, audience))
+        )
     if audience.where is None and record.native.mirror_failure:
         # the reason may be hidden from the readers of a thread
         quote = record.native.refusal and quoted(record.native.refusal, REASON_LENGTH)
-        grounds.append(say.unmirrored(end=record.native.mirror_failure.value, said=Markdown(quote)))
-    grounds += [
-        _proof(proof, audience)
+        reasons.append(
+            texts.unmirrored(end=record.native.mirror_failure.value, said=Markdown(quote))
+        )
+    reasons += [
+        _render_proof(proof, audience)
         for proof in record.active_proofs
-        if audience.readable(proof.origin.item)
+        if audience.can_see_item(proof.origin.item)
     ]
-    yield from (f"  {row}" for row in listed([f"- {one}" for one in grounds], audience, PARTLY))
+    yield from (
+        f"  {row}"
+        for row in truncate_list([f"- {reason}" for reason in reasons], audience, MAX_LISTED_NAMES)
+    )
 
 
-def _proof(proof: Proof, audience: Audience) -> Markdown:
-    say = TEXTS[audience.language]
+def _render_proof(proof: Proof, audience: Audience) -> Markdown:
+    texts = TEXTS[audience.language]
     comment = proof.origin.comment
     words = audience.words(proof.words.text)
     quote = quoted(words[proof.words.start : proof.words.end]) if words is not None else ""
     if proof.clue:
-        place = say.inferred_place(clue=proof.clue.value)
+        place = texts.inferred_place(clue=proof.clue.value)
     else:
-        place = say.place(comment=split_comment_id(comment)[0].value if comment else "")
-    return say.proof(
+        place = texts.place(comment=split_comment_id(comment)[0].value if comment else "")
+    return texts.proof(
         login=proof.provenance.login,
         right=proof.provenance.right.name.lower(),
         words=Markdown(quote),
         place=place,
-        name=audience.name(proof.origin.item),
+        name=audience.render_item_link(proof.origin.item),
     )
 
 
-def _mistake(noted: MistakeNoted, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    words = audience.words(noted.words.text) if noted.words else None
-    wrong = words[noted.words.start : noted.words.end] if words and noted.words else None
-    row = row_named(noted.command) if noted.command else None
-    meant = noted.suggestion
+def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
+    words = audience.words(mistake.words.text) if mistake.words else None
+    wrong_words = (
+        words[mistake.words.start : mistake.words.end] if words and mistake.words else None
+    )
+    row = row_named(mistake.command) if mistake.command else None
+    suggestion = mistake.suggestion
     usage = row.usage if row else ""
-    if wrong and noted.kind in (MistakeKind.BAD_REFERENCE, MistakeKind.NO_SUCH_ITEM):
-        meant = meant or nearest(wrong, audience)
-    return say.mistake(
-        kind=noted.kind.value,
-        said=Markdown(quoted(wrong)) if wrong is not None else "",
-        hint=say.did_you_mean(meant=meant) if meant else "",
-        form=say.form(usage=usage if audience.where else usage.removeprefix("/")),
-        command=noted.command or "",
-        suggestion=noted.suggestion or "",
-        relations=Markdown(", ").join(Markdown("`{}`").format(one) for one in canonical_words()),
+    if wrong_words and mistake.kind in (MistakeKind.BAD_REFERENCE, MistakeKind.NO_SUCH_ITEM):
+        suggestion = suggestion or suggest_reference(wrong_words, audience)
+    return texts.mistake(
+        kind=mistake.kind.value,
+        said=Markdown(quoted(wrong_words)) if wrong_words is not None else "",
+        hint=texts.did_you_mean(meant=suggestion) if suggestion else "",
+        form=texts.form(usage=usage if audience.where else usage.removeprefix("/")),
+        command=mistake.command or "",
+        suggestion=mistake.suggestion or "",
+        relations=Markdown(", ").join(Markdown("`{}`").format(word) for word in canonical_words()),
     )
 
 
-def _not_run(message: NotRun, audience: Audience) -> str:
+def _render_not_run(message: NotRun, audience: Audience) -> str:
     item = message.item
-    name = audience.name(item) if item is not None and audience.readable(item) else ""
+    name = (
+        audience.render_item_link(item) if item is not None and audience.can_see_item(item) else ""
+    )
     return TEXTS[audience.language].not_run(
         why=message.why.value, command=message.command, name=name, days=MAX_COMMAND_AGE // DAY
     )
 
 
-REASONS = Registry[Callable[[IssueId, Audience], Iterable[str]]]()
-WORDINGS = Registry[MessageRenderer[Any]](
-    MessageRenderer(HelpShown, _help),
-    MessageRenderer(StatusShown, _status),
-    MessageRenderer(GraphShown, _graph),
-    MessageRenderer(WhyShown, _why),
-    MessageRenderer(DoctorShown, _doctor),
+WHY_EXPLAINERS = Registry[Callable[[IssueId, Audience], Iterable[str]]]()
+"""The functions with which features add lines about an item to the answer of `/ecos why`."""
+MESSAGE_RENDERERS = Registry[MessageRenderer[Any]](
+    MessageRenderer(HelpShown, _render_help),
+    MessageRenderer(StatusShown, _render_status),
+    MessageRenderer(GraphShown, _render_graph),
+    MessageRenderer(WhyShown, _render_why),
+    MessageRenderer(DoctorShown, _render_doctor),
     MessageRenderer(
         LimitReached,
-        lambda _, audience: TEXTS[audience.language].limit_reached(most=REPLY_BUDGET),
+        lambda _, audience: TEXTS[audience.language].limit_reached(most=MAX_REPLIES_PER_HOUR),
     ),
-    MessageRenderer(NotRun, _not_run),
-    MessageRenderer(MistakeNoted, _mistake),
+    MessageRenderer(NotRun, _render_not_run),
+    MessageRenderer(MistakeNoted, _render_mistake),
 )
+"""The renderers of all messages: those of the core, and those that features register."""

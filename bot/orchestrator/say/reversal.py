@@ -1,11 +1,11 @@
-"""The acts of ecos that can be undone. Each feature lists its own; the command is in ``bot/features/undo/``."""
+"""Defines the acts of ecos that can be undone. Each feature lists its own; the command is in ``bot/features/undo/``."""
 
 from collections.abc import Callable, Iterable
 
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.command_answer import Answer, Speaker
+from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.audience import other_end
+from bot.orchestrator.say.audience import get_other_end
 from bot.record.link import Link
 from bot.registry import Registry
 from bot.state.model import State
@@ -13,40 +13,46 @@ from bot.vocabulary import Instant, IssueId, Permission
 
 
 @dataclass(frozen=True, slots=True)
-class Act:
-    """``what``: its name, as people type it. ``link``: what was linked, or the link that led to it."""
+class UndoableAct:
+    """Something that ecos did at an item, and that a command can undo."""
 
     item: IssueId
     what: str
+    """The name of the act, as people type it."""
     at: Instant
     link: Link | None = None
+    """The link that the act made, or the link that led to the act."""
 
 
 @dataclass(frozen=True, slots=True)
-class Reversal:
-    """``acts``: ecos's acts at an item that are not undone yet. ``take_back`` undoes one; ecos does not repeat it until
-    somebody asks. ``needed``: the right to do the same by hand on GitHub. ``offered``: whether a reply lists these acts
-    as undoable. ``enables``: ecos's later acts for older links count as results of this act.
-    """
+class UndoHandler:
+    """Says how a feature lists and undoes one kind of its acts."""
 
-    acts: Callable[[IssueId, State], Iterable[Act]]
-    take_back: Callable[[Act, Speaker, Situation], Answer]
+    acts: Callable[[IssueId, State], Iterable[UndoableAct]]
+    """Returns ecos's acts at an item that are not undone yet."""
+    take_back: Callable[[UndoableAct, Speaker, Situation], CommandAnswer]
+    """Undoes one act. ecos does not repeat that act until somebody asks."""
     needed: Permission = Permission.TRIAGE
+    """The right that undoing needs, which is the right to do the same by hand on GitHub."""
     offered: bool = True
+    """Whether a reply lists these acts as undoable."""
     enables: bool = False
+    """Whether ecos's later acts for older links count as results of this act."""
 
 
-REVERSALS = Registry[Reversal]()
+UNDO_HANDLERS = Registry[UndoHandler]()
 
 
-def stated_at(item: IssueId, link: Link, known: State) -> Instant | None:
-    """Since when the thread of ``item``, one of the ends of ``link``, states it.
+def find_link_stated_time(item: IssueId, link: Link, state: State) -> Instant | None:
+    """Return since when the thread of ``item``, which is one end of ``link``, states that link; None if it does not.
 
-    A command on the terminal, or in the thread of neither end, counts at both.
+    A command on the terminal, or in the thread of neither end, counts at both ends.
     """
-    record = known.links[link]
+    record = state.links[link]
     command = record.declaration
-    place = command.origin.item if command is not None and command.origin else None
-    if command is not None and place != other_end(link, item):
+    command_thread = command.origin.item if command is not None and command.origin else None
+    if command is not None and command_thread != get_other_end(link, item):
         return command.at
-    return min((one.at for one in record.active_proofs if one.origin.item == item), default=None)
+    return min(
+        (proof.at for proof in record.active_proofs if proof.origin.item == item), default=None
+    )

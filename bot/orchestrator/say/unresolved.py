@@ -1,6 +1,7 @@
-"""The dependencies that an item's texts state and that lead to no link. Pure.
+"""Finds the dependencies that an item's texts state and that lead to no link. All functions are pure.
 
-A pull request's texts are parsed again here, so that a dependency lost before linking cannot let it merge too early.
+A pull request's texts are parsed again here, so that a dependency that was lost before linking cannot let it
+merge too early.
 """
 
 import re
@@ -9,7 +10,7 @@ from enum import StrEnum
 
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import name_lookup
-from bot.orchestrator.inputs.text_parsing import without_notes
+from bot.orchestrator.inputs.text_parsing import blank_out_details
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.agents import is_unregistered_bot
@@ -21,101 +22,115 @@ from bot.text.relations import Grammar
 from bot.vocabulary import IssueId, Permission, Relation, TextId
 from bot.work.references import BlockerReference
 
-_MAY_WAIT = re.compile(
+_POSSIBLE_DEPENDENCY_LINE = re.compile(
     r"^.*?(?:d[eé]pend|block|bloqu|need|besoin|requi|n[eé]cessit|wait|attend|stack|top of|based on|after|apr[eè]s).*",
     re.IGNORECASE | re.MULTILINE,
 )
-"""Matches the lines that are still read past the length limit of a text."""
+"""Matches the lines that may state a dependency. Only these are still read past the length limit of a text."""
 
 
-class Cause(StrEnum):
-    """``UNKNOWN`` is the same for what is hidden and what does not exist."""
+class UnresolvedCause(StrEnum):
+    """The reason why a stated dependency leads to no link."""
 
     UNKNOWN = "unknown"
+    """The item is hidden or does not exist. Both get the same cause."""
     FOREIGN = "foreign"
-    """It belongs to another owner, and was not found in a public repository within the limits."""
+    """The item belongs to another owner, and was not found in a public repository within the limits."""
     ADDRESS = "address"
+    """The words are a web address that names no item."""
     WORDS = "words"
-    """The value of a label, which looks like no reference."""
+    """The words are the value of a label, and do not look like a reference."""
     LATE = "late"
     """The item exists, but the text was read before it did, or by an earlier version of ecos."""
     CUT = "cut"
-    """It comes after the point up to which the text is read."""
+    """The dependency comes after the point up to which the text is read."""
     LOST = "lost"
     """An upstream item is no longer public."""
 
 
 @dataclass(frozen=True, slots=True)
-class Unresolved:
-    """``words`` in ``line`` (from 1) of the text at ``origin``. ``meant``: a suggested correction.
-
-    ``inverse``: they name an item that waits for the pull request, which only causes a warning.
-    """
+class UnresolvedDependency:
+    """A dependency that the text at ``origin`` states with ``words``, and that leads to no link."""
 
     origin: Origin
     line: int
+    """The number of the line that contains the words, counted from 1."""
     words: str
-    cause: Cause
+    cause: UnresolvedCause
     meant: str | None = None
+    """A suggested correction of the words."""
     inverse: bool = False
+    """Whether the words name an item that waits for the pull request, which only causes a warning."""
 
 
-def texts_of(item: IssueId, state: State) -> dict[Origin, TextId]:
-    """The description of ``item``, and the comments that state a dependency and have the right to."""
-    known = state.items.get(item)
-    found = {Origin(item): known.body} if known is not None and known.body else {}
-    origins = state.origins_of.get(item, ()) if known else ()
+def find_dependency_texts(item: IssueId, state: State) -> dict[Origin, TextId]:
+    """Return the description of ``item``, and its comments that state a dependency and whose writer has the
+    right to.
+    """
+    snapshot = state.items.get(item)
+    texts = {Origin(item): snapshot.body} if snapshot is not None and snapshot.body else {}
+    origins = state.origins_of.get(item, ()) if snapshot else ()
     for origin in origins:
         statement = state.statements[origin]
-        counts = statement.provenance.right.covers(Permission.TRIAGE) or (
-            known and statement.provenance.by == known.author.id
+        is_trusted = statement.provenance.right.covers(Permission.TRIAGE) or (
+            snapshot and statement.provenance.by == snapshot.author.id
         )
-        if not origin.comment and statement.text and known and known.is_open_pull:
-            found[origin] = statement.text  # a bot may have edited it since
-        if origin.comment and statement.waits and statement.text and counts:
-            found[origin] = statement.text
-    return found
+        if not origin.comment and statement.text and snapshot and snapshot.is_open_pull:
+            texts[origin] = statement.text  # a bot may have edited it since
+        if origin.comment and statement.waits and statement.text and is_trusted:
+            texts[origin] = statement.text
+    return texts
 
 
-def unresolved(item: IssueId, audience: Audience) -> Iterator[Unresolved]:
+def find_unresolved_dependencies(
+    item: IssueId, audience: Audience
+) -> Iterator[UnresolvedDependency]:
+    """Yield the dependencies that the texts of ``item`` state and that lead to no link."""
     state = audience.state
     if state.app is None:
         return
-    grammar = name_lookup.grammar_of(state, state.app, audience.where)
-    for origin, text in texts_of(item, state).items():
+    grammar = name_lookup.get_thread_grammar(state, state.app, audience.where)
+    for origin, text in find_dependency_texts(item, state).items():
         if source := audience.words(text):
             by_bot = not origin.comment and is_unregistered_bot(
                 state.items[item].author, item.repo, state
             )
-            yield from _in_text(
-                without_notes(source) if by_bot else source, origin, grammar, audience
+            yield from _find_unresolved_in_text(
+                blank_out_details(source) if by_bot else source, origin, grammar, audience
             )
 
 
-def find_inherited(pull: IssueId, audience: Audience) -> Iterator[Unresolved]:
-    """Yield the unresolved references that hold ``pull`` from the texts of other items, such as an issue it closes."""
+def find_inherited_unresolved(pull: IssueId, audience: Audience) -> Iterator[UnresolvedDependency]:
+    """Yield the unresolved dependencies in other items' texts that block ``pull``, such as in an issue that
+    it closes.
+    """
     for reference in audience.work.list_unresolved_merge_references(pull):
         if reference.origin.item != pull:
             yield locate_reference(reference, audience)
 
 
-def locate_reference(reference: BlockerReference, audience: Audience) -> Unresolved:
-    """Look up the words of ``reference`` and their line."""
+def locate_reference(reference: BlockerReference, audience: Audience) -> UnresolvedDependency:
+    """Return ``reference`` as an unresolved dependency, with its words and the number of their line."""
     span = reference.words
     source = audience.words(span.text) or ""
     line = source.count("\n", 0, span.start) + 1
-    return Unresolved(reference.origin, line, source[span.start : span.end], Cause.UNKNOWN)
+    return UnresolvedDependency(
+        reference.origin, line, source[span.start : span.end], UnresolvedCause.UNKNOWN
+    )
 
 
-def _in_text(
+def _find_unresolved_in_text(
     source: str, origin: Origin, grammar: Grammar, audience: Audience
-) -> Iterator[Unresolved]:
+) -> Iterator[UnresolvedDependency]:
+    """Parse the text ``source``, and yield its dependencies that lead to no link, in the order of the text."""
     document = read(source)
     statements = read_links(document, grammar, description=not origin.comment)
 
-    def at(start: int, end: int, cause: Cause, meant: str | None, *, inverse: bool) -> Unresolved:
+    def build_unresolved(
+        start: int, end: int, cause: UnresolvedCause, meant: str | None, *, inverse: bool
+    ) -> UnresolvedDependency:
         line = source.count("\n", 0, start) + 1
-        return Unresolved(
+        return UnresolvedDependency(
             origin=origin,
             line=line,
             words=source[start:end],
@@ -124,23 +139,38 @@ def _in_text(
             inverse=inverse,
         )
 
-    found: dict[int, Unresolved] = {}
-    for one in statements.unread:
-        why = _cause_of(source[one.start : one.end], shaped=one.shaped)
-        found[one.start] = at(one.start, one.end, why, one.meant, inverse=one.inverse)
+    by_start: dict[int, UnresolvedDependency] = {}
+    for unread in statements.unread:
+        unread_cause = _classify_unread_words(
+            source[unread.start : unread.end], looks_like_reference=unread.shaped
+        )
+        by_start[unread.start] = build_unresolved(
+            unread.start, unread.end, unread_cause, unread.meant, inverse=unread.inverse
+        )
     for claim in statements.claims:
-        named = claim.mention
+        mention = claim.mention
         if claim.relation is Relation.DEPENDS_ON and not (claim.inverse and origin.comment):
-            cause = _cause(named, origin, audience)
-            if cause is not None and (claim.waits or cause is Cause.UNKNOWN):
-                found[named.start] = at(named.start, named.end, cause, None, inverse=claim.inverse)
-    yield from (found[start] for start in sorted(found))
-    if _states_more(source, document.read_to, grammar):
-        yield at(document.read_to, document.read_to, Cause.CUT, None, inverse=False)
+            cause = _find_unresolved_cause(mention, origin, audience)
+            if cause is not None and (claim.waits or cause is UnresolvedCause.UNKNOWN):
+                by_start[mention.start] = build_unresolved(
+                    mention.start, mention.end, cause, None, inverse=claim.inverse
+                )
+    yield from (by_start[start] for start in sorted(by_start))
+    if _may_state_dependency_after(source, document.read_to, grammar):
+        yield build_unresolved(
+            document.read_to, document.read_to, UnresolvedCause.CUT, None, inverse=False
+        )
 
 
-def _states_more(source: str, read_to: int, grammar: Grammar) -> bool:
-    rest = "\n\n".join(_MAY_WAIT.findall(source, read_to)) if read_to < len(source) else ""
+def _may_state_dependency_after(source: str, read_to: int, grammar: Grammar) -> bool:
+    """Return whether the part of ``source`` after the offset ``read_to``, which was not read, may state a
+    dependency.
+    """
+    rest = (
+        "\n\n".join(_POSSIBLE_DEPENDENCY_LINE.findall(source, read_to))
+        if read_to < len(source)
+        else ""
+    )
     if not rest:
         return False
     document = read(rest)
@@ -148,24 +178,36 @@ def _states_more(source: str, read_to: int, grammar: Grammar) -> bool:
     return (
         document.read_to < len(rest)
         or bool(statements.unread)
-        or any(one.waits for one in statements.claims)
+        or any(claim.waits for claim in statements.claims)
     )
 
 
-def _cause_of(words: str, *, shaped: bool) -> Cause:
-    if not shaped:
-        return Cause.WORDS
-    return Cause.ADDRESS if "://" in words or words.startswith("www.") else Cause.UNKNOWN
+def _classify_unread_words(words: str, *, looks_like_reference: bool) -> UnresolvedCause:
+    """Return why ``words``, which state a dependency but are not a mention of an item, lead to no link."""
+    if not looks_like_reference:
+        return UnresolvedCause.WORDS
+    return (
+        UnresolvedCause.ADDRESS
+        if "://" in words or words.startswith("www.")
+        else UnresolvedCause.UNKNOWN
+    )
 
 
-def _cause(mention: Mention, origin: Origin, audience: Audience) -> Cause | None:
-    """``None`` if the text proves a dependency on that item, even one that somebody overruled."""
+def _find_unresolved_cause(
+    mention: Mention, origin: Origin, audience: Audience
+) -> UnresolvedCause | None:
+    """Return why ``mention``, in the text at ``origin``, leads to no dependency link.
+
+    Return None if the text does prove a dependency on that item, even one that somebody overruled.
+    """
     state = audience.state
-    found = name_lookup.look_up(mention, audience.where, state)
-    if found is None or found[1] not in state.items or not audience.readable(found[1]):
+    resolved = name_lookup.look_up_mention(mention, audience.where, state)
+    if resolved is None or resolved[1] not in state.items or not audience.can_see_item(resolved[1]):
         return (
-            Cause.FOREIGN if name_lookup.foreign(mention, audience.where, state) else Cause.UNKNOWN
+            UnresolvedCause.FOREIGN
+            if name_lookup.find_foreign_ref(mention, audience.where, state)
+            else UnresolvedCause.UNKNOWN
         )
-    record = state.links.get(Link(origin.item, Relation.DEPENDS_ON, found[1]))
-    proved = record is not None and any(one.origin == origin for one in record.proofs)
-    return None if proved or found[1] == origin.item else Cause.LATE
+    record = state.links.get(Link(origin.item, Relation.DEPENDS_ON, resolved[1]))
+    is_proved = record is not None and any(proof.origin == origin for proof in record.proofs)
+    return None if is_proved or resolved[1] == origin.item else UnresolvedCause.LATE

@@ -1,4 +1,7 @@
-"""Words that texts of the core and of features share: relations, times, and GitHub's names of relations. Pure."""
+"""Renders the phrases that the core and the features share: relations, lists, times, and GitHub's names of relations.
+
+All functions are pure.
+"""
 
 from collections.abc import Iterable, Sequence
 from datetime import UTC, datetime
@@ -11,51 +14,58 @@ from bot.vocabulary import FOREVER, Instant, IssueId, Relation
 from bot.work.endings import is_dropped
 
 TEXTS = Texts(__file__)
-ROWS = 50
-"""Rows of a list in a reply, at most."""
-SHARE = 20_000
-"""Code points of a list in a reply, at most."""
+MAX_LIST_ROWS = 50
+"""The maximum number of rows of a list in a reply."""
+MAX_LIST_CHARS = 20_000
+"""The maximum number of code points of a list in a reply."""
 
 
-def phrase(item: IssueId, link: Link, audience: Audience) -> Markdown:
-    """The link from the side of ``item``, with the name of the other end."""
+def render_link_phrase(item: IssueId, link: Link, audience: Audience) -> Markdown:
+    """Render ``link`` as seen from ``item``: a verb and the name of the other end, such as ``depends on WAZAA#29``."""
     inward = link.source != item
-    say = TEXTS[audience.language]
-    verb = say.verb(relation=link.relation.value, inward=inward)
+    texts = TEXTS[audience.language]
+    verb = texts.verb(relation=link.relation.value, inward=inward)
     if inward and link.relation is Relation.CLOSES:
         open_ends = [audience.work.is_open(end) for end in (link.source, link.target)]
         if any(open_ends) or is_dropped(link.source, audience.state):
-            verb = say.not_closed_by(pending=all(open_ends))
-    return Markdown("{} {}").format(verb, audience.name(link.source if inward else link.target))
+            verb = texts.not_closed_by(pending=all(open_ends))
+    return Markdown("{} {}").format(
+        verb, audience.render_item_link(link.source if inward else link.target)
+    )
 
 
-def sentence(link: Link, audience: Audience) -> Markdown:
-    """``KIVA#54 depends on WAZAA#29``."""
-    return Markdown("{} {}").format(audience.name(link.source), phrase(link.source, link, audience))
+def render_link_sentence(link: Link, audience: Audience) -> Markdown:
+    """Render ``link`` with both of its ends, such as ``KIVA#54 depends on WAZAA#29``."""
+    return Markdown("{} {}").format(
+        audience.render_item_link(link.source), render_link_phrase(link.source, link, audience)
+    )
 
 
-def unlinking(link: Link, audience: Audience) -> str:
-    """The command that removes ``link`` and no other one."""
-    return linking(link, audience, "unlink")
+def render_unlink_command(link: Link, audience: Audience) -> str:
+    """Return the `/ecos` command that removes ``link`` and no other link."""
+    return render_link_command(link, audience, "unlink")
 
 
-def linking(link: Link, audience: Audience, command: str = "link") -> str:
-    """The command that states ``link``."""
+def render_link_command(link: Link, audience: Audience, command: str = "link") -> str:
+    """Return the `/ecos` command that states ``link``, or that applies another ``command`` to it."""
     relation = canonical_word(link.relation, inverse=False)
-    target = audience.short(link.target)
-    source = audience.short(link.source)
+    target = audience.render_short_name(link.target)
+    source = audience.render_short_name(link.source)
     return f"/ecos {command} {target} as {relation} from {source}"
 
 
-def native_name(link: Link, audience: Audience) -> Markdown:
-    """GitHub's name of the relation, if it has one."""
+def render_native_relation(link: Link, audience: Audience) -> Markdown:
+    """Render GitHub's own name for the relation of ``link``, if it has one."""
     return TEXTS[audience.language].native(relation=link.relation.value)
 
 
-def cut(rows: Iterable[str], share: int) -> list[str]:
-    """The first of ``rows`` that fit into ``share`` code points. Those behind them are not even rendered."""
+def take_rows_that_fit(rows: Iterable[str], max_chars: int) -> list[str]:
+    """Return as many of the first ``rows`` as fit into ``max_chars`` code points.
+
+    ``rows`` is consumed lazily, so the rows after the first that does not fit are not even rendered.
+    """
     fitting: list[str] = []
-    remaining_chars = share
+    remaining_chars = max_chars
     for row in rows:
         remaining_chars -= len(row) + 1
         if remaining_chars < 0:
@@ -64,24 +74,30 @@ def cut(rows: Iterable[str], share: int) -> list[str]:
     return fitting
 
 
-def listed(rows: Sequence[str], audience: Audience, most: int = ROWS) -> Sequence[str]:
-    """In a thread only the first ``most`` of ``rows``, and how many more there are; on the terminal all."""
+def truncate_list(
+    rows: Sequence[str], audience: Audience, max_rows: int = MAX_LIST_ROWS
+) -> Sequence[str]:
+    """Return at most the first ``max_rows`` of ``rows``, followed by a row that says how many more there are.
+
+    Only a list in a thread is shortened. The terminal gets all rows.
+    """
     if audience.where is None:
         return rows
-    kept = cut(rows[:most], SHARE)
-    left_out = len(rows) - len(kept)
-    more = f"- {TEXTS[audience.language].left_out(count=left_out)}"
-    return [*kept, more] if left_out else rows
+    fitting = take_rows_that_fit(rows[:max_rows], MAX_LIST_CHARS)
+    left_out = len(rows) - len(fitting)
+    left_out_row = f"- {TEXTS[audience.language].left_out(count=left_out)}"
+    return [*fitting, left_out_row] if left_out else rows
 
 
-def day(at: Instant) -> str:
-    return f"{datetime.fromtimestamp(at / 1000, UTC):%Y-%m-%d}"
+def format_day(instant: Instant) -> str:
+    return f"{datetime.fromtimestamp(instant / 1000, UTC):%Y-%m-%d}"
 
 
-def minute(at: Instant) -> str:
-    return f"{datetime.fromtimestamp(at / 1000, UTC):%Y-%m-%d %H:%M} UTC"
+def format_minute(instant: Instant) -> str:
+    """Format ``instant`` as a date and a time to the minute, such as ``2026-11-05 20:00 UTC``."""
+    return f"{datetime.fromtimestamp(instant / 1000, UTC):%Y-%m-%d %H:%M} UTC"
 
 
-def end_of(end: Instant) -> str:
-    """When something ends; empty for never."""
-    return "" if end == FOREVER else minute(end)
+def format_end_time(end: Instant) -> str:
+    """Format the time at which something ends, or return an empty string if it never ends."""
+    return "" if end == FOREVER else format_minute(end)

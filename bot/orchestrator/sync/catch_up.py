@@ -26,67 +26,77 @@ from bot.record.payload import DeliveryMissed, Reconciled
 from bot.state.deliveries import get_redelivery_window
 from bot.vocabulary import Duration, Instant
 
-AT_ONCE = 10
-"""Payloads that are read at the same time."""
-FEW = 5
+MAX_CONCURRENT_READS = 10
+"""The number of webhook payloads that are read at the same time."""
+MAX_UNPACED_REDELIVERIES = 5
 """Up to this many redeliveries need no pause between them."""
-TRIES = 5
+MAX_REDELIVERY_REQUESTS = 5
 """The most redelivery requests for one webhook in one term."""
-COMMITTED = 202
+STATUS_COMMITTED = 202
+"""The HTTP status with which the endpoint says that a webhook is in the log."""
 
-_ACCESS = ("installation", "installation_repositories", "installation_target", "repository")
+_ACCESS_EVENTS = ("installation", "installation_repositories", "installation_target", "repository")
 _ORDERED_EVENTS = (
     *("issue_comment", "pull_request_review_comment", "pull_request_review"),
     *("sub_issues", "issue_dependencies"),
 )
 _ORDERED_ACTIONS = ("opened", "assigned", "unassigned", "requested_action")
 
-Receive = Callable[[Attempt, bytes], Awaitable[int]]
-"""Handles a payload as the endpoint does, and returns the status. Raises Outage."""
+PayloadReceiver = Callable[[Attempt, bytes], Awaitable[int]]
+"""A function that handles a webhook's payload as the endpoint does, and returns the HTTP status. It raises Outage."""
 
 
-def rank(missed: DeliveryMissed) -> int:
-    """Changes of access go first, since replies depend on them. Then all events that can contain a command.
+def get_fetch_priority(missed: DeliveryMissed) -> int:
+    """Return the priority with which the ``missed`` webhook is fetched, from 0 (first) to 2 (last).
 
-    A comment's webhook shows the text, state and labels of its item. Other changes that a command can undo or depend on
-    stay in order with the comments: assignments, relations, buttons, and a pull request's base.
+    Changes of access go first, since replies depend on them. Then come all events that can contain a command.
+    A comment's webhook shows the text, state and labels of its item. Other changes that a command can undo or
+    depend on stay in order with the comments: assignments, relations, buttons, and a pull request's base.
     """
-    if missed.event in _ACCESS:
+    if missed.event in _ACCESS_EVENTS:
         return 0
-    edit = (missed.event, missed.action) == ("pull_request", "edited")
-    return 1 if missed.event in _ORDERED_EVENTS or missed.action in _ORDERED_ACTIONS or edit else 2
+    is_pull_edit = (missed.event, missed.action) == ("pull_request", "edited")
+    return (
+        1
+        if missed.event in _ORDERED_EVENTS or missed.action in _ORDERED_ACTIONS or is_pull_edit
+        else 2
+    )
 
 
-class CatchUp:
-    """The deliveries to get are in a heap: by rank, then in the order in which GitHub sent them.
+class MissedWebhookFetcher:
+    """Fetches the webhook deliveries that are logged as missing: by priority, then in the order in which
+    GitHub sent them.
 
-    ``holds``: whether the log has a cause, or says that it is ignored.
+    ``is_logged`` tells whether the log has a cause, or says that the cause is ignored.
     """
 
-    def __init__(self, context: Context, holds: Callable[[str], bool], receive: Receive) -> None:
+    def __init__(
+        self, context: Context, is_logged: Callable[[str], bool], receive: PayloadReceiver
+    ) -> None:
         self._context = context
-        self._holds = holds
-        self._take = receive
-        self._due = Signal(context.scheduler)
+        self._is_logged = is_logged
+        self._receive_payload = receive
+        self._wake_signal = Signal(context.scheduler)
         self._heap: list[tuple[int, Instant, int, str]] = []
-        self._open: set[str] = set()
+        self._pending_causes: set[str] = set()
         self._given_up: set[str] = set()
-        self.gave_up: Callable[[], None] = lambda: None
-        self._asked = Counter[str]()
-        self._failures = Counter[str]()
-        self._paused = False
-        self._many = False
+        self.on_give_up: Callable[[], None] = lambda: None
+        """Called whenever the fetcher gives up on a delivery."""
+        self._redelivery_counts = Counter[str]()
+        self._failure_counts = Counter[str]()
+        self._is_paused = False
+        self._has_many_missing = False
         for cause, missed in context.state.missed.items():
-            self.add(cause, missed.at)
+            self.queue_delivery(cause, missed.at)
 
-    def add(self, cause: str, at: Instant) -> None:
+    def queue_delivery(self, cause: str, sent_at: Instant) -> None:
         """Queue a delivery that is logged as missing, unless that was done before."""
-        if cause not in self._open:
-            self._open.add(cause)
-            self._push(cause, at)
+        if cause not in self._pending_causes:
+            self._pending_causes.add(cause)
+            self._push_if_missing(cause, sent_at)
 
     def is_fetching(self, until: Instant) -> bool:
-        """Whether a delivery that GitHub sent ``until`` then is missing, and can still be had."""
+        """Return whether a delivery that GitHub sent no later than ``until`` is missing, and can still be fetched."""
         state = self._context.state
         oldest = self._context.now - get_redelivery_window(state)
         return any(
@@ -95,98 +105,108 @@ class CatchUp:
         )
 
     @contextmanager
-    def paused(self) -> Iterator[None]:
-        """Pause while more deliveries are added, since they may have to go first."""
-        self._paused = True
+    def pause_fetching(self) -> Iterator[None]:
+        """Pause fetching while more deliveries are added, since they may have to go first."""
+        self._is_paused = True
         try:
             yield
         finally:
-            self._paused = False
-            self._due.set()
+            self._is_paused = False
+            self._wake_signal.set()
 
     async def run(self) -> None:
-        """Fetch several payloads at once, and log them in order."""
+        """Fetch the missing payloads several at a time, and log them in order. This runs until it is cancelled."""
         context = self._context
         failures = 0
         while True:
-            while self._paused or not self._heap:
-                self._many = False
-                await self._due.wait()
-            self._many |= len(context.state.missed) > FEW
-            batch = self._next()
-            fetches = [self._get(cause, missed) for cause, missed in batch.items()]
-            read = await context.scheduler.together(fetches)
-            for (cause, missed), payload in zip(batch.items(), read, strict=True):
+            while self._is_paused or not self._heap:
+                self._has_many_missing = False
+                await self._wake_signal.wait()
+            self._has_many_missing |= len(context.state.missed) > MAX_UNPACED_REDELIVERIES
+            batch = self._pop_next_batch()
+            fetches = [self._fetch_payload(cause, missed) for cause, missed in batch.items()]
+            results = await context.scheduler.run_concurrently(fetches)
+            for (cause, missed), payload in zip(batch.items(), results, strict=True):
                 if isinstance(payload, bytes):
-                    await self._receive(cause, missed, payload)
-            failed = [one for one in read if isinstance(one, Outage)]
-            if failed:
-                context.warn(f"missed webhooks: {failed[0]}; they are asked for again")
-            failures = failures + 1 if len(failed) == AT_ONCE else 0
+                    await self._log_payload(cause, missed, payload)
+            outages = [result for result in results if isinstance(result, Outage)]
+            if outages:
+                context.warn(f"missed webhooks: {outages[0]}; they are asked for again")
+            failures = failures + 1 if len(outages) == MAX_CONCURRENT_READS else 0
             if failures:
-                pause = context.limits.pause(failures - 1)
+                pause = context.limits.compute_backoff(failures - 1)
                 await context.scheduler.sleep_until(Instant(context.now + pause))
 
-    def _push(self, cause: str, at: Instant) -> None:
+    def _push_if_missing(self, cause: str, sent_at: Instant) -> None:
         if (missed := self._context.state.missed.get(cause)) is None:
-            self._forget(cause)
+            self._forget_delivery(cause)
         else:
-            heappush(self._heap, (rank(missed), at, missed.attempt, cause))
-            self._due.set()
+            heappush(self._heap, (get_fetch_priority(missed), sent_at, missed.attempt, cause))
+            self._wake_signal.set()
 
-    def _forget(self, cause: str) -> None:
-        self._open.discard(cause)
-        del self._asked[cause], self._failures[cause]
+    def _forget_delivery(self, cause: str) -> None:
+        self._pending_causes.discard(cause)
+        del self._redelivery_counts[cause], self._failure_counts[cause]
 
-    def _next(self) -> dict[str, DeliveryMissed]:
-        """The next batch, without deliveries that arrived meanwhile or that GitHub no longer keeps."""
+    def _pop_next_batch(self) -> dict[str, DeliveryMissed]:
+        """Take the next batch from the heap, without deliveries that arrived meanwhile or that GitHub no
+        longer keeps.
+        """
         state = self._context.state
         batch = dict[str, DeliveryMissed]()
-        while self._heap and len(batch) < AT_ONCE:
-            _, at, _, cause = heappop(self._heap)
-            if cause in state.missed and at >= self._context.now - get_redelivery_window(state):
+        while self._heap and len(batch) < MAX_CONCURRENT_READS:
+            _, sent_at, _, cause = heappop(self._heap)
+            if cause in state.missed and sent_at >= self._context.now - get_redelivery_window(
+                state
+            ):
                 batch[cause] = state.missed[cause]
             else:
-                self._forget(cause)
+                self._forget_delivery(cause)
         return batch
 
-    async def _get(self, cause: str, missed: DeliveryMissed) -> bytes | Outage | None:
-        """The payload, or the outage that prevents reading it; ``None`` if it arrives another way."""
-        if self._holds(cause):  # The webhook arrived while it was being logged as missing.
-            await self._ignore(cause)
+    async def _fetch_payload(self, cause: str, missed: DeliveryMissed) -> bytes | Outage | None:
+        """Return the payload of a missed delivery, the outage that prevents reading it, or None if it arrives
+        another way.
+        """
+        if self._is_logged(cause):  # The webhook arrived while it was being logged as missing.
+            await self._log_as_ignored(cause)
             return None
-        first = not (self._asked[cause] or self._failures[cause])
+        is_first_try = not (self._redelivery_counts[cause] or self._failure_counts[cause])
         try:
-            if first and not self._many:
-                await self._ask(cause, missed, self._context.limits.grace)
+            if is_first_try and not self._has_many_missing:
+                await self._request_redelivery(cause, missed, self._context.limits.grace)
                 return None
-            return await self._read(cause, missed)
+            return await self._read_or_redeliver(cause, missed)
         except Outage as outage:
-            self._failed(cause, missed)
+            self._retry_with_backoff(cause, missed)
             return outage
 
-    async def _read(self, cause: str, missed: DeliveryMissed) -> bytes | None:
+    async def _read_or_redeliver(self, cause: str, missed: DeliveryMissed) -> bytes | None:
+        """Read the payload from GitHub's record. If GitHub does not offer it, request a redelivery or give up."""
         context = self._context
         try:
             return read_delivery(await context.send(delivery_call(missed.attempt), background=True))
         except NotOffered as refusal:
-            if self._asked[cause] < TRIES:
-                await self._ask(cause, missed, context.limits.reconcile)
+            if self._redelivery_counts[cause] < MAX_REDELIVERY_REQUESTS:
+                await self._request_redelivery(cause, missed, context.limits.reconcile)
             else:
                 context.warn(f"{cause} is missing, and did not come again: {refusal}")
                 self._give_up(cause)
             return None
 
-    async def _ask(self, cause: str, missed: DeliveryMissed, wait: Duration) -> None:
+    async def _request_redelivery(self, cause: str, missed: DeliveryMissed, wait: Duration) -> None:
         """Request a redelivery, and retry if the webhook is still missing after ``wait``. Raises Outage."""
-        promised = read_redelivery(await self._context.send(redelivery_call(missed.attempt)))
-        self._asked[cause] += 1
-        pause = wait if promised else self._context.limits.first_retry
-        self._context.scheduler.start(self._later(cause, missed, pause))
+        is_promised = read_redelivery(await self._context.send(redelivery_call(missed.attempt)))
+        self._redelivery_counts[cause] += 1
+        pause = wait if is_promised else self._context.limits.first_retry
+        self._context.scheduler.start(self._requeue_after(cause, missed, pause))
 
-    async def _receive(self, cause: str, missed: DeliveryMissed, payload: bytes) -> None:
-        """A payload that the endpoint refuses stays missing. Its changes are imported once it expires on GitHub."""
-        sent = Attempt(
+    async def _log_payload(self, cause: str, missed: DeliveryMissed, payload: bytes) -> None:
+        """Handle a fetched payload as the webhook endpoint would.
+
+        A payload that the endpoint refuses stays missing. Its changes are imported once it expires on GitHub.
+        """
+        attempt = Attempt(
             id=missed.attempt,
             delivery=missed.delivery,
             at=missed.at,
@@ -195,32 +215,32 @@ class CatchUp:
             status=0,
         )
         try:
-            status = await self._take(sent, payload)
+            status = await self._receive_payload(attempt, payload)
         except Outage as outage:
             self._context.warn(f"{cause} was read and is not committed: {outage}")
-            self._failed(cause, missed)
+            self._retry_with_backoff(cause, missed)
             return
         if status == IGNORED:
-            await self._ignore(cause)
-        elif status == COMMITTED:
-            self._forget(cause)
+            await self._log_as_ignored(cause)
+        elif status == STATUS_COMMITTED:
+            self._forget_delivery(cause)
         else:
             self._context.warn(f"{cause} is missing, and its payload is refused with {status}")
             self._give_up(cause)
 
     def _give_up(self, cause: str) -> None:
         self._given_up.add(cause)
-        self.gave_up()
+        self.on_give_up()
 
-    async def _ignore(self, cause: str) -> None:
+    async def _log_as_ignored(self, cause: str) -> None:
         await self._context.propose(Reconciled(Instant(0), ignored=True), cause)
-        self._forget(cause)
+        self._forget_delivery(cause)
 
-    def _failed(self, cause: str, missed: DeliveryMissed) -> None:
-        pause = self._context.limits.pause(self._failures[cause])
-        self._failures[cause] += 1
-        self._context.scheduler.start(self._later(cause, missed, pause))
+    def _retry_with_backoff(self, cause: str, missed: DeliveryMissed) -> None:
+        pause = self._context.limits.compute_backoff(self._failure_counts[cause])
+        self._failure_counts[cause] += 1
+        self._context.scheduler.start(self._requeue_after(cause, missed, pause))
 
-    async def _later(self, cause: str, missed: DeliveryMissed, pause: Duration) -> None:
+    async def _requeue_after(self, cause: str, missed: DeliveryMissed, pause: Duration) -> None:
         await self._context.scheduler.sleep_until(Instant(self._context.now + pause))
-        self._push(cause, missed.at)
+        self._push_if_missing(cause, missed.at)

@@ -1,7 +1,8 @@
-"""Reads stored texts again after an upgrade, since earlier versions logged less of them.
+"""Reads stored texts again after an upgrade of ecos, since earlier versions logged less of them.
 
-Their links stay as they are, so nothing is added to GitHub's own relations or removed from them. Without an upgrade it
-reads only pull requests that have become master issues: the descriptions of other pull requests have no entries.
+Their links stay as they are, so nothing is added to GitHub's own relations or removed from them. Without an
+upgrade, the worker reads only pull requests that have become master issues: the descriptions of other pull
+requests have no entries.
 """
 
 from collections.abc import Iterable, Iterator
@@ -10,10 +11,10 @@ from bot.frozen import replace
 from bot.log.history import Reading
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.entries import resolve_outline
-from bot.orchestrator.inputs.text_parsing import reading_of
-from bot.orchestrator.inputs.texts_to_reread import text_at
+from bot.orchestrator.inputs.text_parsing import parse_content
+from bot.orchestrator.inputs.texts_to_reread import build_reread_at_origin
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.orchestrator.sync.part_titles import log_all_matches, match_parts
+from bot.orchestrator.sync.part_titles import log_part_matches_of_all_plans, match_parts_to_entries
 from bot.record import codec
 from bot.record.fact import EntriesRead
 from bot.record.inbound import ItemSnapshot, LookDue, SweepDue
@@ -28,126 +29,152 @@ from bot.text.entries import Outline
 from bot.text.outline import may_list_work
 from bot.vocabulary import IssueId, ItemKind, ItemState, TextId
 
-SINCE = 9
-"""The first rules version that logs entries as they are read today."""
-UPGRADED = f"entries-{SINCE}:all"
+ENTRIES_RULES_VERSION = 9
+"""The first version of the rules that logs plan entries as they are read today."""
+UPGRADE_MARKER_CAUSE = f"entries-{ENTRIES_RULES_VERSION}:all"
 """The cause that marks an older log as upgraded."""
 
 
-def began_before(rules: int, history: Reading) -> bool:
-    decisions = (one for one in history.read() if one.entry.kind == codec.get_kind_name(Decided))
-    first = next((codec.decode(one.entry) for one in decisions), None)
-    return isinstance(first, Decided) and first.rules < rules
+def is_log_older_than_rules(rules_version: int, history: Reading) -> bool:
+    """Return whether the first decision in ``history`` was made by rules older than ``rules_version``."""
+    decisions = (
+        committed
+        for committed in history.read()
+        if committed.entry.kind == codec.get_kind_name(Decided)
+    )
+    first = next((codec.decode(committed.entry) for committed in decisions), None)
+    return isinstance(first, Decided) and first.rules < rules_version
 
 
-def lacks_entries(history: Reading, state: State) -> bool:
-    """Whether ``state`` is from before the upgrade of its log."""
-    noted = history.by_key(UPGRADED)
-    return not (noted and noted[0].entry.index <= state.applied) and began_before(SINCE, history)
+def lacks_plan_entries(history: Reading, state: State) -> bool:
+    """Return whether ``state`` comes from an older log and from before its upgrade, so that it lacks plan entries."""
+    markers = history.by_key(UPGRADE_MARKER_CAUSE)
+    return not (markers and markers[0].entry.index <= state.applied) and is_log_older_than_rules(
+        ENTRIES_RULES_VERSION, history
+    )
 
 
-def with_entries(state: State, history: Reading) -> State:
-    """``state`` with entries added, for reading a log, or a prefix of it, that no server has upgraded."""
-    if not lacks_entries(history, state):
+def add_missing_plan_entries(state: State, history: Reading) -> State:
+    """Return ``state`` with the plan entries that an upgrade would add.
+
+    This is for reading a log, or a prefix of it, that no server has upgraded.
+    """
+    if not lacks_plan_entries(history, state):
         return state
     view = state.create_branch()
-    for fact in filter(None, _read_again(state.items, state, history.text)):
+    for fact in filter(None, _reread_plan_entries(state.items, state, history.text)):
         if (entries := convert_to_plan_entries(fact)) is not None:
             PLAN_ENTRIES.put(view, fact.item, entries, None)
         else:
             PLAN_ENTRIES.discard(view, fact.item)
     for plan in PLAN_ENTRIES.of(view):
-        if matches := match_parts(plan, view, history.text):
+        if matches := match_parts_to_entries(plan, view, history.text):
             MATCHED_PARTS.put(view, plan, matches, None)
     return view
 
 
-def _description(item: ItemSnapshot, state: State) -> TextId | None:
-    """The description whose links count. A later webhook may have stored the same words under another id."""
+def _get_effective_description(item: ItemSnapshot, state: State) -> TextId | None:
+    """Return the id of the description of ``item`` whose links count.
+
+    A later webhook may have stored the same words under another id.
+    """
     statement = state.statements.get(Origin(item.id))
     return item.body and (statement.text if statement else item.body)
 
 
-def _read_again(
+def _reread_plan_entries(
     items: Iterable[IssueId], state: State, words: TextLookup
 ) -> Iterator[EntriesRead | None]:
-    """Read the descriptions of ``items``. Yield the entries of each, or ``None`` if the state has the same."""
+    """Parse the descriptions of ``items`` again. Yield the entries of each, or None if the state has the same
+    entries.
+    """
     plans = find_master_issues(state)
     for item in filter(None, map(state.items.get, sorted(items))):
-        body = _description(item, state)
+        body = _get_effective_description(item, state)
         may_be_plan = item.kind is ItemKind.ISSUE or item.id in plans
         text = words(body) if body and may_be_plan else None
         if text is None or state.app is None:
             continue
         where = state.repositories[item.id.repo].snapshot
-        grammar = name_lookup.grammar_of(state, state.app, where)
-        outline = reading_of(text, grammar, plan=True).outline if may_list_work(text) else None
+        grammar = name_lookup.get_thread_grammar(state, state.app, where)
+        outline = parse_content(text, grammar, plan=True).outline if may_list_work(text) else None
         fact = resolve_outline(
             outline or Outline(), replace(item, body=body), where, state, state.app.user
         )
         yield None if convert_to_plan_entries(fact) == PLAN_ENTRIES.of(state).get(item.id) else fact
 
 
-def _find_waiting_texts(state: State) -> Iterator[Origin]:
-    """Find the texts of open items that state a dependency. Earlier versions did not log which were not found."""
+def _find_texts_with_dependencies(state: State) -> Iterator[Origin]:
+    """Yield the places of the texts of open items that state a dependency.
+
+    Earlier versions did not log which of those dependencies were not found.
+    """
     for origin, statement in state.statements.items():
         if statement.waits and get_item_state(state, origin.item) is ItemState.OPEN:
             yield origin
 
 
 class EarlierEntries(FeatureWorker):
-    """Upgrades a log. Meanwhile no refresh is written, since it would lack the entries."""
+    """The worker that upgrades an older log by adding the plan entries that it lacks.
+
+    No refresh is written meanwhile, since it would lack the entries.
+    """
 
     @property
     def busy(self) -> bool:
-        return self._context.upgrading
+        return self._context.is_upgrading
 
     async def run(self) -> None:
         context = self._context
         try:
-            await self._read_texts()
-            if context.upgrading:
-                await self._look_at_open_pulls()
-                await log_all_matches(context)
+            await self._reread_texts()
+            if context.is_upgrading:
+                await self._refetch_open_pulls()
+                await log_part_matches_of_all_plans(context)
         except Exception:
-            context.upgrading = False  # the next term tries again
+            context.is_upgrading = False  # the next term tries again
             raise
-        if context.upgrading:
-            context.upgrading = False
-            await context.propose(Received(SweepDue(())), UPGRADED)
+        if context.is_upgrading:
+            context.is_upgrading = False
+            await context.propose(Received(SweepDue(())), UPGRADE_MARKER_CAUSE)
 
-    async def _read_texts(self) -> None:
+    async def _reread_texts(self) -> None:
+        """Log a request to read each text again whose record is incomplete, and wait until all are decided."""
         context = self._context
         state = context.state
-        origins = {*_find_waiting_texts(state)} if context.upgrading else set()
+        origins = {*_find_texts_with_dependencies(state)} if context.is_upgrading else set()
         pulls = [
             item
             for item in find_master_issues(state)
             if item in state.heads and item not in PLAN_ENTRIES.of(state)
         ]
-        for fact in _read_again(state.items if context.upgrading else pulls, state, context.words):
-            await context.scheduler.let_others_go()
+        for fact in _reread_plan_entries(
+            state.items if context.is_upgrading else pulls, state, context.words
+        ):
+            await context.scheduler.yield_control()
             if fact is not None:
                 origins.add(Origin(fact.item))
         causes = []
         for origin in sorted(origins):
-            if due := text_at(origin, state):
+            if due := build_reread_at_origin(origin, state):
                 causes.append(
-                    f"entries-{SINCE}:{origin.item.repo}/{origin.item.number}/{origin.comment}"
+                    f"entries-{ENTRIES_RULES_VERSION}:{origin.item.repo}/{origin.item.number}/{origin.comment}"
                 )
                 await context.propose(Received(replace(due, for_entries=True)), causes[-1])
         for cause in causes:
-            await context.decided(cause)
+            await context.wait_for_decision(cause)
 
-    async def _look_at_open_pulls(self) -> None:
-        """Fetch their titles and branches, which may name the issue that they implement."""
+    async def _refetch_open_pulls(self) -> None:
+        """Have the titles and branches of open pull requests fetched, since they may name the issue that each
+        implements.
+        """
         context = self._context
         state = context.state
         causes = []
         for pull in sorted(state.heads):
             installation = state.repositories[pull.repo].installation
             if installation is not None and not state.is_suspended(installation):
-                causes.append(f"pulls-{SINCE}:{pull.repo}/{pull.number}")
+                causes.append(f"pulls-{ENTRIES_RULES_VERSION}:{pull.repo}/{pull.number}")
                 await context.propose(Received(LookDue(pull)), causes[-1])
         for cause in causes:
-            await context.decided(cause)
+            await context.wait_for_decision(cause)

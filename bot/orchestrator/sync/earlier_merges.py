@@ -1,7 +1,7 @@
-"""Works out which pull requests that were merged before an import still wait on a side branch. Pure.
+"""Works out which pull requests that were merged before an import still wait on a side branch.
 
-Many projects bring changes to the default branch in ways that no pull request shows: they push, or cut a release branch
-from ``dev``. Their history must not look unfinished.
+Many projects bring changes to the default branch in ways that no pull request shows: they push, or cut a
+release branch from ``dev``. Their history must not look unfinished. All functions are pure.
 """
 
 from collections.abc import Collection, Mapping
@@ -10,12 +10,12 @@ from operator import attrgetter
 from bot.record.snapshots import Branches
 from bot.vocabulary import DAY, Instant, IssueId
 
-LONGEST_WAIT = 30 * DAY
-"""A branch that has kept a change for longer is taken to be delivered without pull requests."""
+MAX_SIDE_BRANCH_WAIT = 30 * DAY
+"""A branch that has kept a change for longer than this is assumed to be delivered without pull requests."""
 
 
-def carry_changes(merges: Mapping[IssueId, Branches]) -> dict[IssueId, Branches]:
-    """Return where the change of each merged pull request is after all of ``merges``."""
+def trace_merged_changes(merges: Mapping[IssueId, Branches]) -> dict[IssueId, Branches]:
+    """Return which branches the change of each merged pull request has reached after all of ``merges``."""
     bases = {merge.base for merge in merges.values() if merge.base}
     carriers = [merge for merge in merges.values() if merge.head in bases]
     carriers.sort(key=attrgetter("merged_at"))
@@ -26,7 +26,7 @@ def carry_changes(merges: Mapping[IssueId, Branches]) -> dict[IssueId, Branches]
     return changes
 
 
-def find_waiting(
+def find_pulls_on_side_branches(
     changes: Mapping[IssueId, Branches], open_pulls: Collection[Branches], now: Instant
 ) -> set[IssueId]:
     """Return the pull requests whose change is on a side branch that is young, or is about to be merged."""
@@ -35,7 +35,7 @@ def find_waiting(
         branch
         for change in changes.values()
         for branch, since in change.reached_side_branches.items()
-        if now - since > LONGEST_WAIT
+        if now - since > MAX_SIDE_BRANCH_WAIT
     }
     return {
         pull
@@ -48,7 +48,7 @@ def find_waiting(
 
 def _find_proposed_branches(open_pulls: Collection[Branches]) -> set[str]:
     """Return the branches from which a chain of open pull requests leads to the default branch."""
-    found = {""}  # the default branch
-    while heads := {pull.head for pull in open_pulls if pull.base in found} - found:
-        found |= heads
-    return found
+    branches = {""}  # the default branch
+    while heads := {pull.head for pull in open_pulls if pull.base in branches} - branches:
+        branches |= heads
+    return branches

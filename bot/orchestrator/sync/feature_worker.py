@@ -1,4 +1,7 @@
-"""A coroutine of a feature that runs while its replica leads, for example to look for what no webhook reports."""
+"""Defines the base class of a feature's background worker, which runs while its replica leads.
+
+Such a worker may, for example, look for changes that no webhook reports.
+"""
 
 from typing import ClassVar
 
@@ -10,33 +13,34 @@ from bot.registry import Registry
 
 
 class FeatureWorker:
-    """One coroutine, restarted with each term. It keeps nothing that must outlive it: pending work is in the log.
+    """The base class of a feature's background coroutine, which is restarted with each term.
 
-    ``persistent``: it keeps running when the others restart because the clock was set back.
+    A worker keeps nothing that must outlive it, since pending work is in the log.
     """
 
     persistent: ClassVar[bool] = False
+    """Whether the worker keeps running when the others restart because the clock was set back."""
 
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
+    def __init__(self, context: Context, gather_dependencies: GatherDependencies) -> None:
         self._context = context
-        self._around = around
+        self._gather_dependencies = gather_dependencies
 
     @property
     def busy(self) -> bool:
-        """Whether it will have a result soon, although the log shows no pending work."""
+        """Whether the worker will have a result soon, although the log shows no pending work."""
         return False
 
     async def run(self) -> None:
         raise NotImplementedError
 
-    def received(self, inbound: Inbound) -> None:
+    def on_inbound(self, inbound: Inbound) -> None:
         """Called with each inbound, before it is decided."""
 
-    def decided(self, decided: Decided) -> None:
+    def on_decision(self, decided: Decided) -> None:
         """Called with each decision after it is folded."""
 
     def dismiss(self) -> None:
-        """Cancel delegated work: this replica stops, and the next leader continues."""
+        """Cancel the work that this worker has delegated, because this replica stops and the next leader continues."""
 
 
 WORKERS = Registry[type[FeatureWorker]]()

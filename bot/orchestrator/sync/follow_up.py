@@ -1,7 +1,8 @@
-"""Finds what must be done because a change reached an item through others: a parent, a plan's entry, a duplicate.
+"""Finds what must be done because a change reached an item indirectly: through a parent, a plan's entry or a duplicate.
 
-A decision reads only the items near its event. This worker reads the whole state, and asks the features about each item
-whose status may have changed. It asks about all items at the start of a term and once a day, so it loses nothing.
+A decision reads only the items near its event. This worker reads the whole state, and asks the features about
+each item whose status may have changed. It asks about all items at the start of a term and once a day, so it
+misses nothing.
 """
 
 from collections.abc import Callable, Collection, Iterable, Iterator
@@ -12,10 +13,10 @@ from operator import is_
 from bot.frozen import dataclass
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
-from bot.orchestrator.sync.sweeping import CHUNK
+from bot.orchestrator.sync.sweeping import MAX_ITEMS_PER_SWEEP
 from bot.record.action import ActionId, Aspect, Refresh, make_action_id
 from bot.record.inbound import Inbound, SweepDue
 from bot.record.payload import Decided, Received
@@ -33,173 +34,213 @@ from bot.work.changes import (
 from bot.work.references import find_items_with_references
 from bot.work.status import Work, build_work_for_readers
 
-PREFIX = "follow-up"
-MANY = 100
-PAUSE = Duration(1_000)
-"""While more than ``MANY`` items wait for their writes, they are checked only once per ``PAUSE``."""
-SLICE = 20
-"""The worker yields after this many items."""
+CAUSE_PREFIX = "follow-up"
+LARGE_COUNT = 100
+"""More than this many links of one item, or items that wait for their writes, are handled with more care for time."""
+BACKLOG_PAUSE = Duration(1_000)
+"""While more than ``LARGE_COUNT`` items wait for their writes, they are checked only once in this interval."""
+ITEMS_PER_YIELD = 20
+"""The worker lets other coroutines run after this many items."""
 
 
 @dataclass(frozen=True, slots=True)
 class FollowUp:
-    """``due`` gets an item and its readers, and returns the inbound to decide now, if any.
-
-    ``aspect``: what it keeps up to date. ``due`` is skipped if that aspect was refreshed after the change.
-    """
+    """A feature's check of an item whose status may have changed indirectly."""
 
     due: Callable[[IssueId, Audience], Inbound | None]
+    """Gets an item and its readers, and returns the inbound to decide now, if any."""
     aspect: Aspect | None = None
+    """What the feature keeps up to date. ``due`` is skipped if that aspect was refreshed after the change."""
 
 
 FOLLOW_UPS = Registry[FollowUp]()
 
 
 class FollowUps(FeatureWorker):
-    def __init__(self, context: Context, around: GatherDependencies) -> None:
-        super().__init__(context, around)
-        self._seen: State | None = None
+    """The worker that finds the items which a change affects indirectly, and runs the features' follow-ups on them."""
+
+    def __init__(self, context: Context, gather_dependencies: GatherDependencies) -> None:
+        super().__init__(context, gather_dependencies)
+        self._last_state: State | None = None
         self._day = 0
-        self._looking = False
+        self._is_comparing = False
         self._touched: dict[IssueId, Index] = {}
         self._dirty: dict[IssueId, Index | None] = {}
-        """The items to ask about, each with the entry that may have changed it, if one did."""
-        self._asked: dict[Refresh, tuple[Index, ActionId]] = {}
-        """For each refresh, the last entry that requested it, and its action."""
+        """The items to run the follow-ups on, each with the log entry that may have changed it, if one did."""
+        self._refresh_requests: dict[Refresh, tuple[Index, ActionId]] = {}
+        """For each refresh, the last log entry that requested it, and the id of its action."""
         self._consulted: dict[IssueId, Collection[IssueId]] = {}
-        """For master issues: the items on which the last answers depended, if that is known."""
+        """For each master issue, the items on which the last results of its follow-ups depended, if that is known."""
 
     @property
     def busy(self) -> bool:
-        return self._looking or bool(self._touched) or any(map(self._is_due, self._dirty))
+        return self._is_comparing or bool(self._touched) or any(map(self._is_due, self._dirty))
 
-    def decided(self, decided: Decided) -> None:
+    def on_decision(self, decided: Decided) -> None:
         state = self._context.state
         if not (decided.facts or decided.actions) or decided.cause in state.waiting:
             return
         items = dict.fromkeys(find_touched_items(state, decided), state.applied)
         self._touched |= items
-        if decided.cause.startswith(f"{PREFIX}:"):  # the item may have changed again meanwhile
+        if decided.cause.startswith(
+            f"{CAUSE_PREFIX}:"
+        ):  # the item may have changed again meanwhile
             self._dirty |= items
-        for nth, action in enumerate(decided.actions):
+        for position, action in enumerate(decided.actions):
             if type(action) is Refresh:
-                self._asked[action] = state.applied, make_action_id(decided.cause, nth)
+                self._refresh_requests[action] = (
+                    state.applied,
+                    make_action_id(decided.cause, position),
+                )
 
     async def run(self) -> None:
         context = self._context
-        self._seen = None
+        self._last_state = None
         state = context.state
         for action, pending in state.outbox.items():
             if type(pending.action) is Refresh and pending.settle_at is None:
-                self._asked[pending.action] = state.applied, action
-        changed_state = context.watch(lambda state: state)
+                self._refresh_requests[pending.action] = state.applied, action
+        changed_state = context.watch_state(lambda state: state)
         while True:
-            if not context.upgrading:
-                await self._look()
-                await self._ask()
-            if len(self._dirty) > MANY:
-                await context.scheduler.sleep_until(Instant(context.now + PAUSE))
+            if not context.is_upgrading:
+                await self._mark_changed_items()
+                await self._follow_up_dirty_items()
+            if len(self._dirty) > LARGE_COUNT:
+                await context.scheduler.sleep_until(Instant(context.now + BACKLOG_PAUSE))
             await changed_state.wait()
 
-    async def _look(self) -> None:
-        """Note the items that changed since the last look."""
-        before = self._seen
+    async def _mark_changed_items(self) -> None:
+        """Mark the items as dirty that may have changed since the last call.
+
+        On the first call, on a new day and after a change of the settings, all relevant items are marked.
+        """
+        before = self._last_state
         state = self._context.state
         now = self._context.now
-        items = self._touched
+        touched_items = self._touched
         self._touched = {}
-        self._seen = state
-        day = self._day
+        self._last_state = state
+        previous_day = self._day
         self._day = now // DAY
-        if before is not None and (seeds := find_changed_items(items, before, state)):
+        if before is not None and (seeds := find_changed_items(touched_items, before, state)):
             work = build_work_for_readers(state, None, now)
             earlier = build_work_for_readers(before, None, now)
             reshaped = find_affected_items(
                 seeds, partial(compute_graph_fingerprint, work=earlier), work
             )
-            found = {*reshaped}
-            news = await self._news(reshaped, earlier, work)
-            found.update(one for item in [*found] for one in work.get_neighbours(item).closed_by)
-            found.update([one for one in work.masters if self._may_show(one, news)])
-            since = max(index for item, index in items.items() if item in seeds)
-            self._dirty |= dict.fromkeys(found, since)
+            affected_items = {*reshaped}
+            changed_items = await self._find_visibly_changed(reshaped, earlier, work)
+            affected_items.update(
+                closer
+                for item in [*affected_items]
+                for closer in work.get_neighbours(item).closed_by
+            )
+            affected_items.update(
+                [master for master in work.masters if self._may_show_any(master, changed_items)]
+            )
+            since = max(index for item, index in touched_items.items() if item in seeds)
+            self._dirty |= dict.fromkeys(affected_items, since)
         if (
             before is None
-            or day != self._day
+            or previous_day != self._day
             or not all(map(is_, get_global_inputs(before), get_global_inputs(state)))
         ):
             work = build_work_for_readers(state, None, now)
             self._consulted.clear()
-            kept = (item for item, _ in state.own)
-            stating = find_items_with_references(state)
+            maintained = (item for item, _ in state.own)
+            with_references = find_items_with_references(state)
             self._dirty = (
-                dict.fromkeys((*state.links_of, *work.masters, *kept, *stating)) | self._dirty
+                dict.fromkeys((*state.links_of, *work.masters, *maintained, *with_references))
+                | self._dirty
             )
 
-    async def _news(self, reshaped: dict[IssueId, bool], earlier: Work, work: Work) -> set[IssueId]:
-        """The items that look different now. It yields after each one with many links."""
-        news = set[IssueId]()
-        self._looking = True
-        try:
-            for one, differs in reshaped.items():
-                if differs or compute_display_fingerprint(
-                    one, earlier
-                ) != compute_display_fingerprint(one, work):
-                    news.add(one)
-                if _has_many_links(one, work.state):
-                    await self._context.scheduler.let_others_go()
-        finally:
-            self._looking = False
-        return news
+    async def _find_visibly_changed(
+        self, reshaped: dict[IssueId, bool], earlier: Work, work: Work
+    ) -> set[IssueId]:
+        """Return those of the ``reshaped`` items that look different in ``work`` than in ``earlier``.
 
-    def _may_show(self, master: IssueId, items: Collection[IssueId]) -> bool:
+        Other coroutines may run after each item that has many links.
+        """
+        changed_items = set[IssueId]()
+        self._is_comparing = True
+        try:
+            for item, differs in reshaped.items():
+                if differs or compute_display_fingerprint(
+                    item, earlier
+                ) != compute_display_fingerprint(item, work):
+                    changed_items.add(item)
+                if _has_many_links(item, work.state):
+                    await self._context.scheduler.yield_control()
+        finally:
+            self._is_comparing = False
+        return changed_items
+
+    def _may_show_any(self, master: IssueId, items: Collection[IssueId]) -> bool:
+        """Return whether what is shown for the issue ``master`` may depend on one of ``items``."""
         consulted = self._consulted.get(master)
         return bool(items) if consulted is None else any(map(consulted.__contains__, items))
 
-    async def _ask(self) -> None:
+    async def _follow_up_dirty_items(self) -> None:
+        """Run the features' follow-ups on the dirty items that are due, and log the inbounds that they return."""
         if not self._dirty:
             return
         context = self._context
         state = self._context.state
-        audience_of = cache(partial(self._audience, state))
-        found: dict[Inbound, None] = {}
-        due = {item: self._dirty[item] for item in sorted(filter(self._is_due, self._dirty))}
-        for nth, (item, since) in enumerate(due.items(), 1):
-            home = state.repositories.get(item.repo)
+        audience_of = cache(partial(self._build_audience, state))
+        inbounds: dict[Inbound, None] = {}
+        due_items = {item: self._dirty[item] for item in sorted(filter(self._is_due, self._dirty))}
+        for position, (item, since) in enumerate(due_items.items(), 1):
+            repository = state.repositories.get(item.repo)
             try:
-                if home is not None and home.installation is not None and item in state.items:
-                    found |= dict.fromkeys(await self._answers(item, since, audience_of(item.repo)))
+                if (
+                    repository is not None
+                    and repository.installation is not None
+                    and item in state.items
+                ):
+                    inbounds |= dict.fromkeys(
+                        await self._follow_up_item(item, since, audience_of(item.repo))
+                    )
             except Exception as error:  # noqa: BLE001 whatever it is, the other items go on
-                park(context, error, "following up on a change", item)
-            if nth % SLICE == 0:
-                await context.scheduler.let_others_go()
-        for nth, inbound in enumerate(_joined(found, state)):
-            await context.propose(Received(inbound), f"{PREFIX}:{state.applied}:{nth}")
-        for item, since in due.items():
+                park_failed_work(context, error, "following up on a change", item)
+            if position % ITEMS_PER_YIELD == 0:
+                await context.scheduler.yield_control()
+        for position, inbound in enumerate(_batch_sweeps(inbounds, state)):
+            await context.propose(Received(inbound), f"{CAUSE_PREFIX}:{state.applied}:{position}")
+        for item, since in due_items.items():
             if self._dirty[item] is since:
                 del self._dirty[item]
 
-    async def _answers(
+    async def _follow_up_item(
         self, item: IssueId, since: Index | None, audience: Audience
     ) -> Iterable[Inbound]:
+        """Return the inbounds that the follow-ups ask for at ``item``. A slow master issue is handled in a thread."""
         context = self._context
         if item in audience.work.masters:
             # A master issue gets a model of work of its own, which records the items that it depends on.
-            audience = self._audience(audience.state, item.repo)
-            if context.is_slow(item):
-                return await context.rendered(
-                    lambda words: [*self._due(item, since, replace(audience, words=words))]
+            audience = self._build_audience(audience.state, item.repo)
+            if context.is_slow_to_render(item):
+                return await context.render_in_thread(
+                    lambda words: [
+                        *self._run_follow_ups(item, since, replace(audience, words=words))
+                    ]
                 )
-        return self._due(item, since, audience)
+        return self._run_follow_ups(item, since, audience)
 
-    def _due(self, item: IssueId, since: Index | None, audience: Audience) -> Iterator[Inbound]:
+    def _run_follow_ups(
+        self, item: IssueId, since: Index | None, audience: Audience
+    ) -> Iterator[Inbound]:
+        """Yield the inbound of each follow-up that has one for ``item``, skipping those that a refresh
+        already covers.
+        """
         state = audience.state
         is_master = item in audience.work.masters
         skipped = False
-        for row in FOLLOW_UPS.rows:
-            if row.aspect and self._is_covered(Refresh(item, row.aspect), since, state):
+        for follow_up in FOLLOW_UPS.rows:
+            if follow_up.aspect and self._is_covered_by_refresh(
+                Refresh(item, follow_up.aspect), since, state
+            ):
                 skipped = True
-            elif (inbound := row.due(item, audience)) is not None:
+            elif (inbound := follow_up.due(item, audience)) is not None:
                 yield inbound
         if is_master and skipped:
             self._consulted.pop(item, None)
@@ -207,39 +248,64 @@ class FollowUps(FeatureWorker):
             self._consulted[item] = {item, *audience.work.consulted_items}
 
     def _is_due(self, item: IssueId) -> bool:
-        """False while an earlier refresh is pending: only its write shows whether it includes the change."""
+        """Return whether the follow-ups may run on the dirty ``item`` now.
+
+        They may not while an earlier refresh is pending, since only its write shows whether it includes the
+        change.
+        """
         since = self._dirty[item]
         outbox = self._context.state.outbox
         if since is None:
             return True
-        known = (
-            self._asked.get(Refresh(item, row.aspect)) for row in FOLLOW_UPS.rows if row.aspect
+        requests = (
+            self._refresh_requests.get(Refresh(item, row.aspect))
+            for row in FOLLOW_UPS.rows
+            if row.aspect
         )
-        earlier = (outbox.get(action) for asked, action in filter(None, known) if asked < since)
-        return all(one is None or one.settle_at is not None for one in earlier)
+        earlier = (
+            outbox.get(action)
+            for requested_at, action in filter(None, requests)
+            if requested_at < since
+        )
+        return all(pending is None or pending.settle_at is not None for pending in earlier)
 
-    def _is_covered(self, refresh: Refresh, since: Index | None, state: State) -> bool:
-        """Whether ``refresh`` was requested after the change; without a change, whether it is pending or failed."""
-        own = state.own.get((refresh.item, refresh.aspect))
-        asked = self._asked[refresh][0] if refresh in self._asked else 0
-        written = own.as_of if own else 0
-        return written < asked if since is None else max(asked, written) >= since
+    def _is_covered_by_refresh(self, refresh: Refresh, since: Index | None, state: State) -> bool:
+        """Return whether ``refresh`` was requested or written at or after the change in the log entry ``since``.
 
-    def _audience(self, state: State, repo: RepoId) -> Audience:
+        If ``since`` is None, there was no change: then return whether the refresh is pending or has failed.
+        """
+        own_text = state.own.get((refresh.item, refresh.aspect))
+        requested_at = (
+            self._refresh_requests[refresh][0] if refresh in self._refresh_requests else 0
+        )
+        written_at = own_text.as_of if own_text else 0
+        return (
+            written_at < requested_at if since is None else max(requested_at, written_at) >= since
+        )
+
+    def _build_audience(self, state: State, repo: RepoId) -> Audience:
         context = self._context
         where = state.repositories[repo].snapshot
         return Audience(state, context.words, context.pages, where, context.now)
 
 
 def _has_many_links(item: IssueId, state: State) -> bool:
-    return len(state.links_of.get(item, ())) > MANY
+    return len(state.links_of.get(item, ())) > LARGE_COUNT
 
 
-def _joined(inbounds: Collection[Inbound], state: State) -> Iterator[Inbound]:
-    """An item with many links is swept alone: a decision reads them all, on the event loop."""
-    items = [item for one in inbounds if isinstance(one, SweepDue) for item in one.items]
+def _batch_sweeps(inbounds: Collection[Inbound], state: State) -> Iterator[Inbound]:
+    """Yield ``inbounds``, with their sweeps merged into batches.
+
+    An item with many links is swept alone, since a decision reads all of its links on the event loop.
+    """
+    items = [
+        item for inbound in inbounds if isinstance(inbound, SweepDue) for item in inbound.items
+    ]
     alone = {item for item in items if _has_many_links(item, state)}
     swept = [item for item in items if item not in alone]
     yield from (SweepDue((item,)) for item in sorted(alone))
-    yield from (SweepDue(tuple(swept[at : at + CHUNK])) for at in range(0, len(swept), CHUNK))
-    yield from (one for one in inbounds if not isinstance(one, SweepDue))
+    yield from (
+        SweepDue(tuple(swept[start : start + MAX_ITEMS_PER_SWEEP]))
+        for start in range(0, len(swept), MAX_ITEMS_PER_SWEEP)
+    )
+    yield from (inbound for inbound in inbounds if not isinstance(inbound, SweepDue))

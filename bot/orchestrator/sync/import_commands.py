@@ -1,6 +1,6 @@
 """Finds the commands whose webhooks are lost for good, and logs their texts as those webhooks would have.
 
-It runs before the import reads the same texts for links. All functions raise Outage.
+This runs before the import reads the same texts for links. All functions may raise Outage.
 """
 
 from bot.frozen import replace
@@ -8,9 +8,9 @@ from bot.github import changes, reader
 from bot.github.changes import ChangedItem
 from bot.github.listing import CommentRead
 from bot.github.objects import ItemRead
-from bot.orchestrator.inputs.name_lookup import grammar_of
-from bot.orchestrator.inputs.text_parsing import reading_of
-from bot.orchestrator.sync.import_piece import Import, Piece
+from bot.orchestrator.inputs.name_lookup import get_thread_grammar
+from bot.orchestrator.inputs.text_parsing import parse_content
+from bot.orchestrator.sync.import_piece import ImportedInbound, RepositoryImport
 from bot.record.inbound import CommentSnapshot, CommentWritten, ItemChange, ItemWritten, Source
 from bot.record.link import Origin
 from bot.record.snapshots import LISTED_EDIT_DELIVERY
@@ -20,65 +20,103 @@ from bot.state.imports import SCANS
 from bot.vocabulary import Index, IssueId
 
 
-async def answer_comment(work: Import, found: CommentRead) -> bool:
-    """Log a comment if it has commands that no version of ecos has read. Return whether it has."""
-    item = work.state.items[IssueId(work.repo, found.number)]
-    if found.body is None or not _is_unanswered(work, Origin(item.id, found.id), found):
+async def log_comment_with_commands(
+    repo_import: RepositoryImport, fetched_comment: CommentRead
+) -> bool:
+    """Log a comment if it has commands that no version of ecos has read. Return whether it was logged."""
+    item = repo_import.state.items[IssueId(repo_import.repo, fetched_comment.number)]
+    if fetched_comment.body is None or not _has_unanswered_commands(
+        repo_import, Origin(item.id, fetched_comment.id), fetched_comment
+    ):
         return False
-    if found.id in work.context.history.comments_at(item.id):
+    if fetched_comment.id in repo_import.context.history.comments_at(item.id):
         return False
-    texts = work.texts(Place(work.repo, found.number, found.id))
-    body = texts.lay_aside(found.body)
-    comment = CommentSnapshot(found.id, found.author, body, found.created_at, found.updated_at)
-    is_edited = found.updated_at > found.created_at
-    written = CommentWritten(_make_source(work, found, is_edited), item, comment, is_edited)
-    await work.say(Piece(f"command/{found.number}/{found.id}", written, texts.all))
+    texts = repo_import.create_text_collector(
+        Place(repo_import.repo, fetched_comment.number, fetched_comment.id)
+    )
+    body = texts.add_text(fetched_comment.body)
+    comment = CommentSnapshot(
+        fetched_comment.id,
+        fetched_comment.author,
+        body,
+        fetched_comment.created_at,
+        fetched_comment.updated_at,
+    )
+    is_edited = fetched_comment.updated_at > fetched_comment.created_at
+    written = CommentWritten(
+        _make_source(repo_import, fetched_comment, is_edited), item, comment, is_edited
+    )
+    await repo_import.log_inbounds(
+        ImportedInbound(
+            f"command/{fetched_comment.number}/{fetched_comment.id}", written, texts.all
+        )
+    )
     return True
 
 
-async def answer_description(work: Import, found: ItemRead) -> None:
+async def log_description_with_commands(
+    repo_import: RepositoryImport, fetched_item: ItemRead
+) -> None:
     """Log the opening of an unknown item if its description has commands."""
-    item = IssueId(work.repo, found.number)
-    if item in work.state.items or not _is_unanswered(work, Origin(item), found):
+    item = IssueId(repo_import.repo, fetched_item.number)
+    if item in repo_import.state.items or not _has_unanswered_commands(
+        repo_import, Origin(item), fetched_item
+    ):
         return
-    is_edited = await _is_edited(work, found)
+    is_edited = await _is_description_edited(repo_import, fetched_item)
     change = ItemChange.EDITED if is_edited else ItemChange.OPENED
-    texts = work.texts(Place(work.repo, found.number))
-    source = _make_source(work, found, is_edited)
+    texts = repo_import.create_text_collector(Place(repo_import.repo, fetched_item.number))
+    source = _make_source(repo_import, fetched_item, is_edited)
     written = ItemWritten(
-        source, texts.item(found), change, since=found.closed_at, marks=found.marks
+        source,
+        texts.build_item_snapshot(fetched_item),
+        change,
+        since=fetched_item.closed_at,
+        marks=fetched_item.marks,
     )
-    await work.say(Piece(f"command/{found.number}", written, texts.all))
+    await repo_import.log_inbounds(
+        ImportedInbound(f"command/{fetched_item.number}", written, texts.all)
+    )
 
 
-def _is_unanswered(work: Import, origin: Origin, found: CommentRead | ItemRead) -> bool:
-    """Whether the text has commands, and was written while ecos served its repository but got no webhooks."""
-    state = work.state
-    first = work.context.history.entry(Index(1))
-    if work.changed is None or work.scans or work.repo in SCANS.of(state):
+def _has_unanswered_commands(
+    repo_import: RepositoryImport, origin: Origin, fetched: CommentRead | ItemRead
+) -> bool:
+    """Return whether the text has commands, and was written while ecos served its repository but got no webhooks."""
+    state = repo_import.state
+    first_entry = repo_import.context.history.entry(Index(1))
+    if repo_import.changed is None or repo_import.is_scan or repo_import.repo in SCANS.of(state):
         return False
-    if state.app is None or first is None or found.author.bot:
+    if state.app is None or first_entry is None or fetched.author.bot:
         return False
-    if found.created_at < max(work.changed, first.entry.recorded_at):
+    if fetched.created_at < max(repo_import.changed, first_entry.entry.recorded_at):
         return False
     if have_commands_run(origin, state) or origin.item in state.moved.values():
         return False
-    grammar = grammar_of(state, state.app, work.home.snapshot)
-    return bool(reading_of(found.body or "", grammar, plan=False).placed)
+    grammar = get_thread_grammar(state, state.app, repo_import.repository.snapshot)
+    return bool(parse_content(fetched.body or "", grammar, plan=False).placed)
 
 
-async def _is_edited(work: Import, found: ItemRead) -> bool:
-    """If GitHub does not say, a description counts as edited."""
-    if found.updated_at == found.created_at:
+async def _is_description_edited(repo_import: RepositoryImport, fetched_item: ItemRead) -> bool:
+    """Return whether the item's description was edited. If GitHub does not say, it counts as edited."""
+    if fetched_item.updated_at == fetched_item.created_at:
         return False
-    outcome = await work.ask(reader.item_call(work.access, work.ref(found.number)))
-    shown = reader.if_present(outcome, ChangedItem, "an item")
-    if shown is None:
+    outcome = await repo_import.send_request(
+        reader.item_call(repo_import.installation, repo_import.build_issue_ref(fetched_item.number))
+    )
+    current_item = reader.if_present(outcome, ChangedItem, "an item")
+    if current_item is None:
         return True
-    edits = changes.read_editors(await work.ask(changes.editors_call(work.access, [shown.node_id])))
-    return shown.node_id not in edits or edits[shown.node_id] is not None
+    edits = changes.read_editors(
+        await repo_import.send_request(
+            changes.editors_call(repo_import.installation, [current_item.node_id])
+        )
+    )
+    return current_item.node_id not in edits or edits[current_item.node_id] is not None
 
 
-def _make_source(work: Import, found: CommentRead | ItemRead, is_edited: bool) -> Source:
-    source = work.source(found.author)
+def _make_source(
+    repo_import: RepositoryImport, fetched: CommentRead | ItemRead, is_edited: bool
+) -> Source:
+    source = repo_import.build_source(fetched.author)
     return replace(source, delivery=LISTED_EDIT_DELIVERY) if is_edited else source

@@ -1,6 +1,6 @@
-"""Finds what a list of changes does not show: items and comments that are gone.
+"""Finds the items and comments that are gone from GitHub, which a list of changes does not show.
 
-GitHub does not say who removed something, so that counts as done by its "ghost" account.
+GitHub does not say who removed something, so the removal counts as done by its "ghost" account.
 """
 
 from collections.abc import Collection, Mapping
@@ -18,7 +18,11 @@ from bot.github.reader import (
     repository_call,
     spoken,
 )
-from bot.orchestrator.sync.import_piece import Import, Piece, source_at
+from bot.orchestrator.sync.import_piece import (
+    ImportedInbound,
+    RepositoryImport,
+    build_import_source,
+)
 from bot.record.comment import CommentKind, split_comment_id
 from bot.record.inbound import (
     CommentDeleted,
@@ -34,126 +38,184 @@ from bot.state.kept import find_maintained_comment
 from bot.state.model import Repository
 from bot.vocabulary import CommentId, Instant, IssueId, IssueRef, ItemState, RepoName
 
-GONE = (404, 410)
+GONE_STATUSES = (404, 410)
 
 
-async def find_gone(work: Import, since: Instant, listed: Mapping[int, ItemRead]) -> None:
-    """Compare the state with what is ``listed``, by number. Raises Outage when GitHub cannot answer now."""
+async def log_removed_items_and_comments(
+    repo_import: RepositoryImport, since: Instant, listed: Mapping[int, ItemRead]
+) -> None:
+    """Log the known items that are missing from ``listed``, and the deleted comments of items updated since ``since``.
+
+    ``listed`` holds the items that GitHub lists, by number. Each missing item is fetched to confirm that it
+    is gone. Raise Outage if GitHub cannot answer now.
+    """
     missing = [
-        one.id
-        for one in work.state.items.values()
-        if one.id.repo == work.repo and one.id.number not in listed
-        if one.state is ItemState.OPEN or not work.scans
+        known_item.id
+        for known_item in repo_import.state.items.values()
+        if known_item.id.repo == repo_import.repo and known_item.id.number not in listed
+        if known_item.state is ItemState.OPEN or not repo_import.is_scan
     ]
     for item in sorted(missing):
-        await look_for(work, item)
-    for found in listed.values():
-        if found.updated_at >= since:
-            await deleted_comments(work, found)
+        await fetch_item_or_log_removal(repo_import, item)
+    for listed_item in listed.values():
+        if listed_item.updated_at >= since:
+            await log_deleted_comments(repo_import, listed_item)
 
 
-async def look_for(work: Import, item: IssueId) -> ItemRead | None:
-    """Fetch a known item. If it is not in its place, log that it was deleted or transferred, and return ``None``."""
-    asked = work.ref(item.number)
-    outcome = await work.ask(item_call(work.access, asked))
-    if _turned_off(outcome):
+async def fetch_item_or_log_removal(
+    repo_import: RepositoryImport, item: IssueId
+) -> ItemRead | None:
+    """Fetch a known item. If it is not in its place, log that it was deleted or transferred, and return None."""
+    ref = repo_import.build_issue_ref(item.number)
+    outcome = await repo_import.send_request(item_call(repo_import.installation, ref))
+    if _are_issues_disabled(outcome):
         return None
-    found = None if _gone(outcome) else read_item(outcome)
-    if found is None:
-        if _gone(await work.ask(repository_call(work.access, asked.repo))):
-            raise Outage(f"GitHub does not show {asked.repo}")
-        await work.say(Piece(f"gone/{item.number}", ItemDeleted(work.source(GHOST), item)))
-    elif is_at(found, asked):
-        return found
+    fetched_item = None if _is_gone(outcome) else read_item(outcome)
+    if fetched_item is None:
+        if _is_gone(
+            await repo_import.send_request(repository_call(repo_import.installation, ref.repo))
+        ):
+            raise Outage(f"GitHub does not show {ref.repo}")
+        await repo_import.log_inbounds(
+            ImportedInbound(
+                f"gone/{item.number}", ItemDeleted(repo_import.build_source(GHOST), item)
+            )
+        )
+    elif is_item_at_ref(fetched_item, ref):
+        return fetched_item
     else:
-        await _transferred(work, item, found)
+        await _log_transfer(repo_import, item, fetched_item)
     return None
 
 
-async def repository_named(work: Import, name: RepoName) -> Repository | None:
-    """The repository ``name``, from the state or else from GitHub."""
-    if (known := work.state.find_repository_by_name(name)) is not None:
-        return known
-    outcome = await work.ask(repository_call(work.access, name))
-    snapshot = None if _gone(outcome) else read_repository(outcome)
+async def find_or_fetch_repository(
+    repo_import: RepositoryImport, name: RepoName
+) -> Repository | None:
+    """Return the repository ``name`` from the state or else from GitHub, or None if it does not exist."""
+    if (repository := repo_import.state.find_repository_by_name(name)) is not None:
+        return repository
+    outcome = await repo_import.send_request(repository_call(repo_import.installation, name))
+    snapshot = None if _is_gone(outcome) else read_repository(outcome)
     return Repository(snapshot, None) if snapshot is not None else None
 
 
-def is_at(found: ItemRead, ref: IssueRef) -> bool:
-    return (found.repository.folded(), found.number) == (ref.repo.folded(), ref.number)
+def is_item_at_ref(fetched_item: ItemRead, ref: IssueRef) -> bool:
+    """Return whether ``fetched_item`` has the repository and number of ``ref``, which a transferred item has not."""
+    return (fetched_item.repository.folded(), fetched_item.number) == (
+        ref.repo.folded(),
+        ref.number,
+    )
 
 
-async def _transferred(work: Import, item: IssueId, found: ItemRead) -> None:
+async def _log_transfer(
+    repo_import: RepositoryImport, item: IssueId, fetched_item: ItemRead
+) -> None:
     """Log a transfer as GitHub reports it, with two inbounds: the item left, and it opened elsewhere."""
-    there = await repository_named(work, found.repository)
-    name = f"gone/{item.number}"
-    if there is None:
-        await work.say(Piece(name, ItemTransferred(work.source(GHOST), item, None, None)))
+    new_repository = await find_or_fetch_repository(repo_import, fetched_item.repository)
+    piece_name = f"gone/{item.number}"
+    if new_repository is None:
+        await repo_import.log_inbounds(
+            ImportedInbound(
+                piece_name, ItemTransferred(repo_import.build_source(GHOST), item, None, None)
+            )
+        )
         return
-    texts = work.texts(Place(there.snapshot.id, found.number))
-    left = ItemTransferred(work.source(GHOST), item, texts.item(found), there.snapshot)
-    await work.say(Piece(name, left, texts.all))
-    if there.installation is not None:
-        texts = work.texts(Place(there.snapshot.id, found.number))
+    texts = repo_import.create_text_collector(
+        Place(new_repository.snapshot.id, fetched_item.number)
+    )
+    departure = ItemTransferred(
+        repo_import.build_source(GHOST),
+        item,
+        texts.build_item_snapshot(fetched_item),
+        new_repository.snapshot,
+    )
+    await repo_import.log_inbounds(ImportedInbound(piece_name, departure, texts.all))
+    if new_repository.installation is not None:
+        texts = repo_import.create_text_collector(
+            Place(new_repository.snapshot.id, fetched_item.number)
+        )
         opened = ItemWritten(
-            source_at(there, GHOST),
-            texts.item(found),
+            build_import_source(new_repository, GHOST),
+            texts.build_item_snapshot(fetched_item),
             ItemChange.OTHER,
             imported=True,
-            moved_from=work.home.snapshot,
-            since=found.closed_at,
+            moved_from=repo_import.repository.snapshot,
+            since=fetched_item.closed_at,
         )
-        await work.say(Piece(f"moved/{item.number}", opened, texts.all))
+        await repo_import.log_inbounds(ImportedInbound(f"moved/{item.number}", opened, texts.all))
 
 
-async def deleted_comments(
-    work: Import, found: ItemRead, thread: list[listing.CommentRead] | None = None
+async def log_deleted_comments(
+    repo_import: RepositoryImport,
+    fetched_item: ItemRead,
+    thread: list[listing.CommentRead] | None = None,
 ) -> None:
-    """Find the deleted comments that state links or whose texts are stored; for a scan, only the former.
+    """Find and log the deleted comments of an item that state links, or whose texts are stored.
 
-    Those that are in the ``thread`` need no request of their own.
+    A scan checks only those that state links. Comments that are in ``thread`` need no request of their own.
     """
-    item = IssueId(work.repo, found.number)
-    kept = kept_comments(work, item)
-    if thread is None and len(kept) > 2:
+    item = IssueId(repo_import.repo, fetched_item.number)
+    relevant_comments = list_comments_to_check(repo_import, item)
+    if thread is None and len(relevant_comments) > 2:
         try:
-            thread = await listing.thread(work.ask, work.access, found)
+            thread = await listing.thread(
+                repo_import.send_request, repo_import.installation, fetched_item
+            )
         except NotOffered:
             thread = None
-    await confirm_deleted(work, item, kept - {one.id for one in thread or ()})
+    await confirm_deleted_comments(
+        repo_import, item, relevant_comments - {comment.id for comment in thread or ()}
+    )
 
 
-def kept_comments(work: Import, item: IssueId) -> set[CommentId]:
-    """The comments whose deletion matters. A review cannot be deleted."""
-    state = work.state
+def list_comments_to_check(repo_import: RepositoryImport, item: IssueId) -> set[CommentId]:
+    """Return the comments of ``item`` whose deletion would matter. Reviews are left out, since they cannot be
+    deleted.
+    """
+    state = repo_import.state
     origins = state.origins_of.get(item, ())
-    kept = {one.comment for one in origins if state.statements[one].text is not None}
-    if not work.scans:
-        kept |= {
-            *work.context.history.comments_at(item),
+    comments = {origin.comment for origin in origins if state.statements[origin].text is not None}
+    if not repo_import.is_scan:
+        comments |= {
+            *repo_import.context.history.comments_at(item),
             find_maintained_comment(item, state) or CommentId(0),
         }
-        kept |= {question.comment} if (question := find_open_question(item, state)) else set()
-    return {one for one in kept if one and split_comment_id(one)[0] is not CommentKind.REVIEW}
+        comments |= {question.comment} if (question := find_open_question(item, state)) else set()
+    return {
+        comment
+        for comment in comments
+        if comment and split_comment_id(comment)[0] is not CommentKind.REVIEW
+    }
 
 
-async def confirm_deleted(work: Import, item: IssueId, comments: Collection[CommentId]) -> None:
-    """Ask for each of ``comments``, and log those that are gone."""
-    for origin in (Origin(item, one) for one in sorted(comments)):
-        call = comment_call(work.access, work.home.snapshot.name, origin)
-        known = work.state.items.get(item)
-        if known is not None and _gone(await work.ask(call)):
-            deleted = CommentDeleted(work.source(GHOST), known, origin.comment)
-            await work.say(Piece(f"gone/{item.number}/{origin.comment}", deleted))
+async def confirm_deleted_comments(
+    repo_import: RepositoryImport, item: IssueId, comments: Collection[CommentId]
+) -> None:
+    """Ask GitHub for each of ``comments``, and log those that are gone."""
+    for origin in (Origin(item, comment) for comment in sorted(comments)):
+        call = comment_call(repo_import.installation, repo_import.repository.snapshot.name, origin)
+        known_item = repo_import.state.items.get(item)
+        if known_item is not None and _is_gone(await repo_import.send_request(call)):
+            deleted = CommentDeleted(repo_import.build_source(GHOST), known_item, origin.comment)
+            await repo_import.log_inbounds(
+                ImportedInbound(f"gone/{item.number}/{origin.comment}", deleted)
+            )
 
 
-def _gone(outcome: Outcome) -> bool:
-    """Raises Outage when GitHub cannot answer now."""
-    return spoken(outcome, "what may be gone").status in GONE and not _turned_off(outcome)
+def _is_gone(outcome: Outcome) -> bool:
+    """Return whether GitHub's answer says that the requested thing is gone. Raise Outage if GitHub cannot
+    answer now.
+    """
+    return spoken(outcome, "what may be gone").status in GONE_STATUSES and not _are_issues_disabled(
+        outcome
+    )
 
 
-def _turned_off(outcome: Outcome) -> bool:
-    """Whether the repository has its issues off. They come back when it has them on again."""
+def _are_issues_disabled(outcome: Outcome) -> bool:
+    """Return whether GitHub's answer says that the repository has its issues turned off.
+
+    The issues come back when they are turned on again.
+    """
     match outcome:
         case Answer(status=410, body={"message": str(message)}):
             return "disabled" in message

@@ -1,7 +1,8 @@
-"""Turns listed items and comments into entries of the log.
+"""Turns the items and comments that an import lists into log entries.
 
-The new parts of a page share one entry, and a comment that cannot name an item gets none. A changed part is decided
-alone, like a late webhook. Commands from before ecos came are not answered, since they were not meant for it.
+The new parts of a page share one entry, and a comment that cannot name an item gets no entry. A changed part
+is decided alone, like a late webhook. Commands that were written before ecos was installed are not answered,
+since they were not meant for it.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
@@ -10,13 +11,13 @@ from bot.frozen import dataclass, replace
 from bot.github.listing import CommentRead, HeadRead
 from bot.github.objects import ItemRead
 from bot.github.own.question_comment import is_question_or_answer
-from bot.orchestrator.decide.github_lookups import TARGET_LIMIT
-from bot.orchestrator.decide.writer_rights import Rights, rights_in
-from bot.orchestrator.inputs.name_lookup import grammar_of
-from bot.orchestrator.inputs.text_parsing import reading_of
+from bot.orchestrator.decide.github_lookups import MAX_TARGETS
+from bot.orchestrator.decide.writer_rights import PermissionCache, fetch_permissions
+from bot.orchestrator.inputs.name_lookup import get_thread_grammar
+from bot.orchestrator.inputs.text_parsing import parse_content
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync import import_commands
-from bot.orchestrator.sync.import_piece import Batch, Import, Piece
+from bot.orchestrator.sync.import_piece import Batch, ImportedInbound, RepositoryImport
 from bot.record.inbound import (
     Actor,
     CommentSnapshot,
@@ -40,271 +41,373 @@ from bot.text.outline import most_boxes
 from bot.text.sentences.lookalikes import may_refer
 from bot.vocabulary import Index, IssueId, ItemKind, ItemState, Permission
 
-TEXTS = 100
-MENTIONS = TARGET_LIMIT * 4 // 5
-"""The most texts, and the most items named in them, that share an entry."""
+MAX_TEXTS_PER_ENTRY = 100
+"""The maximum number of texts that share one log entry."""
+MAX_MENTIONS_PER_ENTRY = MAX_TARGETS * 4 // 5
+"""The maximum number of items that the texts of one log entry may name together."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Due:
-    """A text to read, how many items and boxes it may have, and the text itself if the log lacks it."""
+class _PendingText:
+    """A text that the import still has to read for links."""
 
     text: ListedText
     mentions: int
+    """An upper bound on the number of item mentions and checkboxes in the text."""
     new: tuple[Text, ...] = ()
+    """The content of the text, if the log does not have it yet."""
 
 
 @dataclass(slots=True)
-class Entries:
-    """Each method returns when its entries are decided; ``step`` is in the last one. They raise Outage."""
+class ImportEntryWriter:
+    """Writes the log entries for the items, comments and pull requests that an import has listed.
 
-    work: Import
-    _asking: list[Signal] | None = None
-    """The coroutines that wait while the rights are being fetched."""
+    Each method returns once its entries are decided, and raises Outage if GitHub cannot answer. A method's
+    ``step``, which records the progress of the import, is stored in its last entry.
+    """
 
-    async def items(self, page: Sequence[ItemRead], step: ImportStep | None = None) -> None:
-        """Log a page of items. The bodies of new items are read later, by :meth:`bodies`.
+    work: RepositoryImport
+    """The import that the entries belong to."""
+    _rights_waiters: list[Signal] | None = None
+    """One signal for each coroutine that waits while the rights are being fetched; None if no fetch is running."""
 
-        After lost webhooks, a new open pull request's body is read now, since its check may be written at once.
+    async def log_items(self, page: Sequence[ItemRead], step: ImportStep | None = None) -> None:
+        """Log a page of items. The bodies of new items are read later, by :meth:`log_bodies`.
+
+        After lost webhooks, a new open pull request's body is read now, since its check may be written at
+        once.
         """
-        work = self.work
+        repo_import = self.work
         batch = Batch(self.work.state.applied)
-        for found in filter(self._is_news, page):
-            await import_commands.answer_description(work, found)
-            checked = found.kind is ItemKind.PULL_REQUEST and found.state is ItemState.OPEN
-            known = IssueId(work.repo, found.number) in work.state.items
-            if known or (checked and work.changed is not None and not work.scans):
-                await self._item(found)
+        for listed_item in filter(self._needs_logging, page):
+            await import_commands.log_description_with_commands(repo_import, listed_item)
+            is_open_pull = (
+                listed_item.kind is ItemKind.PULL_REQUEST and listed_item.state is ItemState.OPEN
+            )
+            is_known = IssueId(repo_import.repo, listed_item.number) in repo_import.state.items
+            if is_known or (
+                is_open_pull and repo_import.changed is not None and not repo_import.is_scan
+            ):
+                await self._log_single_item(listed_item)
                 continue
             if batch.is_large:
-                await work.say_page("items", batch)
+                await repo_import.log_batch("items", batch)
                 batch = Batch(batch.seen)
-            texts = work.texts(Place(work.repo, found.number))
-            marks = found.marks if found.kind is ItemKind.ISSUE else None
-            batch.items.append(ListedItem(texts.item(found), found.closed_at, marks))
+            texts = repo_import.create_text_collector(Place(repo_import.repo, listed_item.number))
+            marks = listed_item.marks if listed_item.kind is ItemKind.ISSUE else None
+            batch.items.append(
+                ListedItem(texts.build_item_snapshot(listed_item), listed_item.closed_at, marks)
+            )
             batch.new += texts.all
         batch.step = step
-        await work.say_page("items", batch)
+        await repo_import.log_batch("items", batch)
         # A webhook with fewer details may have been decided before the page, so check each item again.
-        for found in filter(self._is_news, page):
-            await self._item(found)
+        for listed_item in filter(self._needs_logging, page):
+            await self._log_single_item(listed_item)
 
-    async def bodies(self, numbers: Iterable[int], step: ImportStep | None = None) -> None:
-        """Read the known bodies of these items for links."""
-        work = self.work
-        due = []
+    async def log_bodies(self, numbers: Iterable[int], step: ImportStep | None = None) -> None:
+        """Log the stored bodies of the items with these numbers, so that they are read for links."""
+        repo_import = self.work
+        pending = []
         for number in sorted({*numbers}):
-            item = work.state.items.get(IssueId(work.repo, number))
-            if item is not None and item.body is not None and self._may_read(Origin(item.id)):
+            item = repo_import.state.items.get(IssueId(repo_import.repo, number))
+            if item is not None and item.body is not None and self._may_read_text(Origin(item.id)):
                 text = ListedText(Origin(item.id), item.body, item.author, item.updated_at)
-                words = work.context.words(item.body) or ""
-                due.append(_Due(text, most_mentions(words) + most_boxes(words)))
-        await self._texts("bodies", due, step)
+                body = repo_import.context.words(item.body) or ""
+                pending.append(_PendingText(text, most_mentions(body) + most_boxes(body)))
+        await self._log_texts("bodies", pending, step)
 
-    async def comments(self, page: Sequence[CommentRead], step: ImportStep | None = None) -> None:
-        """Comments of bots, ecos included, prove nothing. An unknown item is gone, or its own webhook will come."""
-        work = self.work
-        due = []
-        for found in page:
-            state = work.state
-            item = IssueId(work.repo, found.number)
-            if item not in state.items or item in work.gone or found.body is None:
-                continue
-            if await import_commands.answer_comment(work, found):
-                continue
-            origin = Origin(item, found.id)
-            name = f"{found.number}/{found.id}@{found.updated_at}"
-            known = state.statements.get(origin)
-            if self._concerns_question(found, found.body):
-                await self._comment(name, found, found.body)
-            elif found.author.bot:
-                if found.id == find_maintained_comment(item, state):  # somebody may have edited it
-                    await work.say(Piece(name, SweepDue((item,))))
-            elif known is None:
-                mentions = most_mentions(found.body)
-                if mentions or self.states_unknown_blocker(found.body, state.items[item]):
-                    texts = work.texts(Place(work.repo, found.number, found.id))
-                    text = texts.lay_aside(found.body)
-                    listed = ListedText(origin, text, found.author, found.updated_at)
-                    due.append(_Due(listed, mentions, texts.all))
-            elif known.text is not None and work.context.words(known.text) == found.body:
-                if self._may_read(origin):
-                    listed = ListedText(origin, known.text, found.author, known.at)
-                    due.append(_Due(listed, most_mentions(found.body)))
-            elif known.at <= found.updated_at:
-                await self._comment(name, found, found.body)
-        await self._texts("comments", due, step)
+    async def log_comments(
+        self, page: Sequence[CommentRead], step: ImportStep | None = None
+    ) -> None:
+        """Log the comments of a page that may state a link or concern a question, and answer new commands.
 
-    async def heads(self, page: Sequence[HeadRead], step: ImportStep | None = None) -> None:
-        """The list may be older than the last webhook, so each item is shown as it was at that time."""
-        work = self.work
+        Comments of bots, including ecos, are no proof of a link. A comment on an unknown item is skipped:
+        that item is gone, or its own webhook will come.
+        """
+        repo_import = self.work
+        pending = []
+        for comment in page:
+            state = repo_import.state
+            item = IssueId(repo_import.repo, comment.number)
+            if item not in state.items or item in repo_import.gone or comment.body is None:
+                continue
+            if await import_commands.log_comment_with_commands(repo_import, comment):
+                continue
+            origin = Origin(item, comment.id)
+            cause_suffix = f"{comment.number}/{comment.id}@{comment.updated_at}"
+            statement = state.statements.get(origin)
+            if self._is_about_question(comment, comment.body):
+                await self._log_single_comment(cause_suffix, comment, comment.body)
+            elif comment.author.bot:
+                if comment.id == find_maintained_comment(
+                    item, state
+                ):  # somebody may have edited it
+                    await repo_import.log_inbounds(ImportedInbound(cause_suffix, SweepDue((item,))))
+            elif statement is None:
+                mentions = most_mentions(comment.body)
+                if mentions or self.has_unknown_blocker(comment.body, state.items[item]):
+                    texts = repo_import.create_text_collector(
+                        Place(repo_import.repo, comment.number, comment.id)
+                    )
+                    text = texts.add_text(comment.body)
+                    listed_text = ListedText(origin, text, comment.author, comment.updated_at)
+                    pending.append(_PendingText(listed_text, mentions, texts.all))
+            elif (
+                statement.text is not None
+                and repo_import.context.words(statement.text) == comment.body
+            ):
+                if self._may_read_text(origin):
+                    listed_text = ListedText(origin, statement.text, comment.author, statement.at)
+                    pending.append(_PendingText(listed_text, most_mentions(comment.body)))
+            elif statement.at <= comment.updated_at:
+                await self._log_single_comment(cause_suffix, comment, comment.body)
+        await self._log_texts("comments", pending, step)
+
+    async def log_pull_heads(
+        self, page: Sequence[HeadRead], step: ImportStep | None = None
+    ) -> None:
+        """Log the head commit and the branches of each listed pull request, if they differ from the stored ones.
+
+        The list may be older than the last webhook, so each item is logged with the earlier of the two update
+        times.
+        """
+        repo_import = self.work
         pieces = []
-        for found in page:
-            item = work.state.items.get(IssueId(work.repo, found.number))
-            known = item and (work.state.heads.get(item.id), BRANCHES.of(work.state).get(item.id))
-            if item is not None and known != (found.commit, found.branches):
-                seen = replace(item, updated_at=min(item.updated_at, found.updated_at))
+        for pull in page:
+            item = repo_import.state.items.get(IssueId(repo_import.repo, pull.number))
+            stored_head = item and (
+                repo_import.state.heads.get(item.id),
+                BRANCHES.of(repo_import.state).get(item.id),
+            )
+            if item is not None and stored_head != (pull.commit, pull.branches):
+                snapshot = replace(item, updated_at=min(item.updated_at, pull.updated_at))
                 written = ItemWritten(
-                    work.source(),
-                    seen,
+                    repo_import.build_source(),
+                    snapshot,
                     ItemChange.OTHER,
                     imported=True,
-                    head=found.commit,
-                    branches=found.branches,
+                    head=pull.commit,
+                    branches=pull.branches,
                 )
                 pieces.append(
-                    Piece(f"head/{found.number}@{found.commit}/{found.updated_at}", written)
+                    ImportedInbound(f"head/{pull.number}@{pull.commit}/{pull.updated_at}", written)
                 )
-        await work.say(*pieces)
-        await work.say_page("heads", Batch(work.state.applied, step=step))
+        await repo_import.log_inbounds(*pieces)
+        await repo_import.log_batch("heads", Batch(repo_import.state.applied, step=step))
 
-    async def unknown_rights(self) -> None:
-        """Re-read the texts whose writers' rights a scan could not fetch, if they can be fetched now.
+    async def reread_texts_with_unknown_rights(self) -> None:
+        """Re-read the texts whose authors' rights a scan could not fetch, if the rights can be fetched now.
 
-        A server also re-reads texts that may name a repository which it removed: that may be public.
+        A server also re-reads the texts that may name a repository which it removed, since that repository
+        may be public.
         """
-        work = self.work
-        if work.repo not in SCANS.of(work.state):
+        repo_import = self.work
+        if repo_import.repo not in SCANS.of(repo_import.state):
             return
-        removed = set[str]() if work.scans else _without_the_app(work.state)
-        due = [
-            ListedText(origin, one.text, Actor(one.provenance.by, one.provenance.login), one.at)
-            for origin, one in work.state.statements.items()
-            if origin.item.repo == work.repo and one.text is not None
-            if one.provenance.right is Permission.UNKNOWN
-            or (removed and _contains(work.context.words(one.text) or "", removed))
+        removed_names = (
+            set[str]() if repo_import.is_scan else _find_uninstalled_repo_names(repo_import.state)
+        )
+        texts = [
+            ListedText(
+                origin,
+                statement.text,
+                Actor(statement.provenance.by, statement.provenance.login),
+                statement.at,
+            )
+            for origin, statement in repo_import.state.statements.items()
+            if origin.item.repo == repo_import.repo and statement.text is not None
+            if statement.provenance.right is Permission.UNKNOWN
+            or (
+                removed_names
+                and _contains_any_name(
+                    repo_import.context.words(statement.text) or "", removed_names
+                )
+            )
         ]
-        if due and (await self.rights(due[0].by)).others is not Permission.UNKNOWN:
-            due.sort(key=lambda one: one.origin)
-            counted = (_Due(one, most_mentions(work.context.words(one.text) or "")) for one in due)
-            await self._texts("rights", [*counted], None)
+        if texts and (await self.fetch_rights(texts[0].by)).others is not Permission.UNKNOWN:
+            texts.sort(key=lambda text: text.origin)
+            pending = (
+                _PendingText(text, most_mentions(repo_import.context.words(text.text) or ""))
+                for text in texts
+            )
+            await self._log_texts("rights", [*pending], None)
 
-    async def rights(self, writer: Actor) -> Rights:
-        """The rights in this repository, which its decisions use from now on."""
-        work = self.work
-        if self._asking is not None:
-            answered = Signal(work.context.scheduler)
-            self._asking.append(answered)
-            await answered.wait()
-        if work.repo not in work.around.rights:
-            self._asking = waiting = list[Signal]()
+    async def fetch_rights(self, writer: Actor) -> PermissionCache:
+        """Return the users' rights in this repository, and fetch them unless they are cached.
+
+        The repository's decisions use the cached rights from now on.
+        """
+        repo_import = self.work
+        if self._rights_waiters is not None:
+            fetch_ended = Signal(repo_import.context.scheduler)
+            self._rights_waiters.append(fetch_ended)
+            await fetch_ended.wait()
+        if repo_import.repo not in repo_import.around.rights:
+            self._rights_waiters = waiters = list[Signal]()
             try:
-                work.around.rights[work.repo] = await rights_in(work.home, writer, work.ask)
+                repo_import.around.rights[repo_import.repo] = await fetch_permissions(
+                    repo_import.repository, writer, repo_import.send_request
+                )
             finally:
-                self._asking = None
-                for one in waiting:
-                    one.set()
-        return work.around.rights[work.repo]
+                self._rights_waiters = None
+                for waiter in waiters:
+                    waiter.set()
+        return repo_import.around.rights[repo_import.repo]
 
-    def _concerns_question(self, found: CommentRead, body: str) -> bool:
-        """Whether ecos posted a question or its answer in this comment, or it may answer one that is open."""
+    def _is_about_question(self, comment: CommentRead, body: str) -> bool:
+        """Return whether ecos posted a question or its answer in ``comment``, or it may answer an open question."""
         state = self.work.state
-        item = IssueId(self.work.repo, found.number)
-        if self.work.scans or state.items[item].state is not ItemState.OPEN:
+        item = IssueId(self.work.repo, comment.number)
+        if self.work.is_scan or state.items[item].state is not ItemState.OPEN:
             return False
-        if found.author.bot:
-            is_own = state.app is not None and found.author.id == state.app.user
+        if comment.author.bot:
+            is_own = state.app is not None and comment.author.id == state.app.user
             return is_own and is_question_or_answer(body)
         question = find_open_question(item, state)
-        return question is not None and found.id > (question.comment or 0)
+        return question is not None and comment.id > (question.comment or 0)
 
-    def _may_read(self, origin: Origin) -> bool:
-        """A text is read only once, except in or after a scan, which may not have known all that it names."""
+    def _may_read_text(self, origin: Origin) -> bool:
+        """Return whether the text at ``origin`` may be read for links now.
+
+        A text is read only once, except in or after a scan, which may not have known all the items that the
+        text names.
+        """
         state = self.work.state
         return (
-            origin not in state.statements or self.work.scans or self.work.repo in SCANS.of(state)
+            origin not in state.statements or self.work.is_scan or self.work.repo in SCANS.of(state)
         )
 
-    async def _texts(self, what: str, due: list[_Due], step: ImportStep | None) -> None:
-        work = self.work
-        seen = self.work.state.applied
-        for batch in _batches(due, step, seen):
-            work.context.words.keep(batch.new)
+    async def _log_texts(
+        self, list_name: str, pending: list[_PendingText], step: ImportStep | None
+    ) -> None:
+        """Log the ``pending`` texts in batches, and fetch first what the decision about each batch needs."""
+        repo_import = self.work
+        applied_index = self.work.state.applied
+        for batch in _split_into_batches(pending, step, applied_index):
+            repo_import.context.words.add_texts(batch.new)
             if batch.texts:
-                texts = (work.context.words(one.text) or "" for one in batch.texts)
-                await self.prepare(batch.texts[0].by, texts)
-            await work.say_page(what, batch)
+                texts = (
+                    repo_import.context.words(listed_text.text) or "" for listed_text in batch.texts
+                )
+                await self.prefetch_for_texts(batch.texts[0].by, texts)
+            await repo_import.log_batch(list_name, batch)
 
-    async def prepare(self, writer: Actor, texts: Iterable[str]) -> None:
-        """Fetch the rights, and the repositories, that the decisions about ``texts`` need."""
-        await self.rights(writer)
-        await self.work.way.prepare(self.work.home.snapshot, texts)
+    async def prefetch_for_texts(self, writer: Actor, texts: Iterable[str]) -> None:
+        """Fetch the rights and the repositories that the decisions about ``texts`` need."""
+        await self.fetch_rights(writer)
+        await self.work.way.prefetch_named_repositories(self.work.repository.snapshot, texts)
 
-    async def _item(self, found: ItemRead) -> None:
-        work = self.work
-        if found.body and most_mentions(found.body):
-            await self.prepare(found.author, [found.body])
-        texts = work.texts(Place(work.repo, found.number))
-        item = texts.item(found)
-        since = found.closed_at
+    async def _log_single_item(self, listed_item: ItemRead) -> None:
+        """Log one item with its body in an entry of its own, if it has information that the state lacks."""
+        repo_import = self.work
+        if listed_item.body and most_mentions(listed_item.body):
+            await self.prefetch_for_texts(listed_item.author, [listed_item.body])
+        texts = repo_import.create_text_collector(Place(repo_import.repo, listed_item.number))
+        item = texts.build_item_snapshot(listed_item)
+        closed_at = listed_item.closed_at
         written = ItemWritten(
-            work.source(), item, ItemChange.OTHER, imported=True, since=since, marks=found.marks
+            repo_import.build_source(),
+            item,
+            ItemChange.OTHER,
+            imported=True,
+            since=closed_at,
+            marks=listed_item.marks,
         )
-        if self._is_news(found):
-            await work.say(Piece(f"{found.number}@{found.updated_at}", written, texts.all))
+        if self._needs_logging(listed_item):
+            await repo_import.log_inbounds(
+                ImportedInbound(
+                    f"{listed_item.number}@{listed_item.updated_at}", written, texts.all
+                )
+            )
 
-    async def _comment(self, name: str, found: CommentRead, body: str) -> None:
-        work = self.work
-        item = work.state.items[IssueId(work.repo, found.number)]
-        await self.prepare(found.author, [body])
-        texts = work.texts(Place(work.repo, found.number, found.id))
-        fields = found.author, texts.lay_aside(body), found.created_at, found.updated_at
+    async def _log_single_comment(self, cause_suffix: str, comment: CommentRead, body: str) -> None:
+        """Log one comment in an entry of its own, like a late webhook."""
+        repo_import = self.work
+        item = repo_import.state.items[IssueId(repo_import.repo, comment.number)]
+        await self.prefetch_for_texts(comment.author, [body])
+        texts = repo_import.create_text_collector(
+            Place(repo_import.repo, comment.number, comment.id)
+        )
+        fields = comment.author, texts.add_text(body), comment.created_at, comment.updated_at
         written = CommentWritten(
-            work.source(), item, CommentSnapshot(found.id, *fields), imported=True
+            repo_import.build_source(), item, CommentSnapshot(comment.id, *fields), imported=True
         )
-        await work.say(Piece(name, written, texts.all))
+        await repo_import.log_inbounds(ImportedInbound(cause_suffix, written, texts.all))
 
-    def states_unknown_blocker(self, text: str, item: ItemRead | ItemSnapshot) -> bool:
-        """Whether a ``text`` of an open ``item`` that mentions nothing still blocks it, or its merge."""
+    def has_unknown_blocker(self, text: str, item: ItemRead | ItemSnapshot) -> bool:
+        """Return whether a ``text`` of an open ``item`` blocks the item or its merge although it mentions no item."""
         state = self.work.state
         if item.state is not ItemState.OPEN or state.app is None:
             return False
-        grammar = grammar_of(state, state.app, self.work.home.snapshot)
-        has_check = item.kind is ItemKind.PULL_REQUEST and not self.work.scans
+        grammar = get_thread_grammar(state, state.app, self.work.repository.snapshot)
+        has_check = item.kind is ItemKind.PULL_REQUEST and not self.work.is_scan
         if not has_check and not may_refer(text, grammar):
             return False
-        reading = reading_of(text, grammar, plan=False)
+        reading = parse_content(text, grammar, plan=False)
         return reading.unread if has_check else bool(reading.unknown_blockers)
 
-    def _is_news(self, found: ItemRead) -> bool:
-        item = IssueId(self.work.repo, found.number)
-        return item not in self.work.gone and _is_news(found, item, self.work.state)
+    def _needs_logging(self, listed_item: ItemRead) -> bool:
+        """Return whether ``listed_item`` still exists and has information that the state lacks."""
+        item = IssueId(self.work.repo, listed_item.number)
+        return item not in self.work.gone and _has_new_information(
+            listed_item, item, self.work.state
+        )
 
 
-def _without_the_app(state: State) -> set[str]:
-    """The folded names of the repositories that were removed, or of which only single items are known."""
-    installed = {repo for repo, one in state.repositories.items() if one.installation is not None}
+def _find_uninstalled_repo_names(state: State) -> set[str]:
+    """Return the case-folded names of the repositories that were removed, or of which only single items are known."""
+    installed = {
+        repo
+        for repo, repository in state.repositories.items()
+        if repository.installation is not None
+    }
     names = (*state.former.items(), *state.names.items())
     return {name.name for name, repo in names if repo not in installed}
 
 
-def _contains(text: str, names: Iterable[str]) -> bool:
+def _contains_any_name(text: str, names: Iterable[str]) -> bool:
     return any(map(text.casefold().__contains__, names))
 
 
-def _batches(due: Iterable[_Due], step: ImportStep | None, seen: Index) -> Iterator[Batch]:
-    batch = Batch(seen)
+def _split_into_batches(
+    pending: Iterable[_PendingText], step: ImportStep | None, applied_index: Index
+) -> Iterator[Batch]:
+    """Split the ``pending`` texts into batches that each fit into one log entry. The last batch carries ``step``."""
+    batch = Batch(applied_index)
     mentions = 0
-    for one in due:
-        full = len(batch.texts) >= TEXTS or mentions + one.mentions > MENTIONS or batch.is_large
-        if batch.texts and full:
+    for pending_text in pending:
+        is_full = (
+            len(batch.texts) >= MAX_TEXTS_PER_ENTRY
+            or mentions + pending_text.mentions > MAX_MENTIONS_PER_ENTRY
+            or batch.is_large
+        )
+        if batch.texts and is_full:
             yield batch
-            batch = Batch(seen)
+            batch = Batch(applied_index)
             mentions = 0
-        batch.texts.append(one.text)
-        batch.new += one.new
-        mentions += one.mentions
+        batch.texts.append(pending_text.text)
+        batch.new += pending_text.new
+        mentions += pending_text.mentions
     batch.step = step
     yield batch
 
 
-def _is_news(found: ItemRead, id_: IssueId, state: State) -> bool:
-    """Whether ``found`` is newer than the known item, or brings a body, marks, being a draft or the day of its end."""
-    known = state.items.get(id_)
-    if known is None or known.updated_at < found.updated_at:
+def _has_new_information(listed_item: ItemRead, item_id: IssueId, state: State) -> bool:
+    """Return whether ``listed_item`` is newer than the stored item, or adds a body, marks, draft flag or close time."""
+    stored = state.items.get(item_id)
+    if stored is None or stored.updated_at < listed_item.updated_at:
         return True
-    if found.kind is ItemKind.ISSUE and found.marks != get_stored_marks(id_, state).marks:
+    if (
+        listed_item.kind is ItemKind.ISSUE
+        and listed_item.marks != get_stored_marks(item_id, state).marks
+    ):
         return True
-    read = (known.body is None, known.draft) == (found.body is None, found.draft)
-    dated = found.closed_at in (None, state.since.get(id_))
-    return known.updated_at == found.updated_at and not (read and dated)
+    has_same_details = (stored.body is None, stored.draft) == (
+        listed_item.body is None,
+        listed_item.draft,
+    )
+    has_same_close_time = listed_item.closed_at in (None, state.since.get(item_id))
+    return stored.updated_at == listed_item.updated_at and not (
+        has_same_details and has_same_close_time
+    )

@@ -1,11 +1,11 @@
-"""Imports what a repository contained before ecos came: lists it page by page.
+"""Imports what a repository contained before ecos was installed, by listing it page by page.
 
-The items come first, of all repositories, so that reading a text for links needs no request for what it names. The log
-says which page is next, so an import that was interrupted goes on there.
+The items of all repositories are imported first, so that reading a text for links needs no request for the
+items that it names. The log records which page is next, so an interrupted import resumes there.
 
-It also imports what changed since a time: while webhooks were lost for good, or since the last scan. Then it reads only
-the comments that changed, but all items, since only that shows which are gone. A scan leaves out closed items that did
-not change.
+This module also imports what changed since a given time: while webhooks were lost for good, or since the last
+scan. In that case it reads only the comments that changed, but all items, since only a full list shows which
+items are gone. A scan leaves out closed items that did not change.
 """
 
 from collections.abc import Awaitable, Callable, Sequence
@@ -22,14 +22,14 @@ from bot.github.objects import ItemRead
 from bot.github.port import Answer, Call, Outcome
 from bot.github.reader import NotOffered
 from bot.github.standing import stands
-from bot.orchestrator.decide.writer_rights import Rights
+from bot.orchestrator.decide.writer_rights import PermissionCache
 from bot.orchestrator.inputs import texts_to_reread
-from bot.orchestrator.runtime.failures import park
-from bot.orchestrator.sync.import_differences import find_gone
-from bot.orchestrator.sync.import_entries import Entries
-from bot.orchestrator.sync.import_piece import Import, Job, Piece
+from bot.orchestrator.runtime.failures import park_failed_work
+from bot.orchestrator.sync.import_differences import log_removed_items_and_comments
+from bot.orchestrator.sync.import_entries import ImportEntryWriter
+from bot.orchestrator.sync.import_piece import ImportedInbound, ImportJob, RepositoryImport
 from bot.orchestrator.sync.import_pulls import PullImporter
-from bot.orchestrator.sync.import_relations import Relations
+from bot.orchestrator.sync.import_relations import RelationImporter
 from bot.record.inbound import ImportEnded
 from bot.record.listed import ImportStep, Query
 from bot.state import imports
@@ -42,247 +42,329 @@ BODIES = "bodies"
 COMMENTS = "comments"
 REVIEW_COMMENTS = "review comments"
 PULLS = "pull requests"
-PAUSE = MINUTE
-"""After a longer pause than this, a list resumes one page earlier."""
+MAX_PAUSE_WITHOUT_REWIND_MS = MINUTE
+"""If an import was interrupted for longer than this, it resumes a list one page earlier."""
 
 Found = TypeVar("Found")
-Take = Callable[[Sequence[Found], ImportStep], Awaitable[None]]
+PageHandler = Callable[[Sequence[Found], ImportStep], Awaitable[None]]
 
 
 @dataclass(slots=True)
-class Lists:
-    """Which lists of a repository are ``read`` completely, and why others are ``unread``: GitHub does not show them.
-
-    ``followed``: what ``read`` was when the last steps of :meth:`Importer.resolve` ran. If only changes are imported,
-    ``items`` has what was listed, by number and without texts, and ``bodies`` the numbers of those to read.
-    """
+class ListProgress:
+    """Records which lists of a repository (items, comments, pull requests) an import has read so far."""
 
     read: set[str] = field(default_factory=set)
+    """The names of the lists that were read completely."""
     unread: dict[str, str] = field(default_factory=dict)
+    """The lists that GitHub refuses to show, each with the reason."""
     followed: set[str] | None = None
+    """The value of ``read`` when the last steps of :meth:`Importer.resolve_links` ran."""
     items: dict[int, ItemRead] = field(default_factory=dict)
+    """If only changes are imported: the listed items by number, without their texts."""
     bodies: set[int] = field(default_factory=set)
+    """If only changes are imported: the numbers of the items whose bodies must be read."""
 
 
 class Importer:
-    """Call :meth:`list_items`, then :meth:`resolve`. Both raise Outage when GitHub cannot answer now.
+    """Imports one repository. Call :meth:`list_items`, then :meth:`resolve_links`.
 
-    ``lists``: what earlier tries have read, which is not read again.
+    Both methods raise Outage when GitHub cannot answer now. ``lists`` records what earlier tries have read,
+    which is not read again.
     """
 
-    def __init__(self, work: Import, lists: Lists) -> None:
-        self.work = work
+    def __init__(self, repo_import: RepositoryImport, lists: ListProgress) -> None:
+        self.repo_import = repo_import
         self.lists = lists
-        self.entries = Entries(work)
-        if (known := imports.get_import_progress(work.state, work.repo)) is not None:
-            lists.read |= known.finished_lists
+        self.entry_writer = ImportEntryWriter(repo_import)
+        if (
+            progress := imports.get_import_progress(repo_import.state, repo_import.repo)
+        ) is not None:
+            lists.read |= progress.finished_lists
 
     async def list_items(self) -> None:
-        work = self.work
-        name = self.work.home.snapshot.name
-        if work.changed is None or not work.scans:
-            await self._pages(ITEM_LIST_NAME, listing.items_call(work.access, name), self._items)
+        """List the repository's issues and pull requests, and log them."""
+        repo_import = self.repo_import
+        name = self.repo_import.repository.snapshot.name
+        if repo_import.changed is None or not repo_import.is_scan:
+            await self._import_list(
+                ITEM_LIST_NAME,
+                listing.items_call(repo_import.installation, name),
+                self._import_item_page,
+            )
             return
-        closed = listing.items_call(work.access, name, "closed")
-        await self._pages("open issues", listing.items_call(work.access, name, "open"), self._items)
-        await self._pages(ITEM_LIST_NAME, listing.changed_since(closed, work.changed), self._items)
+        closed_items_call = listing.items_call(repo_import.installation, name, "closed")
+        await self._import_list(
+            "open issues",
+            listing.items_call(repo_import.installation, name, "open"),
+            self._import_item_page,
+        )
+        await self._import_list(
+            ITEM_LIST_NAME,
+            listing.changed_since(closed_items_call, repo_import.changed),
+            self._import_item_page,
+        )
 
-    async def resolve(self) -> None:
-        """Read relations and texts, then the texts of other repositories that name the items."""
-        work = self.work
+    async def resolve_links(self) -> None:
+        """Read the repository's relations and texts, then the texts of other repositories that name its items."""
+        repo_import = self.repo_import
         lists = self.lists
         if ITEM_LIST_NAME in lists.read:
             if lists.followed is None:
-                await self._compare()
-            await work.way.run_all(self._bodies, *self._other_lists())
+                await self._sync_relations_and_deletions()
+            await repo_import.way.run_all(self._import_bodies, *self._build_remaining_list_jobs())
         if lists.followed != lists.read:
-            await self.entries.unknown_rights()
-            await PullImporter(self.entries, partial(self._read, PULLS)).run()
-            work.context.unknown_rights.discard(work.repo)
-            if work.changed is None:
-                await self._follow()
+            await self.entry_writer.reread_texts_with_unknown_rights()
+            await PullImporter(self.entry_writer, partial(self._parse_page, PULLS)).run()
+            repo_import.context.unknown_rights.discard(repo_import.repo)
+            if repo_import.changed is None:
+                await self._revisit_earlier_references()
             lists.followed = set(lists.read)
 
-    async def end(self) -> None:
-        """Log the end of the import, if all of it could be read."""
-        await self.work.finish_parked()
+    async def finish_import(self) -> None:
+        """Log the end of the import, if all of its lists could be read."""
+        await self.repo_import.split_parked_pages()
         if not self.lists.unread:
-            await self.work.say(Piece("end", ImportEnded(self.work.repo, self.work.since)))
+            await self.repo_import.log_inbounds(
+                ImportedInbound("end", ImportEnded(self.repo_import.repo, self.repo_import.since))
+            )
 
-    async def _items(self, page: Sequence[ItemRead], step: ImportStep) -> None:
-        work = self.work
-        known = self.work.state.items
-        changed = self.work.changed
-        naming = [
+    async def _import_item_page(self, page: Sequence[ItemRead], step: ImportStep) -> None:
+        """Log a page of items, and remember which bodies and relations must be read later."""
+        repo_import = self.repo_import
+        stored_items = self.repo_import.state.items
+        changed_since = self.repo_import.changed
+        items_to_read = [
             item
             for item in page
             if item.body
-            if _may_say_more(item, item.body)
-            or self.entries.states_unknown_blocker(item.body, item)
+            if _may_name_items_or_list_work(item, item.body)
+            or self.entry_writer.has_unknown_blocker(item.body, item)
         ]
-        if changed is None:
-            bodies = tuple(one.number for one in naming)
-            relatives = tuple(one.relatives for one in page if one.relatives.has_relations)
-            await self.entries.items(page, replace(step, bodies=bodies, relatives=relatives))
+        if changed_since is None:
+            bodies = tuple(listed_item.number for listed_item in items_to_read)
+            relatives = tuple(
+                listed_item.relatives for listed_item in page if listed_item.relatives.has_relations
+            )
+            await self.entry_writer.log_items(
+                page, replace(step, bodies=bodies, relatives=relatives)
+            )
             return
-        moved = {*work.state.moved.values()}  # their texts keep the meaning that they had
-        for one in naming:
-            item = IssueId(work.repo, one.number)
-            if (one.updated_at >= changed or item not in known) and item not in moved:
-                self.lists.bodies.add(one.number)
-        self.lists.items |= {one.number: replace(one, title="", body=None) for one in page}
-        await self.entries.items(page)
+        moved = {*repo_import.state.moved.values()}  # their texts keep the meaning that they had
+        for listed_item in items_to_read:
+            item = IssueId(repo_import.repo, listed_item.number)
+            if (
+                listed_item.updated_at >= changed_since or item not in stored_items
+            ) and item not in moved:
+                self.lists.bodies.add(listed_item.number)
+        self.lists.items |= {
+            listed_item.number: replace(listed_item, title="", body=None) for listed_item in page
+        }
+        await self.entry_writer.log_items(page)
 
-    async def _compare(self) -> None:
-        """Find GitHub's own relations, and what is gone."""
-        work = self.work
-        relations = Relations(self.work)
-        if work.changed is not None:
-            await find_gone(work, work.changed, self.lists.items)
-            await relations.compare(self.lists.items.values(), work.changed)
-        elif (known := imports.get_import_progress(work.state, work.repo)) is not None:
-            await relations.add(known.relatives)
+    async def _sync_relations_and_deletions(self) -> None:
+        """Import GitHub's own relations. If only changes are imported, first find out what was deleted."""
+        repo_import = self.repo_import
+        relations = RelationImporter(self.repo_import)
+        if repo_import.changed is not None:
+            await log_removed_items_and_comments(repo_import, repo_import.changed, self.lists.items)
+            await relations.sync_changed_issues(self.lists.items.values(), repo_import.changed)
+        elif (
+            progress := imports.get_import_progress(repo_import.state, repo_import.repo)
+        ) is not None:
+            await relations.sync_relations(progress.relatives)
 
-    async def _bodies(self) -> None:
+    async def _import_bodies(self) -> None:
+        """Read the bodies that the pages of items left for later, unless that was done already."""
         if BODIES not in self.lists.read:
-            known = imports.get_import_progress(self.work.state, self.work.repo)
-            if known is not None and known.bodies:
-                await self.entries.bodies(known.bodies, ImportStep(BODIES))
+            progress = imports.get_import_progress(self.repo_import.state, self.repo_import.repo)
+            if progress is not None and progress.bodies:
+                await self.entry_writer.log_bodies(progress.bodies, ImportStep(BODIES))
             else:
-                await self.entries.bodies(self.lists.bodies)
+                await self.entry_writer.log_bodies(self.lists.bodies)
             self.lists.read.add(BODIES)
 
-    def _other_lists(self) -> list[Job]:
-        """The jobs for the other lists that can be non-empty. A scan writes no checks, so it needs no commits."""
-        work = self.work
-        entries = self.entries
-        items = [one for one in work.state.items.values() if one.id.repo == work.repo]
-        at = (work.access, work.home.snapshot.name)
-        jobs = list[Job]()
+    def _build_remaining_list_jobs(self) -> list[ImportJob]:
+        """Return the jobs that import comments, review comments and pull requests, for the lists that can be non-empty.
+
+        A scan writes no checks, so it does not need the head commits of pull requests.
+        """
+        repo_import = self.repo_import
+        entry_writer = self.entry_writer
+        items = [
+            item for item in repo_import.state.items.values() if item.id.repo == repo_import.repo
+        ]
+        call_arguments = (repo_import.installation, repo_import.repository.snapshot.name)
+        jobs = list[ImportJob]()
         if items:
-            jobs.append(partial(self._comments, COMMENTS, listing.comments_call(*at)))
-        if any(one.kind is ItemKind.PULL_REQUEST for one in items):
-            jobs.append(partial(self._comments, REVIEW_COMMENTS, listing.review_comments_call(*at)))
-        if not work.scans and any(one.is_open_pull for one in items):
-            jobs.append(partial(self._pages, PULLS, listing.pulls_call(*at), entries.heads))
+            jobs.append(
+                partial(self._import_comments, COMMENTS, listing.comments_call(*call_arguments))
+            )
+        if any(item.kind is ItemKind.PULL_REQUEST for item in items):
+            jobs.append(
+                partial(
+                    self._import_comments,
+                    REVIEW_COMMENTS,
+                    listing.review_comments_call(*call_arguments),
+                )
+            )
+        if not repo_import.is_scan and any(item.is_open_pull for item in items):
+            jobs.append(
+                partial(
+                    self._import_list,
+                    PULLS,
+                    listing.pulls_call(*call_arguments),
+                    entry_writer.log_pull_heads,
+                )
+            )
         return jobs
 
-    async def _comments(self, what: str, first: Call) -> None:
-        changed = self.work.changed
+    async def _import_comments(self, list_name: str, first_call: Call) -> None:
+        """Import a list of comments, or only those that changed if this import reads only changes."""
+        changed_since = self.repo_import.changed
 
-        async def take(page: Sequence[listing.CommentRead], step: ImportStep) -> None:
+        async def handle_page(page: Sequence[listing.CommentRead], step: ImportStep) -> None:
             # The last step of a list of changes is not worth a log entry.
-            short = changed is not None and step.onward is None
-            await self.entries.comments(page, None if short else step)
+            is_last_page_of_changes = changed_since is not None and step.onward is None
+            await self.entry_writer.log_comments(page, None if is_last_page_of_changes else step)
 
-        await self._pages(
-            what, first if changed is None else listing.changed_since(first, changed), take
+        await self._import_list(
+            list_name,
+            first_call
+            if changed_since is None
+            else listing.changed_since(first_call, changed_since),
+            handle_page,
         )
 
-    async def _pages(self, what: str, first: Call, take: Take[Found]) -> None:
-        """Import one list from its next page on. If GitHub does not show it, the import goes on without."""
-        if what in self.lists.read:
+    async def _import_list(
+        self, list_name: str, first_call: Call, handle_page: PageHandler[Found]
+    ) -> None:
+        """Import one list, starting at its next unread page. If GitHub refuses the list, the import goes on
+        without it.
+        """
+        if list_name in self.lists.read:
             return
-        work = self.work
-        known = imports.get_import_progress(self.work.state, self.work.repo)
-        later = replace(first, imports=work.home.snapshot.name)
-        onward = dict(known.pages).get(what) if known else None
-        if known and onward and work.context.now > known.at + PAUSE:
-            onward = _page_before(onward)
-        outcomes = [await work.ask(first if onward is None else replace(later, query=onward))]
-        if onward and isinstance(outcomes[0], Answer) and outcomes[0].status == 422:
-            outcomes = [await work.ask(first)]  # GitHub no longer knows that page
+        repo_import = self.repo_import
+        progress = imports.get_import_progress(self.repo_import.state, self.repo_import.repo)
+        later_page_call = replace(first_call, imports=repo_import.repository.snapshot.name)
+        resume_query = dict(progress.pages).get(list_name) if progress else None
+        if (
+            progress
+            and resume_query
+            and repo_import.context.now > progress.at + MAX_PAUSE_WITHOUT_REWIND_MS
+        ):
+            resume_query = _build_previous_page_query(resume_query)
+        outcomes = [
+            await repo_import.send_request(
+                first_call if resume_query is None else replace(later_page_call, query=resume_query)
+            )
+        ]
+        if resume_query and isinstance(outcomes[0], Answer) and outcomes[0].status == 422:
+            outcomes = [
+                await repo_import.send_request(first_call)
+            ]  # GitHub no longer knows that page
 
-        async def fetch(call: Call | None) -> None:
-            if call is not None:
-                outcomes.append(await work.ask(call))
+        async def fetch_page(next_call: Call | None) -> None:
+            if next_call is not None:
+                outcomes.append(await repo_import.send_request(next_call))
 
         while outcomes:
             outcome = outcomes.pop()
             try:
-                page = self._read(what, outcome)
+                page = self._parse_page(list_name, outcome)
             except NotOffered as refusal:
-                if not work.way.believes(what):
+                if not repo_import.way.should_skip_refused_list(list_name):
                     raise
-                self.lists.unread[what] = str(refusal)
+                self.lists.unread[list_name] = str(refusal)
                 return
-            call = reader.next_page(later, outcome)
-            step = ImportStep(what, call.query if call else None)
-            await work.way.run_all(partial(take, page, step), partial(fetch, call))
-        self.lists.read.add(what)
-        self.lists.unread.pop(what, None)
+            next_call = reader.next_page(later_page_call, outcome)
+            step = ImportStep(list_name, next_call.query if next_call else None)
+            await repo_import.way.run_all(
+                partial(handle_page, page, step), partial(fetch_page, next_call)
+            )
+        self.lists.read.add(list_name)
+        self.lists.unread.pop(list_name, None)
 
-    def _read(self, what: str, outcome: Outcome) -> Sequence[Any]:
-        """Parse one page. An unreadable element is parked, unless the whole page is malformed."""
-        read = _READERS.get(what, listing.read_items)
+    def _parse_page(self, list_name: str, outcome: Outcome) -> Sequence[Any]:
+        """Parse one page of a list. An unreadable element is parked, unless the whole page is malformed."""
+        parse = _PAGE_PARSERS.get(list_name, listing.read_items)
         try:
-            return read(outcome)
+            return parse(outcome)
         except Exception as error:
             body = outcome.body if isinstance(outcome, Answer) and outcome.status == 200 else None
-            found: list[Any] = []
+            elements: list[Any] = []
             if isinstance(body, list):
-                for one in body:
+                for element in body:
                     with suppress(Exception):  # The error is parked below.
-                        found += read(Answer(200, body=[one]))
-            if isinstance(error, Outage) and not found:
+                        elements += parse(Answer(200, body=[element]))
+            if isinstance(error, Outage) and not elements:
                 raise
-            park(self.work.context, error, f"reading a page of {what}", repo=self.work.repo)
-            return found
+            park_failed_work(
+                self.repo_import.context,
+                error,
+                f"reading a page of {list_name}",
+                repo=self.repo_import.repo,
+            )
+            return elements
 
-    async def _follow(self) -> None:
-        """Re-read the texts that may name the imported items, and check earlier links."""
-        work = self.work
-        rights = self.work.around.rights
-        borrowed = set[RepoId]()
+    async def _revisit_earlier_references(self) -> None:
+        """Re-read the texts that may name the imported items, and check the links that existed before the import."""
+        repo_import = self.repo_import
+        rights = self.repo_import.around.rights
+        repos_with_temporary_rights = set[RepoId]()
         try:
-            for due in texts_to_reread.naming(
-                work.repo, work.since, work.state, work.context.history
+            for text_due in texts_to_reread.find_texts_naming_repo(
+                repo_import.repo, repo_import.since, repo_import.state, repo_import.context.history
             ):
-                if due is None:
-                    await work.context.scheduler.let_others_go()
-                    await work.way.turn()
+                if text_due is None:
+                    await repo_import.context.scheduler.yield_control()
+                    await repo_import.way.yield_to_other_work()
                     continue
-                if due.origin.item.repo not in rights:
-                    owner = work.state.repositories[due.origin.item.repo].snapshot.owner
-                    known = {owner: Permission.ADMIN} if work.scans else {}
-                    rights[due.origin.item.repo] = Rights(known)
-                    borrowed.add(due.origin.item.repo)
-                await work.say(Piece(f"again/{due.text}", due))
+                if text_due.origin.item.repo not in rights:
+                    owner = repo_import.state.repositories[text_due.origin.item.repo].snapshot.owner
+                    permissions = {owner: Permission.ADMIN} if repo_import.is_scan else {}
+                    rights[text_due.origin.item.repo] = PermissionCache(permissions)
+                    repos_with_temporary_rights.add(text_due.origin.item.repo)
+                await repo_import.log_inbounds(ImportedInbound(f"again/{text_due.text}", text_due))
         finally:
-            for repo in borrowed:
+            for repo in repos_with_temporary_rights:
                 rights.pop(repo, None)
-        await self._former_relations()
-        for sweep in texts_to_reread.linked(work.repo, work.state):
-            await work.say(Piece(f"links/{work.state.applied}", sweep))
+        await self._restore_former_relations()
+        for sweep in texts_to_reread.build_link_sweeps(repo_import.repo, repo_import.state):
+            await repo_import.log_inbounds(
+                ImportedInbound(f"links/{repo_import.state.applied}", sweep)
+            )
 
-    async def _former_relations(self) -> None:
-        """Check which of GitHub's relations that people had made still exist: while ecos had no access, no webhook
-        came.
+    async def _restore_former_relations(self) -> None:
+        """Log again the GitHub relations that people had made earlier and that still exist.
+
+        GitHub is asked about each of them, since no webhook came while ecos had no access.
         """
-        work = self.work
-        for link in texts_to_reread.links(work.repo, work.state):
-            made = texts_to_reread.made(link, work.state)
-            if made is not None:
-                call, target, relation = made
-                if await stands(work.way.send, call, target):
-                    await work.say(Piece(f"relation/{work.state.applied}", relation))
+        repo_import = self.repo_import
+        for link in texts_to_reread.list_retained_links(repo_import.repo, repo_import.state):
+            relation_check = texts_to_reread.prepare_native_link_check(link, repo_import.state)
+            if relation_check is not None:
+                call, target, relation = relation_check
+                if await stands(repo_import.way.send, call, target):
+                    await repo_import.log_inbounds(
+                        ImportedInbound(f"relation/{repo_import.state.applied}", relation)
+                    )
 
 
-def _page_before(query: Query) -> Query:
-    """The query of the previous page, to which deletions may have shifted elements. A cursor is unchanged."""
+def _build_previous_page_query(query: Query) -> Query:
+    """Return the query of the previous page, to which deletions may have shifted elements. A cursor is unchanged."""
     return tuple(
         (name, str(max(1, int(value) - 1)) if name == "page" and value.isdecimal() else value)
         for name, value in query
     )
 
 
-_READERS: dict[str, Callable[[Outcome], Sequence[Any]]] = {
+_PAGE_PARSERS: dict[str, Callable[[Outcome], Sequence[Any]]] = {
     COMMENTS: listing.read_comments,
     REVIEW_COMMENTS: listing.read_review_comments,
     PULLS: listing.read_heads,
 }
 
 
-def _may_say_more(item: ItemRead, body: str) -> bool:
-    """Whether it may name items, or list work."""
+def _may_name_items_or_list_work(item: ItemRead, body: str) -> bool:
+    """Return whether the ``body`` of ``item`` may name other items, or is that of an issue and may list work."""
     return bool(most_mentions(body) or (item.kind is ItemKind.ISSUE and may_list_work(body)))

@@ -1,6 +1,7 @@
-"""Imports what the titles and branches of pull requests tell: their issues, and merges into side branches.
+"""Imports what the titles and branches of pull requests reveal: their issues, and merges into side branches.
 
-It runs after the descriptions were read. A list of issues has no branches, so it lists the pull requests too.
+This step runs after the descriptions were read. GitHub's list of issues has no branches, so the pull requests
+are listed too.
 """
 
 import dataclasses
@@ -11,9 +12,9 @@ from bot.frozen import dataclass, replace
 from bot.github import listing, reader
 from bot.github.listing import HeadRead
 from bot.github.port import Call, Outcome
-from bot.orchestrator.sync.earlier_merges import carry_changes, find_waiting
-from bot.orchestrator.sync.import_entries import TEXTS, Entries
-from bot.orchestrator.sync.import_piece import Batch, Import
+from bot.orchestrator.sync.earlier_merges import find_pulls_on_side_branches, trace_merged_changes
+from bot.orchestrator.sync.import_entries import MAX_TEXTS_PER_ENTRY, ImportEntryWriter
+from bot.orchestrator.sync.import_piece import Batch, RepositoryImport
 from bot.record.link import Link
 from bot.record.listed import ListedPull
 from bot.record.snapshots import Branches, ItemSnapshot
@@ -22,144 +23,170 @@ from bot.state.graph import find_inferred_proofs
 from bot.text.pull_names import may_name_issue
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
-MOST_UNTELLING = 100
-"""The list of closed pull requests is left after so many in a row whose branches tell nothing."""
+MAX_UNINFORMATIVE_PULLS_IN_A_ROW = 100
+"""The listing of closed pull requests stops after this many in a row whose branches reveal nothing."""
 
 
 @dataclass(frozen=True, slots=True)
 class PullImporter:
     """Imports the titles and branches of the known pull requests of one repository."""
 
-    entries: Entries
+    entries: ImportEntryWriter
     read_page: Callable[[Outcome], Sequence[HeadRead]] = listing.read_heads
 
     @property
-    def _work(self) -> Import:
+    def _repo_import(self) -> RepositoryImport:
         return self.entries.work
 
     async def run(self) -> None:
-        """Return when all is decided. Raises Outage."""
+        """Import the pull requests, and return once all their entries are decided. Raises Outage."""
         while pulls := self._find_pulls():
-            due = [pull for pull in pulls if self._is_due(pull)]
-            branches = await self._list_branches(due)
-            await self._log_pulls([*self._select_telling(due, branches)])
+            due = [pull for pull in pulls if self._needs_import(pull)]
+            branches = await self._fetch_branches(due)
+            await self._log_pulls([*self._select_pulls_to_log(due, branches)])
             # Repeat if a pull request was merged meanwhile: its merge could not carry along
             # the changes on its branch that were logged only now.
-            merged = _merged_among(self._find_pulls())
-            has_waiting = any(is_on_side_branch(pull, self._work.state) for pull in merged)
-            if not has_waiting or merged == _merged_among(pulls):
+            merged = _collect_merged_ids(self._find_pulls())
+            has_waiting = any(is_on_side_branch(pull, self._repo_import.state) for pull in merged)
+            if not has_waiting or merged == _collect_merged_ids(pulls):
                 return
 
     def _find_pulls(self) -> list[ItemSnapshot]:
-        items = self._work.state.items
-        own = (
-            items[item] for item in sorted(item for item in items if item.repo == self._work.repo)
+        items = self._repo_import.state.items
+        repo_items = (
+            items[item]
+            for item in sorted(item for item in items if item.repo == self._repo_import.repo)
         )
-        return [item for item in own if item.kind is ItemKind.PULL_REQUEST]
+        return [item for item in repo_items if item.kind is ItemKind.PULL_REQUEST]
 
-    def _is_due(self, pull: ItemSnapshot) -> bool:
-        """Whether this import may learn something new about ``pull``."""
-        state = self._work.state
+    def _needs_import(self, pull: ItemSnapshot) -> bool:
+        """Return whether this import may learn something new about ``pull``."""
+        state = self._repo_import.state
         rights = (proof.provenance.right for _, proof in find_inferred_proofs(state, pull.id))
-        visible = self._work.around.rights.get(self._work.repo)
-        rights_are_hidden = visible is not None and visible.others is Permission.UNKNOWN
+        repo_rights = self._repo_import.around.rights.get(self._repo_import.repo)
+        rights_are_hidden = repo_rights is not None and repo_rights.others is Permission.UNKNOWN
         return (
             pull.is_open_pull
-            or pull.updated_at >= (self._work.changed or 0)
+            or pull.updated_at >= (self._repo_import.changed or 0)
             or is_on_side_branch(pull.id, state)
             or (Permission.UNKNOWN in rights and not rights_are_hidden)
         )
 
-    async def _list_branches(self, due: Sequence[ItemSnapshot]) -> dict[IssueId, Branches]:
+    async def _fetch_branches(self, due: Sequence[ItemSnapshot]) -> dict[IssueId, Branches]:
         """Fetch the branches of pull requests. If GitHub refuses a list, the titles still count."""
-        work = self._work
-        stored = BRANCHES.of(work.state)
+        repo_import = self._repo_import
+        stored = BRANCHES.of(repo_import.state)
         listed: list[HeadRead] = []
         with suppress(reader.NotOffered):
-            if work.scans and due:  # A server has stored the open ones, with their commits.
-                call = listing.pulls_call(work.access, work.home.snapshot.name)
-                listed += await listing.whole(work.ask, call, self.read_page)
+            if (
+                repo_import.is_scan and due
+            ):  # A server has stored the open ones, with their commits.
+                call = listing.pulls_call(
+                    repo_import.installation, repo_import.repository.snapshot.name
+                )
+                listed += await listing.whole(repo_import.send_request, call, self.read_page)
             if not all(pull.is_open_pull for pull in due):
-                listed += await self._list_closed()
-        known = {pull.id: stored[pull.id] for pull in due if pull.id in stored}
+                listed += await self._list_closed_pulls()
+        stored_for_due = {pull.id: stored[pull.id] for pull in due if pull.id in stored}
         fetched = {
-            IssueId(work.repo, pull.number): pull.branches for pull in listed if pull.branches
+            IssueId(repo_import.repo, pull.number): pull.branches
+            for pull in listed
+            if pull.branches
         }
         # A stored merge also says where its change was carried since.
-        return known | fetched | {pull: merge for pull, merge in known.items() if merge.merged_at}
+        return (
+            stored_for_due
+            | fetched
+            | {pull: merge for pull, merge in stored_for_due.items() if merge.merged_at}
+        )
 
-    async def _list_closed(self) -> list[HeadRead]:
-        work = self._work
-        name = work.home.snapshot.name
-        call: Call | None = listing.closed_pulls_call(work.access, name)
+    async def _list_closed_pulls(self) -> list[HeadRead]:
+        """List the closed pull requests, until many in a row have branches that reveal nothing."""
+        repo_import = self._repo_import
+        name = repo_import.repository.snapshot.name
+        call: Call | None = listing.closed_pulls_call(repo_import.installation, name)
         listed: list[HeadRead] = []
         while call is not None:
-            outcome = await work.ask(call)
+            outcome = await repo_import.send_request(call)
             listed += self.read_page(outcome)
-            if len(listed) >= MOST_UNTELLING and not any(
-                map(self._tells, listed[-MOST_UNTELLING:])
+            if len(listed) >= MAX_UNINFORMATIVE_PULLS_IN_A_ROW and not any(
+                map(self._has_informative_branches, listed[-MAX_UNINFORMATIVE_PULLS_IN_A_ROW:])
             ):
                 break
             call = reader.next_page(dataclasses.replace(call, imports=name), outcome)
         return listed
 
-    def _tells(self, pull: HeadRead) -> bool:
-        """Whether ``pull`` is for a side branch, or is linked to the issue whose number its branch has."""
+    def _has_informative_branches(self, pull: HeadRead) -> bool:
+        """Return whether ``pull`` targets a side branch, or is linked to the issue whose number is in its
+        branch name.
+        """
         if pull.branches is None:
             return False
-        repo = self._work.repo
-        links = self._work.state.links_of.get(IssueId(repo, pull.number), ())
+        repo = self._repo_import.repo
+        links = self._repo_import.state.links_of.get(IssueId(repo, pull.number), ())
         issue = IssueId(repo, pull.branches.number)
         return bool(pull.branches.base) or any(link.target == issue for link in links)
 
-    def _select_telling(
+    def _select_pulls_to_log(
         self, due: Sequence[ItemSnapshot], branches: Mapping[IssueId, Branches]
     ) -> Iterator[ListedPull]:
-        """Select the pull requests that may imply a link, or whose change is elsewhere than the state says."""
-        work = self._work
-        changes = carry_changes({pull: row for pull, row in branches.items() if row.merged_at})
+        """Yield the pull requests that may imply a link, or whose change is on another branch than the state says."""
+        repo_import = self._repo_import
+        changes = trace_merged_changes(
+            {pull: row for pull, row in branches.items() if row.merged_at}
+        )
         open_pulls = [
             branches[pull.id] for pull in due if pull.is_open_pull and pull.id in branches
         ]
-        waiting = find_waiting(changes, open_pulls, work.context.now)
+        waiting = find_pulls_on_side_branches(changes, open_pulls, repo_import.context.now)
         for pull in due:
             change = changes.get(pull.id)
-            if change and pull.id not in waiting and not self._must_keep_waiting(pull.id):
+            if (
+                change
+                and pull.id not in waiting
+                and not self._must_wait_for_side_branch_merge(pull.id)
+            ):
                 change = replace(change, base="", onward=())
             row = change if change and change.base else None
-            has_moved = change is not None and row != BRANCHES.of(work.state).get(pull.id)
-            shown = change or branches.get(pull.id)
-            if has_moved or self._may_name_issue(pull, shown):
-                yield ListedPull(pull.id, shown)
+            has_moved = change is not None and row != BRANCHES.of(repo_import.state).get(pull.id)
+            branches_to_log = change or branches.get(pull.id)
+            if has_moved or self._may_name_issue(pull, branches_to_log):
+                yield ListedPull(pull.id, branches_to_log)
 
-    def _must_keep_waiting(self, pull: IssueId) -> bool:
-        """Whether only a merge may end the wait of ``pull`` on its side branch, since a gate may rest on it."""
-        state = self._work.state
+    def _must_wait_for_side_branch_merge(self, pull: IssueId) -> bool:
+        """Return whether only a merge may end the wait of ``pull`` on its side branch, since a gate may
+        depend on it.
+        """
+        state = self._repo_import.state
         links = state.list_links_in_effect(pull)
-        needed = any(link.relation is Relation.DEPENDS_ON and link.target == pull for link in links)
-        return is_on_side_branch(pull, state) and (needed or not self._work.scans)
+        is_dependency = any(
+            link.relation is Relation.DEPENDS_ON and link.target == pull for link in links
+        )
+        return is_on_side_branch(pull, state) and (is_dependency or not self._repo_import.is_scan)
 
     def _may_name_issue(self, pull: ItemSnapshot, branches: Branches | None) -> bool:
-        state = self._work.state
+        """Return whether the title or the branch of ``pull`` may name an issue, or has named one before."""
+        state = self._repo_import.state
         issue = IssueId(pull.id.repo, branches.number if branches else 0)
         return (
             Link(pull.id, Relation.RELATES, issue) in state.links
-            or may_name_issue(self._work.context.words(pull.title) or "")
+            or may_name_issue(self._repo_import.context.words(pull.title) or "")
             or any(find_inferred_proofs(state, pull.id))
         )
 
     async def _log_pulls(self, pulls: list[ListedPull]) -> None:
-        work = self._work
-        items = [*filter(None, (work.state.items.get(pull.item) for pull in pulls))]
+        repo_import = self._repo_import
+        items = [*filter(None, (repo_import.state.items.get(pull.item) for pull in pulls))]
         if not items:
             return
-        titles = [work.context.words(item.title) or "" for item in items]
-        await self.entries.prepare(items[0].author, titles)
-        for start in range(0, len(pulls), TEXTS):
-            await work.say_page(
-                "pulls", Batch(work.state.applied, pulls=pulls[start : start + TEXTS])
+        titles = [repo_import.context.words(item.title) or "" for item in items]
+        await self.entries.prefetch_for_texts(items[0].author, titles)
+        for start in range(0, len(pulls), MAX_TEXTS_PER_ENTRY):
+            await repo_import.log_batch(
+                "pulls",
+                Batch(repo_import.state.applied, pulls=pulls[start : start + MAX_TEXTS_PER_ENTRY]),
             )
 
 
-def _merged_among(pulls: Sequence[ItemSnapshot]) -> set[IssueId]:
+def _collect_merged_ids(pulls: Sequence[ItemSnapshot]) -> set[IssueId]:
     return {pull.id for pull in pulls if pull.state is ItemState.MERGED}

@@ -11,11 +11,11 @@ from bot.frozen import dataclass, field
 from bot.github.port import Call, Outcome
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.failures import park
-from bot.orchestrator.runtime.limits import MOST_DOUBLINGS
+from bot.orchestrator.runtime.failures import park_failed_work
+from bot.orchestrator.runtime.limits import MAX_BACKOFF_DOUBLINGS
 from bot.orchestrator.runtime.scheduler import Signal
-from bot.orchestrator.sync.import_pages import Importer, Lists
-from bot.orchestrator.sync.import_piece import IMPORTED, Import, Job
+from bot.orchestrator.sync.import_pages import Importer, ListProgress
+from bot.orchestrator.sync.import_piece import IMPORT_CAUSE_PREFIX, ImportJob, RepositoryImport
 from bot.record.inbound import (
     Inbound,
     InstallationChanged,
@@ -29,306 +29,366 @@ from bot.state.reach import find_unreachable_repos, is_cause_out_of_reach
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import DAY, Duration, Index, InstallationId, Instant, RepoId
 
-FEW = 8
+MAX_UNDECIDED_CAUSES = 8
 """An import pauses while more than this many other causes are undecided."""
-RETRIES = 3
+MAX_FAILURES_WITH_PRIORITY = 3
+"""An import that has failed more often than this is scheduled after all others."""
 NEVER = Instant(2**53)
-TIMEOUT = Duration(10_000)
-"""After this time, imports continue without a refused list. GitHub may not show all of a new repository at once."""
-STALLED = Duration(60_000)
+REFUSED_LIST_TIMEOUT_MS = Duration(10_000)
+"""Once GitHub has refused a list for this long, imports continue without it.
+
+They wait at first because GitHub may not show all of a new repository at once.
+"""
+STALL_TIMEOUT_MS = Duration(60_000)
 """Once an import has made no progress for this long, nothing waits for its end."""
 
 
-class _Unwanted(Exception):
-    """The repository was removed, or added again."""
+class _ImportCancelled(Exception):
+    """Raised to stop an import whose repository was removed, is out of reach, or was added again."""
 
 
 @dataclass(slots=True)
-class _Progress:
-    """The progress of an import between two tries.
+class _ImportProgress:
+    """The progress of an import, which is kept from one try to the next."""
 
-    ``ends``: how often it ended with some lists missing. ``again``: when to retry.
-    """
-
-    lists: Lists = field(default_factory=Lists)
+    lists: ListProgress = field(default_factory=ListProgress)
     failures: int = 0
     ends: int = 0
+    """How often the import has ended with some lists missing."""
     again: Instant = Instant(0)
+    """The earliest time of the next try."""
 
 
-class _Work:
-    """One running import. ``moved``: the time of its last progress. ``calm`` is set when the load drops."""
+class _RunningImport:
+    """One try of an import on a server. It implements ``ImportPacing``, and pauses while webhooks are waiting."""
 
     def __init__(
         self,
-        importing: "ImportWorker",
+        worker: "ImportWorker",
         around: GatherDependencies,
         installation: InstallationId,
         repo: RepoId,
-        progress: _Progress,
+        progress: _ImportProgress,
     ) -> None:
-        context = importing.context
-        self._importing = importing
+        context = worker.context
+        self._worker = worker
         self._context = context
         self._installation = installation
         self.progress = progress
         since = context.state.imports[repo]
         changed = context.state.changed.get(repo)
-        self.of = Import(
+        self.repo_import = RepositoryImport(
             repo=repo, since=since, changed=changed, context=context, around=around, way=self
         )
-        self._importer = Importer(self.of, progress.lists)
-        self.calm = Signal(context.scheduler)
-        self.moved = context.now
+        self._importer = Importer(self.repo_import, progress.lists)
+        self.load_changed = Signal(context.scheduler)
+        """Wakes a paused import. It is set when the number of undecided causes drops."""
+        self.last_progress_at = context.now
 
     async def run(self) -> bool:
-        """List the items, or do the rest if they are listed. Returns whether it came to its end."""
+        """List the items or, if they are listed already, import the rest. Return whether the import reached its end."""
         importer = self._importer
         lists = self.progress.lists
         try:
-            await self.turn()
+            await self.yield_to_other_work()
             if ITEM_LIST_NAME not in lists.read:
                 await importer.list_items()
-                if ITEM_LIST_NAME in lists.read and self.of.changed is None:
+                if ITEM_LIST_NAME in lists.read and self.repo_import.changed is None:
                     return False
-            await importer.resolve()
-            await importer.end()
-        except _Unwanted:
+            await importer.resolve_links()
+            await importer.finish_import()
+        except _ImportCancelled:
             return False  # It goes on if its repository was only out of reach.
         finally:
-            self.of.around.rights.pop(self.of.repo, None)
+            self.repo_import.around.rights.pop(self.repo_import.repo, None)
         return True
 
     async def send(self, call: Call) -> Outcome:
         outcome = await self._context.send(call, background=True)
-        await self.turn()
+        await self.yield_to_other_work()
         return outcome
 
-    async def run_all(self, *jobs: Job) -> None:
-        """One after another, as GitHub asks of Apps."""
+    async def run_all(self, *jobs: ImportJob) -> None:
+        """Run ``jobs`` one after another, since GitHub asks Apps not to send concurrent requests."""
         for job in jobs:
             await job()
 
-    async def prepare(self, home: RepositorySnapshot, texts: Iterable[str]) -> None:
-        """Nothing to do: the survey has found all repositories that ``texts`` may name."""
+    async def prefetch_named_repositories(
+        self, home: RepositorySnapshot, texts: Iterable[str]
+    ) -> None:
+        """Do nothing, since the survey has already found all repositories that ``texts`` may name."""
 
-    def believes(self, what: str) -> bool:
-        return self._importing.refused(self.of.repo, what)
+    def should_skip_refused_list(self, what: str) -> bool:
+        return self._worker.note_refused_list(self.repo_import.repo, what)
 
-    async def turn(self) -> None:
-        while self._is_wanted() and not self._importing.is_calm():
-            await self.calm.wait()
-        if not self._is_wanted():
-            raise _Unwanted
-        self.moved = self._context.now
+    async def yield_to_other_work(self) -> None:
+        while self._is_still_needed() and not self._worker.is_load_low():
+            await self.load_changed.wait()
+        if not self._is_still_needed():
+            raise _ImportCancelled
+        self.last_progress_at = self._context.now
 
-    def _is_wanted(self) -> bool:
+    def _is_still_needed(self) -> bool:
+        """Return whether the repository is still reachable through this installation, and no newer import of
+        it has begun.
+        """
         state = self._context.state
-        repo = self.of.repo
-        known = state.repositories.get(repo)
-        mine = known is not None and known.installation == self._installation
-        return mine and not state.is_out_of_reach(repo) and state.imports.get(repo) == self.of.since
+        repo = self.repo_import.repo
+        repository = state.repositories.get(repo)
+        is_same_installation = (
+            repository is not None and repository.installation == self._installation
+        )
+        return (
+            is_same_installation
+            and not state.is_out_of_reach(repo)
+            and state.imports.get(repo) == self.repo_import.since
+        )
 
 
 class ImportWorker:
-    """The imports in progress, one for each installation. ``moved`` is called when one ends or makes progress."""
+    """Runs the pending imports, one at a time for each installation."""
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         self.context = context
-        self.moved: Callable[[], None] = lambda: None
+        self.on_progress: Callable[[], None] = lambda: None
+        """A callback that is called when an import ends or makes progress."""
         self._around = around
-        self._works: dict[InstallationId, _Work] = {}
-        self._undecided: set[str] = set()
+        self._running_imports: dict[InstallationId, _RunningImport] = {}
+        self._undecided_causes: set[str] = set()
         for cause in context.state.waiting:
-            self.noted(cause)
-        self._homes: set[InstallationId] = set()
-        self._progress: dict[tuple[RepoId, Index], _Progress] = {}
-        self._refused: dict[str, Instant] = {}
-        self._missing: set[str] = set()
-        self._wanted = context.watch(lambda state: state.imports)
-        context.watch(lambda state: state.repositories, self._wanted)
+            self.track_cause(cause)
+        self._active_installations: set[InstallationId] = set()
+        self._progress: dict[tuple[RepoId, Index], _ImportProgress] = {}
+        self._first_refused_at: dict[str, Instant] = {}
+        self._missing_list_notices: set[str] = set()
+        self._wake_up = context.watch_state(lambda state: state.imports)
+        context.watch_state(lambda state: state.repositories, self._wake_up)
 
     async def run(self) -> None:
+        """Start a task for each installation that has pending imports, whenever the state changes or a retry is due."""
         while True:
-            self._name_missing()
+            self._report_refused_lists()
             if find_unreachable_repos(self.context.state):
-                for cause in sorted(self._undecided):
-                    self.noted(cause)
-            for installation in sorted({*map(self._home, self.context.state.imports)}):
-                if installation not in self._homes:
-                    self._homes.add(installation)
+                for cause in sorted(self._undecided_causes):
+                    self.track_cause(cause)
+            for installation in sorted({*map(self._get_installation, self.context.state.imports)}):
+                if installation not in self._active_installations:
+                    self._active_installations.add(installation)
                     # Register the first import at once, since updates on GitHub must wait for it.
-                    first = self._next(installation)
-                    self.context.scheduler.start(self._import_all(installation, first))
-            times = (one.again for one in self._progress.values())
-            later = (at for at in times if self.context.now < at < NEVER)
-            await self._wanted.wait(min(later, default=None))
+                    first_import = self._register_next_import(installation)
+                    self.context.scheduler.start(
+                        self._run_installation_imports(installation, first_import)
+                    )
+            retry_times = (progress.again for progress in self._progress.values())
+            future_retry_times = (
+                retry_at for retry_at in retry_times if self.context.now < retry_at < NEVER
+            )
+            await self._wake_up.wait(min(future_retry_times, default=None))
 
-    async def _import_all(self, installation: InstallationId, work: _Work | None) -> None:
-        """Import one repository after another."""
+    async def _run_installation_imports(
+        self, installation: InstallationId, current: _RunningImport | None
+    ) -> None:
+        """Import the pending repositories of ``installation`` one after another, beginning with ``current``."""
         freshness = self.context.freshness
-        while work is not None:
-            repo = work.of.repo
-            began = work.of.since
+        while current is not None:
+            repo = current.repo_import.repo
+            start_index = current.repo_import.since
             try:
-                ended = await work.run()
+                has_ended = await current.run()
             except Outage as outage:
-                del self._works[installation]
-                freshness.note_import_failed(repo, began, str(outage))
-                await self._pause(repo, work.progress, str(outage))
+                del self._running_imports[installation]
+                freshness.note_import_failed(repo, start_index, str(outage))
+                await self._back_off(repo, current.progress, str(outage))
             except Exception as error:  # noqa: BLE001 whatever it is, the other imports go on
-                del self._works[installation]
-                park(self.context, error, "importing", repo=repo)
-                freshness.note_import_failed(repo, began, "a bug in ecos, see `ecos parked`")
-                work.progress.again = NEVER
+                del self._running_imports[installation]
+                park_failed_work(self.context, error, "importing", repo=repo)
+                freshness.note_import_failed(repo, start_index, "a bug in ecos, see `ecos parked`")
+                current.progress.again = NEVER
             else:
-                del self._works[installation]
-                if ended:
-                    self._ended(repo, work.progress)
-                if ended and work.progress.lists.unread:
-                    freshness.note_partly_imported(repo, began)
-            work = self._next(installation)
-            self._moved()
-        self._homes.remove(installation)
+                del self._running_imports[installation]
+                if has_ended:
+                    self._schedule_retry_if_incomplete(repo, current.progress)
+                if has_ended and current.progress.lists.unread:
+                    freshness.note_partly_imported(repo, start_index)
+            current = self._register_next_import(installation)
+            self._notify_progress()
+        self._active_installations.remove(installation)
 
-    def _next(self, installation: InstallationId) -> _Work | None:
-        """The next import. Repositories whose items are not listed yet go first, unless they keep failing."""
-        new = _Progress()
-        todo = (
+    def _register_next_import(self, installation: InstallationId) -> _RunningImport | None:
+        """Choose the next import of ``installation``, register it as running, and return it; None if none is due.
+
+        Repositories whose items are not listed yet go first, unless they keep failing.
+        """
+        fresh_progress = _ImportProgress()
+        candidates = (
             (
-                known.failures > RETRIES,
-                ITEM_LIST_NAME in known.lists.read,
-                known.failures,
+                earlier.failures > MAX_FAILURES_WITH_PRIORITY,
+                ITEM_LIST_NAME in earlier.lists.read,
+                earlier.failures,
                 repo,
                 since,
             )
             for repo, since in self.context.state.imports.items()
-            if self._home(repo) == installation
+            if self._get_installation(repo) == installation
             and not self.context.state.is_out_of_reach(repo)
-            and (known := self._progress.get((repo, since), new)).again <= self.context.now
+            and (earlier := self._progress.get((repo, since), fresh_progress)).again
+            <= self.context.now
         )
-        first = min(todo, default=None)
+        first = min(candidates, default=None)
         if first is None:
             return None
         *_, repo, since = first
-        progress = self._progress.setdefault((repo, since), new)
-        work = self._works[installation] = _Work(self, self._around, installation, repo, progress)
-        return work
+        progress = self._progress.setdefault((repo, since), fresh_progress)
+        running_import = self._running_imports[installation] = _RunningImport(
+            self, self._around, installation, repo, progress
+        )
+        return running_import
 
-    def _ended(self, repo: RepoId, progress: _Progress) -> None:
-        """Try an incomplete import again later: a server may be updated, or a permission granted."""
+    def _schedule_retry_if_incomplete(self, repo: RepoId, progress: _ImportProgress) -> None:
+        """Schedule another try of an import that ended with lists missing.
+
+        A later try may succeed, since a server may be updated or a permission granted.
+        """
         now = self.context.now
         unread = progress.lists.unread
         progress.again = NEVER
         if unread:
-            pause = min(self.context.limits.suspended << min(progress.ends, MOST_DOUBLINGS), DAY)
+            pause = min(
+                self.context.limits.suspended << min(progress.ends, MAX_BACKOFF_DOUBLINGS), DAY
+            )
             progress.ends += 1
             progress.again = Instant(now + pause)
-            why = f"not complete: {'; '.join(unread.values())}"
-            self.context.delays.note(
-                format_import_name(repo), why, progress.again, now, planned=True
+            reason = f"not complete: {'; '.join(unread.values())}"
+            self.context.delays.record_delay(
+                format_import_name(repo), reason, progress.again, now, planned=True
             )
-            self._name_missing()
-            self._wanted.set()
+            self._report_refused_lists()
+            self._wake_up.set()
 
-    def _name_missing(self) -> None:
+    def _report_refused_lists(self) -> None:
         """Report each list once per account while GitHub refuses it for some of the account's repositories."""
         imports = self.context.state.imports
         self._progress = {
-            (repo, since): one
-            for (repo, since), one in self._progress.items()
+            (repo, since): progress
+            for (repo, since), progress in self._progress.items()
             if imports.get(repo) == since
         }
         unread = {
-            self._name(repo, what): why
-            for (repo, _), one in self._progress.items()
-            for what, why in one.lists.unread.items()
+            self._format_notice_name(repo, list_name): reason
+            for (repo, _), progress in self._progress.items()
+            for list_name, reason in progress.lists.unread.items()
         }
-        for name in self._missing | unread.keys():
-            self.context.notices.note(name, unread.get(name))
-        self._missing = {*unread}
+        for notice_name in self._missing_list_notices | unread.keys():
+            self.context.notices.note(notice_name, unread.get(notice_name))
+        self._missing_list_notices = {*unread}
 
-    def refused(self, repo: RepoId, what: str) -> bool:
-        """Note that GitHub refused a list. Returns whether to go on without it, as after :data:`TIMEOUT`."""
-        name = self._name(repo, what)
+    def note_refused_list(self, repo: RepoId, list_name: str) -> bool:
+        """Note that GitHub refused a list, and return whether the import should go on without it.
+
+        It should once the list is reported as missing, or has been refused for
+        :data:`REFUSED_LIST_TIMEOUT_MS`.
+        """
+        notice_name = self._format_notice_name(repo, list_name)
         now = self.context.now
-        return name in self._missing or now >= self._refused.setdefault(name, now) + TIMEOUT
+        return (
+            notice_name in self._missing_list_notices
+            or now >= self._first_refused_at.setdefault(notice_name, now) + REFUSED_LIST_TIMEOUT_MS
+        )
 
-    def _name(self, repo: RepoId, what: str) -> str:
-        """What a list is called in notices."""
-        return f"import of {what} for {self.context.state.repositories[repo].snapshot.name.owner}"
+    def _format_notice_name(self, repo: RepoId, list_name: str) -> str:
+        """Return the name under which a refused list appears in notices."""
+        return (
+            f"import of {list_name} for {self.context.state.repositories[repo].snapshot.name.owner}"
+        )
 
-    async def _pause(self, repo: RepoId, progress: _Progress, reason: str) -> None:
-        self._moved()
+    async def _back_off(self, repo: RepoId, progress: _ImportProgress, reason: str) -> None:
+        """Record that the import of ``repo`` is delayed by an outage, and sleep until its retry is due."""
+        self._notify_progress()
         name = f"import of {self.context.state.repositories[repo].snapshot.name}"
-        again = self.context.put_off(format_import_name(repo), reason, progress.failures, name)
+        retry_at = self.context.postpone_work(
+            format_import_name(repo), reason, progress.failures, name
+        )
         progress.failures += 1
-        await self.context.rest(again)
+        await self.context.wait_for_retry(retry_at)
 
-    def _moved(self) -> None:
-        for work in self._works.values():
-            work.calm.set()
-        self.moved()
+    def _notify_progress(self) -> None:
+        """Wake the paused imports, and call ``on_progress``."""
+        for running_import in self._running_imports.values():
+            running_import.load_changed.set()
+        self.on_progress()
 
-    def _home(self, repo: RepoId) -> InstallationId:
+    def _get_installation(self, repo: RepoId) -> InstallationId:
         installation = self.context.state.repositories[repo].installation
         assert installation is not None, "only what is installed is imported"
         return installation
 
-    def received(self, inbound: Inbound) -> None:
-        """Remember what is deleted or transferred while it is listed, so that the list does not bring it back.
+    def on_inbound_received(self, inbound: Inbound) -> None:
+        """Remember the items that are deleted or transferred during an import, so that a list does not bring them back.
 
         After a change of an installation, which may grant permissions, incomplete imports are tried again.
         """
         if isinstance(inbound, InstallationChanged):
-            self._refused.clear()
-            for one in self._progress.values():
-                if one.again != NEVER:
-                    one.ends = 0
-                    one.again = Instant(0)
-            self._wanted.set()
+            self._first_refused_at.clear()
+            for progress in self._progress.values():
+                if progress.again != NEVER:
+                    progress.ends = 0
+                    progress.again = Instant(0)
+            self._wake_up.set()
         if isinstance(inbound, (ItemDeleted, ItemTransferred)):
-            for work in self._works.values():
-                if work.of.repo == inbound.item.repo:
-                    work.of.gone.add(inbound.item)
+            for running_import in self._running_imports.values():
+                if running_import.repo_import.repo == inbound.item.repo:
+                    running_import.repo_import.gone.add(inbound.item)
 
-    def noted(self, cause: str) -> None:
-        """The log has an entry for ``cause``: it was received, decided, superseded, parked or retried."""
+    def track_cause(self, cause: str) -> None:
+        """Update the set of undecided causes after a log entry for ``cause``.
+
+        The entry may say that the cause was received, decided, superseded, parked or retried.
+        """
         waiting = self.context.state.waiting.get(cause)
-        calm = self.is_calm()
+        was_load_low = self.is_load_low()
         is_open = (
             waiting
             and waiting.parked is None
             and not is_cause_out_of_reach(waiting, self.context.state)
         )
-        if is_open and not cause.startswith(IMPORTED):
-            self._undecided.add(cause)
+        if is_open and not cause.startswith(IMPORT_CAUSE_PREFIX):
+            self._undecided_causes.add(cause)
         else:
-            self._undecided.discard(cause)
-        if self._works and calm is not self.is_calm():
-            self._moved()
+            self._undecided_causes.discard(cause)
+        if self._running_imports and was_load_low is not self.is_load_low():
+            self._notify_progress()
 
-    def is_calm(self) -> bool:
-        """Whether few other causes are undecided. Webhooks go first."""
-        return len(self._undecided) <= FEW
+    def is_load_low(self) -> bool:
+        """Return whether so few other causes are undecided that imports may continue. Webhooks have priority."""
+        return len(self._undecided_causes) <= MAX_UNDECIDED_CAUSES
 
-    def busy(self, repo: RepoId) -> bool:
-        """Whether a running import may change what ``repo`` shows, so that its refreshes should wait for the end.
+    def should_delay_refresh(self, repo: RepoId) -> bool:
+        """Return whether a running import may change what ``repo`` shows, so that its refreshes should wait
+        for the end.
 
-        Once ``repo`` itself is imported, it does not wait for imports of repositories that are hidden from its readers.
+        Once ``repo`` itself is imported, it does not wait for imports of repositories that are hidden from
+        its readers.
         """
         state = self.context.state
-        known = state.repositories.get(repo)
-        at = known.installation if known is not None else None
-        work = self._works.get(at) if at is not None else None
+        repository = state.repositories.get(repo)
+        installation = repository.installation if repository is not None else None
+        running_import = (
+            self._running_imports.get(installation) if installation is not None else None
+        )
         return (
-            work is not None
-            and self.is_calm()
-            and self.context.now < work.moved + STALLED
-            and (repo in state.imports or may_readers_know(state, work.of.repo, repo))
+            running_import is not None
+            and self.is_load_low()
+            and self.context.now < running_import.last_progress_at + STALL_TIMEOUT_MS
+            and (
+                repo in state.imports
+                or may_readers_know(state, running_import.repo_import.repo, repo)
+            )
         )
 
-    def stalls(self) -> Iterator[Instant]:
-        """When to stop waiting for each import that makes no progress."""
-        ends = (Instant(work.moved + STALLED) for work in self._works.values())
-        return (end for end in ends if end > self.context.now)
+    def list_stall_deadlines(self) -> Iterator[Instant]:
+        """Return the future times at which each running import counts as stalled, unless it makes progress before."""
+        deadlines = (
+            Instant(running_import.last_progress_at + STALL_TIMEOUT_MS)
+            for running_import in self._running_imports.values()
+        )
+        return (deadline for deadline in deadlines if deadline > self.context.now)

@@ -1,4 +1,4 @@
-"""Finds the issues that ecos once filed and its ledger lacks, as after a restore or in a new data folder."""
+"""Finds the issues that ecos once filed but that its ledger lacks, as after a restore or in a new data folder."""
 
 from typing import Generic, TypeVar
 
@@ -25,21 +25,24 @@ class OwnIssueFinder(FeatureWorker, Generic[Mark]):
         self._unlinked: dict[IssueId, Mark] = {}
         self._changed = Signal(context.scheduler)
 
-    def decided(self, decided: Decided) -> None:
+    def on_decision(self, decided: Decided) -> None:
         for fact in decided.facts:
             if isinstance(fact, ItemObserved):
-                self._note(fact.item)
+                self._collect_if_marked(fact.item)
 
     async def run(self) -> None:
         context = self._context
-        context.watch(lambda state: state.applied if self._unlinked else None, self._changed)
+        context.watch_state(lambda state: state.applied if self._unlinked else None, self._changed)
         for item in context.state.items.values():
-            self._note(item)
+            self._collect_if_marked(item)
         while True:
-            await self._link_due()
+            await self._link_ready_issues()
             await self._changed.wait()
 
-    def _note(self, item: ItemSnapshot) -> None:
+    def _collect_if_marked(self, item: ItemSnapshot) -> None:
+        """Add ``item`` to ``_unlinked`` if ecos filed it, it has the feature's mark, and the ledger has no
+        record of that.
+        """
         app = self._context.state.app
         is_own = app is not None and item.author.id == app.user
         if not is_own or item.body is None or self._is_recorded(item.id):
@@ -57,6 +60,6 @@ class OwnIssueFinder(FeatureWorker, Generic[Mark]):
         """Return what the description ``body`` says about why ``item`` was filed, if anything."""
         raise NotImplementedError
 
-    async def _link_due(self) -> None:
+    async def _link_ready_issues(self) -> None:
         """Link the issues that can be linked now, and take them out of ``_unlinked``."""
         raise NotImplementedError

@@ -1,9 +1,9 @@
-"""Compares the entries of a plan that name no issue with the titles of its parts."""
+"""Matches the entries of a plan that name no issue with the plan's parts (sub-issues), by their titles."""
 
 from collections import defaultdict
 
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.say.audience import TASK_WORDS
+from bot.orchestrator.say.audience import MAX_TASK_CHARS
 from bot.record.fact import PlanEntry
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import kind
@@ -15,50 +15,56 @@ from bot.text.outline import task_words
 from bot.text.same_work import measure_likeness, read_wording
 from bot.vocabulary import IssueId, Relation, TextId
 
-MOST_COMPARED = 200
-"""The most entries of one plan that are compared."""
+MAX_COMPARED_ENTRIES = 200
+"""The maximum number of entries of one plan that are compared with titles."""
 
 
 @kind("parts-compared")
 class PartsCompared(FeatureInbound):
+    """The inbound that reports which entries of the plan ``item`` match which of its parts."""
+
     item: IssueId
     matches: PartMatches
 
 
-def collect_titles(plan: IssueId, state: State) -> dict[IssueId, TextId]:
-    """Collect the titles of the parts that no entry names; none if each entry names an item."""
-    known = PLAN_ENTRIES.of(state).get(plan)
-    if known is None or not any(map(_names_nothing, known.entries)):
+def collect_unnamed_part_titles(plan: IssueId, state: State) -> dict[IssueId, TextId]:
+    """Return the titles of the parts of ``plan`` that no entry names. The result is empty if each entry names
+    an item.
+    """
+    plan_entries = PLAN_ENTRIES.of(state).get(plan)
+    if plan_entries is None or not any(map(_is_entry_without_reference, plan_entries.entries)):
         return {}
-    named = {item for entry in known.entries for item in entry.items}
+    named_items = {item for entry in plan_entries.entries for item in entry.items}
     return {
         link.source: state.items[link.source].title
         for link in state.links_of.get(plan, ())
         if link.relation is Relation.PART_OF and link.target == plan
-        if link.source in state.items and link.source not in named
+        if link.source in state.items and link.source not in named_items
     }
 
 
-def _names_nothing(entry: PlanEntry) -> bool:
+def _is_entry_without_reference(entry: PlanEntry) -> bool:
     return not entry.items and not entry.unresolved
 
 
-def match_parts(plan: IssueId, state: State, words: TextLookup) -> PartMatches:
-    """Give each part the entry that is most like its title, unless two are equally so.
+def match_parts_to_entries(plan: IssueId, state: State, words: TextLookup) -> PartMatches:
+    """Match each part of ``plan`` with the entry that is most like its title, unless two entries are equally like it.
 
-    No part affects the match of another, so a hidden one leaves no trace.
+    No part affects the match of another, so a part that is hidden from a viewer leaves no trace.
     """
-    titles = collect_titles(plan, state)
+    titles = collect_unnamed_part_titles(plan, state)
     if not titles:
         return ()
-    known = PLAN_ENTRIES.of(state)[plan]
-    lines = task_words(words(known.text) or "", TASK_WORDS)
+    plan_entries = PLAN_ENTRIES.of(state)[plan]
+    lines = task_words(words(plan_entries.text) or "", MAX_TASK_CHARS)
     entries = [
-        (position, entry) for position, entry in enumerate(known.entries) if _names_nothing(entry)
+        (position, entry)
+        for position, entry in enumerate(plan_entries.entries)
+        if _is_entry_without_reference(entry)
     ]
     wordings = {
         position: read_wording(lines.get(entry.start, ""))
-        for position, entry in entries[:MOST_COMPARED]
+        for position, entry in entries[:MAX_COMPARED_ENTRIES]
     }
     ranked: list[tuple[float, int, IssueId]] = []
     for part, title in titles.items():
@@ -66,22 +72,22 @@ def match_parts(plan: IssueId, state: State, words: TextLookup) -> PartMatches:
         positions = defaultdict[float, list[int]](list)
         for position, line in wordings.items():
             positions[measure_likeness(line, wording)].append(position)
-        best = max(positions)
-        if best and len(positions[best]) == 1:
-            ranked.append((-best, positions[best][0], part))
+        best_likeness = max(positions)
+        if best_likeness and len(positions[best_likeness]) == 1:
+            ranked.append((-best_likeness, positions[best_likeness][0], part))
     return tuple((position, part) for _, position, part in sorted(ranked))
 
 
-async def log_matches(plan: IssueId, context: Context) -> None:
-    """Log the matches of ``plan`` if they changed, and wait until they count."""
+async def log_part_matches(plan: IssueId, context: Context) -> None:
+    """Log the matches between the entries and parts of ``plan`` if they changed, and wait until that is decided."""
     state = context.state
-    matches = match_parts(plan, state, context.words)
+    matches = match_parts_to_entries(plan, state, context.words)
     if matches != MATCHED_PARTS.of(state).get(plan, ()):
         cause = f"parts:{plan.repo}/{plan.number}@{state.applied}"
         await context.propose(Received(PartsCompared(plan, matches)), cause)
-        await context.decided(cause)
+        await context.wait_for_decision(cause)
 
 
-async def log_all_matches(context: Context) -> None:
+async def log_part_matches_of_all_plans(context: Context) -> None:
     for plan in sorted(PLAN_ENTRIES.of(context.state)):
-        await log_matches(plan, context)
+        await log_part_matches(plan, context)

@@ -1,4 +1,4 @@
-"""Finds webhooks that GitHub sent and that are not in the log, and logs them as missing. ``CatchUp`` fetches them.
+"""Finds webhooks that GitHub sent and that are not in the log, and logs them as missing. ``MissedWebhookFetcher`` fetches them.
 
 GitHub may list a delivery minutes after it sent it, so each check overlaps the previous one.
 """
@@ -11,162 +11,208 @@ from bot.github.reader import NotOffered
 from bot.github.reconcile import Attempt, Comparison, Window, reconcile
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
-from bot.orchestrator.sync.catch_up import CatchUp, Receive
+from bot.orchestrator.sync.catch_up import MissedWebhookFetcher, PayloadReceiver
 from bot.record.payload import DeliveryMissed, Reconciled, make_webhook_cause
 from bot.state.deliveries import find_start_of_lost_deliveries, get_redelivery_window
 from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import Duration, Index, Instant
 
-SECOND = 1_000
-"""GitHub's times are whole seconds."""
-MARK_EVERY = Duration(3_600_000)
-"""How often the progress is logged if nothing is missing."""
-MARK = "reconcile"
+SECOND_MS = 1_000
+"""One second, which is the precision of GitHub's timestamps."""
+CHECKPOINT_INTERVAL_MS = Duration(3_600_000)
+"""How often a checkpoint is logged while no delivery is missing."""
+CHECKPOINT_KEY = "reconcile"
 FIRST_TERM = 1
-"""No absence came before it."""
+"""The number of the first term, before which ecos cannot have been offline."""
 
 
 @dataclass(frozen=True, slots=True)
-class Inbox:
-    """``takes``: whether ecos handles an event with this action. ``holds``: whether the log has a cause, or says that
-    it is ignored.
-    """
+class WebhookInbox:
+    """Tells which webhook deliveries this replica already has, and accepts the ones that are fetched later."""
 
     app: int
-    takes: Callable[[str, str | None], bool]
-    holds: Callable[[str], bool]
-    receive: Receive
+    handles_event: Callable[[str, str | None], bool]
+    """Returns whether ecos handles an event with this action."""
+    has_cause: Callable[[str], bool]
+    """Returns whether the log contains a cause, or says that it is ignored."""
+    receive: PayloadReceiver
 
-    def cause(self, attempt: Attempt) -> str:
+    def build_cause(self, attempt: Attempt) -> str:
         return make_webhook_cause(self.app, attempt.delivery)
 
-    def here(self, attempt: Attempt) -> bool:
-        return not self.takes(attempt.event, attempt.action) or self.holds(self.cause(attempt))
+    def is_accounted_for(self, attempt: Attempt) -> bool:
+        """Return whether the delivery of ``attempt`` is in the log, or is of an event that ecos does not handle."""
+        return not self.handles_event(attempt.event, attempt.action) or self.has_cause(
+            self.build_cause(attempt)
+        )
 
 
 class ReconcileWorker:
-    def __init__(self, context: Context, inbox: Inbox) -> None:
+    """Regularly compares GitHub's list of webhook deliveries with the log, and logs the missing ones."""
+
+    def __init__(self, context: Context, inbox: WebhookInbox) -> None:
         self._context = context
         self._inbox = inbox
-        self._seen_to = Instant(0)
-        self._told = Instant(0)
-        self._catch_up = CatchUp(context, inbox.holds, inbox.receive)
+        self._checked_until = Instant(0)
+        self._last_logged_checkpoint = Instant(0)
+        self._catch_up = MissedWebhookFetcher(context, inbox.has_cause, inbox.receive)
         self._listed_at: Instant | None = None
-        """All that GitHub sent before then has arrived, or is logged as missing."""
-        self._awaited: list[Attempt] = []
-        """Sent before the last absence ended, but too young to count as missing."""
-        self._has_list = True
-        self._moved = Signal(context.scheduler)
-        self._catch_up.gave_up = self._moved.set
+        """Every delivery that GitHub sent before this time has arrived, or is logged as missing."""
+        self._awaited_attempts: list[Attempt] = []
+        """The deliveries that were sent before ecos last came back online, but are too recent to count as missing."""
+        self._has_delivery_list = True
+        self._progressed = Signal(context.scheduler)
+        self._catch_up.on_give_up = self._progressed.set
 
     async def run(self) -> None:
-        """Check GitHub's list regularly. Some servers have none: then lost webhooks stay lost."""
+        """Check GitHub's list of deliveries regularly.
+
+        Some GitHub servers have no such list. There, lost webhooks stay lost.
+        """
         context = self._context
         catching_up = context.scheduler.start(self._catch_up.run())
         context.scheduler.start(self._report_freshness())
-        resumed = context.watch(lambda _: context.since)
+        resumed = context.watch_state(lambda _: context.active_since)
         failures = 0
         # The second check comes early: what was lost right before this term is too recent for the first.
-        pause = Duration(min(context.limits.reconcile, context.limits.grace + SECOND))
+        pause = Duration(min(context.limits.reconcile, context.limits.grace + SECOND_MS))
         while True:
-            due = Instant(context.now + pause)
+            next_check_at = Instant(context.now + pause)
             pause = context.limits.reconcile
-            began = context.now
-            since = context.freshness.since
+            started_at = context.now
+            online_since = context.freshness.since
             try:
-                looked = await self._look()
+                comparison = await self._compare_deliveries()
             except Outage as outage:
                 if isinstance(outage, NotOffered):  # waiting would not help
-                    self._awaited = []
-                    self._note_listed(began)
-                context.freshness.trouble = str(outage)
-                due = context.put_off("deliveries", str(outage), failures)
+                    self._awaited_attempts = []
+                    self._note_check_finished(started_at)
+                context.freshness.listing_failure = str(outage)
+                next_check_at = context.postpone_work("deliveries", str(outage), failures)
                 failures = failures + 1
             else:
                 failures = 0
-                context.freshness.trouble = None
-                if looked is None:
-                    self._has_list = False
-                    self._moved.set()
+                context.freshness.listing_failure = None
+                if comparison is None:
+                    self._has_delivery_list = False
+                    self._progressed.set()
                     catching_up.cancel()
                     context.notices.note(
                         "list of deliveries", "GitHub answered 404, so lost webhooks stay lost"
                     )
-                    await self._mark(context.now)
+                    await self._log_checkpoint(context.now)
                     return
-                await self._report(looked)
-                self._awaited = [attempt for attempt in looked.awaited if attempt.at < since]
-                if self._awaited:
-                    due = min(due, Instant(began + context.limits.grace + SECOND))
-                self._note_listed(began)
-            if due > context.now:
-                await resumed.wait(due)
+                await self._log_missing_deliveries(comparison)
+                self._awaited_attempts = [
+                    attempt for attempt in comparison.awaited if attempt.at < online_since
+                ]
+                if self._awaited_attempts:
+                    next_check_at = min(
+                        next_check_at, Instant(started_at + context.limits.grace + SECOND_MS)
+                    )
+                self._note_check_finished(started_at)
+            if next_check_at > context.now:
+                await resumed.wait(next_check_at)
 
-    def _note_listed(self, began: Instant) -> None:
-        self._listed_at = began
-        self._moved.set()
+    def _note_check_finished(self, started_at: Instant) -> None:
+        self._listed_at = started_at
+        self._progressed.set()
 
     async def _report_freshness(self) -> None:
-        """Report all repositories as read once the webhooks of the last absence are in the log."""
+        """Report all repositories as up to date once the webhooks sent while ecos was last offline are in the log."""
         context = self._context
         freshness = self._context.freshness
-        context.watch(lambda state: state if self._awaited else state.missed, self._moved)
-        context.watch(lambda _: context.since, self._moved)
+        context.watch_state(
+            lambda state: state if self._awaited_attempts else state.missed, self._progressed
+        )
+        context.watch_state(lambda _: context.active_since, self._progressed)
         while True:
-            self._awaited = [attempt for attempt in self._awaited if not self._inbox.here(attempt)]
-            is_waiting = self._awaited or self._catch_up.is_fetching(freshness.since)
-            if not self._has_list:
+            self._awaited_attempts = [
+                attempt
+                for attempt in self._awaited_attempts
+                if not self._inbox.is_accounted_for(attempt)
+            ]
+            is_waiting = self._awaited_attempts or self._catch_up.is_fetching(freshness.since)
+            if not self._has_delivery_list:
                 freshness.note_read(None, context.now)
             elif self._listed_at is not None and not is_waiting:
                 freshness.note_read(None, self._listed_at)
-            await self._moved.wait()
+            await self._progressed.wait()
 
-    def missed(self, cause: str, at: Instant) -> None:
-        """Called when a delivery that GitHub sent ``at`` that time is logged as missing."""
-        self._catch_up.add(cause, at)
+    def on_delivery_missed(self, cause: str, sent_at: Instant) -> None:
+        """Queue a delivery for fetching. This is called when the delivery is logged as missing."""
+        self._catch_up.queue_delivery(cause, sent_at)
 
-    async def _look(self) -> Comparison | None:
+    async def _compare_deliveries(self) -> Comparison | None:
+        """Compare GitHub's recent deliveries with the log. Return None if GitHub has no list of deliveries."""
         context = self._context
         limits = self._context.limits
-        checked = max(self._seen_to, self._marked())
-        again = max(checked - limits.overlap, min(checked, self._began()))
-        since = Instant(max(again, context.now - get_redelivery_window(context.state)))
+        checked_until = max(self._checked_until, self._get_checkpoint())
+        overlap_start = max(
+            checked_until - limits.overlap, min(checked_until, self._find_log_start_time())
+        )
+        since = Instant(max(overlap_start, context.now - get_redelivery_window(context.state)))
         window = Window(since, Instant(context.now - limits.grace), limits.grace)
         if window.since >= window.before and context.term == FIRST_TERM:
             return Comparison((), since)
-        return await reconcile(window, self._inbox.here, context.send)
+        return await reconcile(window, self._inbox.is_accounted_for, context.send)
 
-    def _began(self) -> Instant:
-        """When the log began; 0 if its clock was ahead. What GitHub sent before that is not missing."""
+    def _find_log_start_time(self) -> Instant:
+        """Return when the log began, or 0 if its clock was ahead. What GitHub sent before that does not count
+        as missing.
+        """
         first = self._context.history.entry(Index(1))
-        at = first.entry.recorded_at if first is not None else Instant(0)
-        return Instant(0) if is_beyond_clock_skew(at, self._context.now) else at
+        recorded_at = first.entry.recorded_at if first is not None else Instant(0)
+        return Instant(0) if is_beyond_clock_skew(recorded_at, self._context.now) else recorded_at
 
-    async def _report(self, looked: Comparison) -> None:
-        """Log what is new. A time counts as checked once every missing delivery before it is in the log."""
+    async def _log_missing_deliveries(self, comparison: Comparison) -> None:
+        """Log the missing deliveries that are not logged as missing yet.
+
+        A time counts as checked once every missing delivery before it is in the log.
+        """
         context = self._context
-        missing = {self._inbox.cause(one): one for one in looked.missing}
-        new = {cause: one for cause, one in missing.items() if not context.history.by_key(cause)}
-        with self._catch_up.paused():
-            await context.scheduler.together(
+        missing = {self._inbox.build_cause(attempt): attempt for attempt in comparison.missing}
+        not_yet_logged = {
+            cause: attempt
+            for cause, attempt in missing.items()
+            if not context.history.by_key(cause)
+        }
+        with self._catch_up.pause_fetching():
+            await context.scheduler.run_concurrently(
                 [
                     context.propose(
-                        DeliveryMissed(one.delivery, one.id, one.event, one.action, one.at), cause
+                        DeliveryMissed(
+                            attempt.delivery, attempt.id, attempt.event, attempt.action, attempt.at
+                        ),
+                        cause,
                     )
-                    for cause, one in new.items()
+                    for cause, attempt in not_yet_logged.items()
                 ]
             )
-        self._seen_to = max(self._seen_to, looked.upto)
-        await self._mark(looked.upto, often=not new)
+        self._checked_until = max(self._checked_until, comparison.upto)
+        await self._log_checkpoint(comparison.upto, periodic=not not_yet_logged)
 
-    async def _mark(self, upto: Instant, *, often: bool = False) -> None:
-        """Log how far GitHub's list was checked: at once if webhooks are lost for good, else from time to time."""
-        since = find_start_of_lost_deliveries(self._context.state, self._context.now)
-        if since is not None or (often and upto - self._marked() >= MARK_EVERY):
-            self._told = upto
-            await self._context.propose(Reconciled(upto, since), MARK)
+    async def _log_checkpoint(self, upto: Instant, *, periodic: bool = False) -> None:
+        """Log how far GitHub's list of deliveries was checked.
 
-    def _marked(self) -> Instant:
-        """Up to when deliveries were checked, by the log; if a clock was ahead then, by this term's own entries."""
-        marked = self._context.state.reconciled
-        return self._told if is_beyond_clock_skew(marked, self._context.now) else marked
+        This happens at once if webhooks are lost for good. Otherwise it happens only with ``periodic``, and
+        only from time to time.
+        """
+        lost_since = find_start_of_lost_deliveries(self._context.state, self._context.now)
+        if lost_since is not None or (
+            periodic and upto - self._get_checkpoint() >= CHECKPOINT_INTERVAL_MS
+        ):
+            self._last_logged_checkpoint = upto
+            await self._context.propose(Reconciled(upto, lost_since), CHECKPOINT_KEY)
+
+    def _get_checkpoint(self) -> Instant:
+        """Return the time up to which deliveries were checked, according to the log.
+
+        If a clock was ahead when that was logged, only this term's own entries count.
+        """
+        checkpoint = self._context.state.reconciled
+        return (
+            self._last_logged_checkpoint
+            if is_beyond_clock_skew(checkpoint, self._context.now)
+            else checkpoint
+        )

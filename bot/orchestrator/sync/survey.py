@@ -1,8 +1,9 @@
 """Lists the installations and their repositories on GitHub, and finds what the state does not know.
 
-GitHub pages its lists by position, so a concurrent change may shift an element across a page boundary. A repository
-that is missing from a list therefore counts as removed only after GitHub confirms that. With a user's token it is
-then only out of reach, unless the policy leaves it out: see ``bot.state.reach``.
+GitHub pages its lists by position, so a concurrent change may shift an element across a page boundary. A
+repository that is missing from a list therefore counts as removed only after GitHub confirms that. With a
+user's token such a repository only counts as out of reach, unless the policy leaves it out: see
+``bot.state.reach``.
 """
 
 from collections.abc import Awaitable, Callable, Iterable
@@ -17,8 +18,12 @@ from bot.github.objects import NOBODY
 from bot.github.port import Call, NoToken, Outcome
 from bot.github.reader import InstallationRead, NotOffered
 from bot.orchestrator.decide.repository_recheck import is_served
-from bot.orchestrator.inputs.admission import SURVEYED, of_the_ecosystem, selection_for
-from bot.orchestrator.inputs.name_lookup import served
+from bot.orchestrator.inputs.admission import (
+    SURVEY_DELIVERY,
+    filter_ecosystem_installations,
+    get_repository_selection,
+)
+from bot.orchestrator.inputs.name_lookup import list_served_owners
 from bot.record.inbound import (
     Actor,
     InstallationChange,
@@ -37,219 +42,278 @@ from bot.state.model import Repository, State
 from bot.state.reach import list_retention_deadlines
 from bot.vocabulary import FOREVER, InstallationId, Instant, RepoId, Visibility
 
-CHUNK = 200
-"""Repositories of one entry, so that it stays far below the limit of an entry."""
+MAX_REPOSITORIES_PER_ENTRY = 200
+"""The maximum number of repositories in one log entry, which keeps the entry far below its size limit."""
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """One installation as GitHub lists it. ``gone``: known repositories that it certainly has no access to any more.
-
-    ``unlisted``: why GitHub does not list its repositories, if so; then webhooks alone name them.
-    """
+    """One installation with its repositories, as GitHub lists it."""
 
     installation: InstallationRead
     repositories: tuple[RepositorySnapshot, ...]
     gone: tuple[RepoId, ...] = ()
+    """Known repositories to which the installation certainly has no access any more."""
     unlisted: str | None = None
+    """The reason why GitHub refuses to list the repositories, if it does. Then only webhooks reveal them."""
     out_of_reach: tuple[RepoId, ...] = ()
     """Known repositories that a user's token does not reach, as GitHub has just confirmed."""
 
 
-Listed = TypeVar("Listed")
+Element = TypeVar("Element")
 Send = Callable[[Call], Awaitable[Outcome]]
 
 
-async def survey(
-    state: Callable[[], State], send: Send, *, complete: bool = False
+async def survey_installations(
+    get_state: Callable[[], State], send: Send, *, complete: bool = False
 ) -> tuple[Found, ...]:
-    """List the ecosystem's installations and their repositories. Raises Outage when GitHub cannot answer now and, if
-    ``complete``, when it refuses an installation's list of repositories.
+    """List the ecosystem's installations and their repositories.
+
+    Raises Outage when GitHub cannot answer now. With ``complete``, it also raises when GitHub refuses an
+    installation's list of repositories.
     """
-    installations = await _pages(send, reader.installations_call(), reader.read_installations)
-    listed: list[Found] = []
-    for installation in of_the_ecosystem(installations or (), state()):
-        held = await _listed(send, installation, state().policy, complete)
-        listed.append(await _without_stale(send, held, state()))
-    everywhere = {one.id: one for found in listed for one in found.repositories}
-    for place, found in enumerate(listed):
-        if found.unlisted is None:
-            gone = await _gone(send, found.installation, everywhere, state())
-            hidden = [repo for repo in gone if await _is_out_of_reach(send, repo, state())]
-            gone = tuple(repo for repo in gone if repo not in hidden)
-            listed[place] = replace(found, gone=gone, out_of_reach=tuple(hidden))
-    return tuple(listed)
+    installations = await _fetch_all_pages(
+        send, reader.installations_call(), reader.read_installations
+    )
+    surveyed: list[Found] = []
+    for installation in filter_ecosystem_installations(installations or (), get_state()):
+        listing = await _fetch_installation_repositories(
+            send, installation, get_state().policy, complete
+        )
+        surveyed.append(await _drop_stale_repositories(send, listing, get_state()))
+    all_repositories = {
+        repository.id: repository for result in surveyed for repository in result.repositories
+    }
+    for position, result in enumerate(surveyed):
+        if result.unlisted is None:
+            gone = await _find_removed_repositories(
+                send, result.installation, all_repositories, get_state()
+            )
+            out_of_reach = [
+                repo for repo in gone if await _is_out_of_reach(send, repo, get_state())
+            ]
+            gone = tuple(repo for repo in gone if repo not in out_of_reach)
+            surveyed[position] = replace(result, gone=gone, out_of_reach=tuple(out_of_reach))
+    return tuple(surveyed)
 
 
-async def _listed(
+async def _fetch_installation_repositories(
     send: Send, installation: InstallationRead, policy: Policy, complete: bool
 ) -> Found:
-    """An installation with the repositories that ``policy`` selects.
+    """Return ``installation`` with those of its repositories that ``policy`` selects.
 
-    One that gives no token counts as suspended, whatever the list says.
+    An installation for which GitHub gives no token counts as suspended, whatever the list says.
     """
     if installation.suspended:
         return Found(installation, ())
     call = reader.installation_repositories_call(installation.id)
-    read = partial(reader.read_repositories, selection=selection_for(policy, installation.id))
+    parse_page = partial(
+        reader.read_repositories, selection=get_repository_selection(policy, installation.id)
+    )
     try:
-        repositories = await _pages(send, call, read)
+        repositories = await _fetch_all_pages(send, call, parse_page)
     except NotOffered as refusal:
         if complete:
             raise
         return Found(installation, (), unlisted=str(refusal))
     if repositories is None:
         return Found(replace(installation, suspended=True), ())
-    return Found(installation, tuple({one.id: one for one in repositories}.values()))
+    return Found(
+        installation, tuple({repository.id: repository for repository in repositories}.values())
+    )
 
 
-async def _without_stale(send: Send, found: Found, state: State) -> Found:
-    """A list may be out of date, so GitHub is asked about each repository in it that has left."""
-    kept = [
-        one
-        for one in found.repositories
-        if one.id not in state.left
-        or await is_served(send, found.installation.id, one.name, state.policy)
+async def _drop_stale_repositories(send: Send, surveyed: Found, state: State) -> Found:
+    """Return ``surveyed`` without the repositories that have left the installation but are still listed.
+
+    A list may be out of date, so GitHub is asked about each repository in it that the state knows to have
+    left.
+    """
+    served_repositories = [
+        repository
+        for repository in surveyed.repositories
+        if repository.id not in state.left
+        or await is_served(send, surveyed.installation.id, repository.name, state.policy)
     ]
-    return replace(found, repositories=tuple(kept))
+    return replace(surveyed, repositories=tuple(served_repositories))
 
 
-async def _pages(
-    send: Send, call: Call | None, read: Callable[[Outcome], Iterable[Listed]]
-) -> list[Listed] | None:
-    """Everything in a list; ``None`` if GitHub gives no token for it."""
-    found: list[Listed] = []
+async def _fetch_all_pages(
+    send: Send, call: Call | None, parse_page: Callable[[Outcome], Iterable[Element]]
+) -> list[Element] | None:
+    """Return the elements of all pages of a list, or None if GitHub gives no token for it."""
+    elements: list[Element] = []
     while call is not None:
         outcome = await send(call)
         if isinstance(outcome, NoToken):
             return None
-        found += read(outcome)
+        elements += parse_page(outcome)
         call = reader.next_page(call, outcome)
-    return found
+    return elements
 
 
-async def _gone(
+async def _find_removed_repositories(
     send: Send,
     installation: InstallationRead,
     listed: dict[RepoId, RepositorySnapshot],
     state: State,
 ) -> tuple[RepoId, ...]:
-    """The unlisted repositories that ``installation`` does not serve any more, as GitHub confirms."""
-    taken = {one.name.folded() for one in listed.values()}
+    """Return the unlisted repositories that ``installation`` does not serve any more, as GitHub confirms."""
+    names_in_use = {snapshot.name.folded() for snapshot in listed.values()}
     gone = []
-    for repo, known in sorted(state.repositories.items()):
-        if known.installation != installation.id or repo in listed or installation.suspended:
+    for repo, repository in sorted(state.repositories.items()):
+        if repository.installation != installation.id or repo in listed or installation.suspended:
             continue
-        name = known.snapshot.name
+        name = repository.snapshot.name
         # If another repository has this name now, a request by name would ask about that one.
-        if name.folded() in taken or not await is_served(send, installation.id, name, state.policy):
+        if name.folded() in names_in_use or not await is_served(
+            send, installation.id, name, state.policy
+        ):
             gone.append(repo)
     return tuple(gone)
 
 
 async def _is_out_of_reach(send: Send, repo: RepoId, state: State) -> bool:
-    """Whether a repository that is not served any more only lacks a wider token. Raises Outage."""
-    home = state.repositories.get(repo)
-    if home is None or home.installation is None or not is_token_installation(home.installation):
+    """Return whether a repository that is not served any more only needs a token with wider access. Raises Outage."""
+    repository = state.repositories.get(repo)
+    if (
+        repository is None
+        or repository.installation is None
+        or not is_token_installation(repository.installation)
+    ):
         return False
-    if is_left_out_by_name(state.policy.selection, home.snapshot.name):
+    if is_left_out_by_name(state.policy.selection, repository.snapshot.name):
         return False
-    outcome = await send(reader.repository_call(home.installation, home.snapshot.name))
-    shown = reader.read_repository(outcome)
-    if shown is None or shown.id != repo:
+    outcome = await send(reader.repository_call(repository.installation, repository.snapshot.name))
+    snapshot = reader.read_repository(outcome)
+    if snapshot is None or snapshot.id != repo:
         return True
     selection = state.policy.selection or RepositorySelection()
-    return shown.owner == home.snapshot.owner and reader.read_selected(outcome, selection)
+    return snapshot.owner == repository.snapshot.owner and reader.read_selected(outcome, selection)
 
 
-def give_up_overdue(found: Found, state: State, now: Instant) -> Found:
-    """Count as gone what has been out of reach for too long, and still is."""
+def mark_overdue_as_gone(surveyed: Found, state: State, now: Instant) -> Found:
+    """Return ``surveyed`` with the repositories that have been out of reach for too long, and still are,
+    added to ``gone``.
+    """
     deadlines = list_retention_deadlines(state)
-    overdue = [repo for repo in found.out_of_reach if deadlines.get(repo, FOREVER) <= now]
-    return replace(found, gone=(*found.gone, *overdue))
+    overdue = [repo for repo in surveyed.out_of_reach if deadlines.get(repo, FOREVER) <= now]
+    return replace(surveyed, gone=(*surveyed.gone, *overdue))
 
 
-def news(found: Found, state: State) -> tuple[InstallationChanged, ...]:
-    """What the state does not know of ``found`` yet, in pieces that fit into an entry each."""
-    id_ = found.installation.id
-    known = state.repositories
+def build_installation_changes(surveyed: Found, state: State) -> tuple[InstallationChanged, ...]:
+    """Return what the state does not know of ``surveyed`` yet, split into changes that each fit into one log entry."""
+    installation_id = surveyed.installation.id
+    stored = state.repositories
     added = [
         repository
-        for repository in found.repositories
-        if repository.id not in known
-        or known[repository.id].installation != id_
-        or known[repository.id].is_out_of_reach
-        or not is_same(known[repository.id].snapshot, repository)
+        for repository in surveyed.repositories
+        if repository.id not in stored
+        or stored[repository.id].installation != installation_id
+        or stored[repository.id].is_out_of_reach
+        or not has_same_listed_fields(stored[repository.id].snapshot, repository)
     ]
     removed = tuple(
-        repo for repo in found.gone if repo in known and known[repo].installation == id_
+        repo
+        for repo in surveyed.gone
+        if repo in stored and stored[repo].installation == installation_id
     )
-    lost = tuple(repo for repo in found.out_of_reach if not state.is_out_of_reach(repo))
-    if not added and not removed and not lost and _known(found.installation, state):
+    newly_out_of_reach = tuple(
+        repo for repo in surveyed.out_of_reach if not state.is_out_of_reach(repo)
+    )
+    if (
+        not added
+        and not removed
+        and not newly_out_of_reach
+        and _is_installation_up_to_date(surveyed.installation, state)
+    ):
         return ()
-    chunks = [added[at : at + CHUNK] for at in range(0, len(added), CHUNK)] or [[]]
-    first, *others = (_changed(found.installation, tuple(chunk)) for chunk in chunks)
-    return replace(first, removed=removed, out_of_reach=lost), *others
+    chunks = [
+        added[start : start + MAX_REPOSITORIES_PER_ENTRY]
+        for start in range(0, len(added), MAX_REPOSITORIES_PER_ENTRY)
+    ] or [[]]
+    first, *others = (_build_change(surveyed.installation, tuple(chunk)) for chunk in chunks)
+    return replace(first, removed=removed, out_of_reach=newly_out_of_reach), *others
 
 
-def await_app(found: Iterable[Found], state: State) -> None:
-    """Raise Outage while the App is missing for an owner that a token served: its claims and notes would be lost."""
-    installed = {one.installation.account.id for one in found if one.repositories}
-    for id_, account in sorted(state.installations.items()):
-        by_token = is_synthetic_installation(id_) and not is_scan_installation(id_)
-        if by_token and account.id not in installed and account.login.casefold() in served(state):
+def require_app_for_token_owners(surveyed: Iterable[Found], state: State) -> None:
+    """Raise Outage while the App is not installed for an owner that was served with a token before.
+
+    That owner's claims and notes would be lost otherwise.
+    """
+    installed = {result.installation.account.id for result in surveyed if result.repositories}
+    for installation_id, account in sorted(state.installations.items()):
+        by_token = is_synthetic_installation(installation_id) and not is_scan_installation(
+            installation_id
+        )
+        if (
+            by_token
+            and account.id not in installed
+            and account.login.casefold() in list_served_owners(state)
+        ):
             raise Outage(
                 f"the App has no repository of {account.login}, which was served with a token: "
                 "install it there, or take that owner out of ecosystem.yml"
             )
 
 
-def taken_over(state: State, *, as_user: bool) -> list[InstallationChanged]:
-    """Remove the made-up installations of a scan or a token, with the repositories that were not taken over.
+def build_take_over_removals(state: State, *, as_user: bool) -> list[InstallationChanged]:
+    """Return the changes that remove the made-up installations of a scan or a token after a take-over.
 
-    Public repositories that were only mentioned stay, since the App can read them too.
+    The repositories that were not taken over are removed with them. Public repositories that were only
+    mentioned stay, since the App can read them too.
     """
 
-    def goes(known: Repository, installation: InstallationId) -> bool:
-        hidden = known.installation is None and known.snapshot.visibility is not Visibility.PUBLIC
-        return hidden or known.installation == installation
+    def should_remove(repository: Repository, installation: InstallationId) -> bool:
+        is_unreadable = (
+            repository.installation is None
+            and repository.snapshot.visibility is not Visibility.PUBLIC
+        )
+        return is_unreadable or repository.installation == installation
 
     return [
         InstallationChanged(
-            Source(SURVEYED, id_, None, NOBODY),
-            id_,
+            Source(SURVEY_DELIVERY, installation_id, None, NOBODY),
+            installation_id,
             Actor(account.id, account.login),
             InstallationChange.DELETED,
             removed=tuple(
-                sorted(repo for repo, one in state.repositories.items() if goes(one, id_))
+                sorted(
+                    repo
+                    for repo, repository in state.repositories.items()
+                    if should_remove(repository, installation_id)
+                )
             ),
         )
-        for id_, account in sorted(state.installations.items())
-        if id_ in list_obsolete_installations(state, as_user=as_user)
+        for installation_id, account in sorted(state.installations.items())
+        if installation_id in list_obsolete_installations(state, as_user=as_user)
     ]
 
 
-def _known(installation: InstallationRead, state: State) -> bool:
-    """Whether the state knows the installation and its suspension, or something newer than the list."""
-    known = state.installations.get(installation.id)
-    if known is None or known.login != installation.account.login:
+def _is_installation_up_to_date(installation: InstallationRead, state: State) -> bool:
+    """Return whether the state knows the installation and whether it is suspended, or has newer data than the list."""
+    stored = state.installations.get(installation.id)
+    if stored is None or stored.login != installation.account.login:
         return False
-    return known.suspended == installation.suspended or installation.at < known.at
+    return stored.suspended == installation.suspended or installation.at < stored.at
 
 
-def is_same(known: RepositorySnapshot, seen: RepositorySnapshot) -> bool:
-    """Compares without the enterprise, which lists do not contain."""
+def has_same_listed_fields(stored: RepositorySnapshot, listed: RepositorySnapshot) -> bool:
+    """Return whether two snapshots of a repository have the same name, visibility and archived flag.
+
+    The enterprise is not compared, since lists do not contain it.
+    """
     return (
-        known.name == seen.name
-        and known.visibility is seen.visibility
-        and known.archived == seen.archived
+        stored.name == listed.name
+        and stored.visibility is listed.visibility
+        and stored.archived == listed.archived
     )
 
 
-def _changed(
+def _build_change(
     installation: InstallationRead, added: tuple[RepositorySnapshot, ...]
 ) -> InstallationChanged:
-    source = Source(SURVEYED, installation.id, None, NOBODY)
+    source = Source(SURVEY_DELIVERY, installation.id, None, NOBODY)
     change = InstallationChange.REPOSITORIES
     return InstallationChanged(
         source,

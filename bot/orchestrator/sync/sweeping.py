@@ -1,7 +1,8 @@
-"""Requests a check of all that ecos keeps up to date: after an upgrade, a new policy, an adoption or a take-over.
+"""Requests a re-check of all that ecos keeps up to date after an upgrade, a new policy, an adoption or a take-over.
 
-Pure. Each piece is an inbound whose cause names the entry that led to it, so proposing it is idempotent. It is proposed
-at the start of each term, since the last leader may have stopped too early.
+This module is pure. Each request is an inbound whose cause names the log entry that led to it, so proposing
+it is idempotent. The requests are proposed at the start of each term, since the last leader may have stopped
+too early.
 """
 
 from collections.abc import Iterator
@@ -17,31 +18,40 @@ from bot.state.native import MIRRORED_RELATIONS
 from bot.state.repo_settings import get_check_level
 from bot.vocabulary import CheckLevel, IssueId
 
-CHUNK = 200
-"""Items of one entry, so that its decision stays far below the limit of an entry."""
+MAX_ITEMS_PER_SWEEP = 200
+"""The maximum number of items in one sweep, which keeps its decision far below the size limit of a log entry."""
 
 
-def sweeps(state: State) -> Iterator[tuple[str, SweepDue]]:
-    """Cause and inbound of each piece of work that the last change of the policy, adoption and upgrade require."""
-    items = sorted(_kept(state))
+def list_sweeps(state: State) -> Iterator[tuple[str, SweepDue]]:
+    """Yield the cause and inbound of each re-check that the last policy change, upgrade, adoption and
+    take-over need.
+    """
+    items = sorted(_find_maintained_items(state))
     reasons = [f"policy:{state.get_version(keys.POLICY)}", f"rules:{RULES_VERSION}"]
-    allowed = adoption.last_change(state)
-    if allowed is not None:
-        reasons.append(f"adopted:{allowed}")
-    if took_over := find_take_over(state).index:
-        reasons.append(f"took-over:{took_over}")
+    last_adoption = adoption.find_last_adoption_change(state)
+    if last_adoption is not None:
+        reasons.append(f"adopted:{last_adoption}")
+    if take_over_index := find_take_over(state).index:
+        reasons.append(f"took-over:{take_over_index}")
     for reason in reasons:
-        for at in range(0, len(items), CHUNK):
-            yield f"{reason}:{at // CHUNK}", SweepDue(tuple(items[at : at + CHUNK]))
+        for start in range(0, len(items), MAX_ITEMS_PER_SWEEP):
+            yield (
+                f"{reason}:{start // MAX_ITEMS_PER_SWEEP}",
+                SweepDue(tuple(items[start : start + MAX_ITEMS_PER_SWEEP])),
+            )
 
 
-def _kept(state: State) -> set[IssueId]:
-    """The items where ecos keeps something on GitHub, or should."""
-    kept = {item for item, _ in state.own} | repo_settings.find_master_issues(state)
-    kept |= {link.source for link in state.links if link.relation in MIRRORED_RELATIONS}
-    kept.update(CLAIMS.of(state))
-    gates = {repo for repo in state.repositories if get_check_level(state, repo) is CheckLevel.GATE}
+def _find_maintained_items(state: State) -> set[IssueId]:
+    """Return the items on which ecos keeps something up to date on GitHub, or should do so."""
+    maintained = {item for item, _ in state.own} | repo_settings.find_master_issues(state)
+    maintained |= {link.source for link in state.links if link.relation in MIRRORED_RELATIONS}
+    maintained.update(CLAIMS.of(state))
+    gated_repos = {
+        repo for repo in state.repositories if get_check_level(state, repo) is CheckLevel.GATE
+    }
     # a required check must be on every pull request
-    return kept | {
-        item for item, known in state.items.items() if known.is_open_pull and item.repo in gates
+    return maintained | {
+        item
+        for item, snapshot in state.items.items()
+        if snapshot.is_open_pull and item.repo in gated_repos
     }

@@ -1,1 +1,1 @@
-"""The log in words, for ``ecos why`` and the dashboard. It hides nothing, so it is for operators."""
+"""Describes the log in words, for ``ecos why`` and the dashboard. It hides nothing, so it is only for operators."""

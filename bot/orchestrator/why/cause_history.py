@@ -1,4 +1,4 @@
-"""The history of one cause in the log, found by its id, its delivery, or one of its actions."""
+"""Finds the log entries of one cause, by the cause's id, by its delivery or by one of its actions."""
 
 from bisect import bisect_left
 from collections.abc import Iterator
@@ -8,7 +8,7 @@ from typing import Any
 from bot.frozen import dataclass
 from bot.log.history import Reading
 from bot.log.port import TERM_STARTED
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.runtime.recovery import recover_state
 from bot.record import codec
 from bot.record.action import make_action_id
 from bot.record.entry import CommittedEntry, Entry
@@ -16,91 +16,110 @@ from bot.record.payload import Decided, DeliveryMissed, Payload, Received
 from bot.state.fold import evolve
 from bot.vocabulary import Index, IssueId, Term
 
-_DECIDED = codec.get_kind_name(Decided)
-_RECEIVED = codec.get_kind_name(Received)
-_MISSED = codec.get_kind_name(DeliveryMissed)
+_DECIDED_KIND = codec.get_kind_name(Decided)
+_RECEIVED_KIND = codec.get_kind_name(Received)
+_MISSED_KIND = codec.get_kind_name(DeliveryMissed)
 
 
 @dataclass(frozen=True, slots=True)
-class Event:
-    """One entry of a cause. ``payload`` absent: a duplicate, which had no effect."""
+class CauseEvent:
+    """One log entry of a cause, with its decoded payload."""
 
     entry: Entry
     payload: Payload | None
+    """The decoded entry, or None if the entry is a duplicate, which had no effect."""
 
 
-def life_of(cause: str, history: Reading) -> tuple[Event, ...]:
-    return tuple(_event(committed) for committed in history.by_key(cause))
+def read_cause_events(cause: str, history: Reading) -> tuple[CauseEvent, ...]:
+    """Return all log entries of ``cause`` with their payloads, oldest first."""
+    return tuple(_decode_event(committed) for committed in history.by_key(cause))
 
 
 def find_cause(subject: str, history: Reading) -> str | None:
-    """The cause with this id, with this delivery GUID, or with an action of this id."""
+    """Return the cause whose own id, delivery GUID or action id is ``subject``, or None if there is none."""
     if history.by_key(subject):
         return subject
     for committed in history.read():
         entry = committed.entry
-        if entry.kind in (_RECEIVED, _MISSED) and entry.key.partition(":")[2] == subject:
+        if entry.kind in (_RECEIVED_KIND, _MISSED_KIND) and entry.key.partition(":")[2] == subject:
             return entry.key
-        if entry.kind == _DECIDED and subject in _actions(committed):
+        if entry.kind == _DECIDED_KIND and subject in _list_action_ids(committed):
             return entry.key
     return None
 
 
-def touching(item: IssueId, history: Reading) -> Iterator[tuple[str, Received | None, Decided]]:
-    """The decisions with a fact or an action about ``item``, each with its cause and inbound."""
+def find_decisions_about_item(
+    item: IssueId, history: Reading
+) -> Iterator[tuple[str, Received | None, Decided]]:
+    """Yield the decisions that have a fact or an action about ``item``, each with its cause and its inbound."""
     for committed in history.read():
-        if committed.entry.kind == _DECIDED:
+        if committed.entry.kind == _DECIDED_KIND:
             decided = codec.decode(committed.entry)
             assert isinstance(decided, Decided)
-            if names(decided.facts, item) or names(decided.actions, item):
-                yield decided.cause, _received(decided.cause, history), decided
+            if contains_item(decided.facts, item) or contains_item(decided.actions, item):
+                yield decided.cause, _find_received_payload(decided.cause, history), decided
 
 
-def names(value: Any, item: IssueId) -> bool:
-    """Whether ``item`` occurs anywhere in ``value``."""
+def contains_item(value: Any, item: IssueId) -> bool:
+    """Return whether ``item`` occurs anywhere in ``value``, including nested tuples and dataclasses."""
     match value:
         case IssueId():
             return value == item
         case tuple():
-            return any(names(each, item) for each in value)
+            return any(contains_item(element, item) for element in value)
         case _ if is_dataclass(value):
-            return any(names(getattr(value, field.name), item) for field in fields(value))
+            return any(contains_item(getattr(value, field.name), item) for field in fields(value))
         case _:
             return False
 
 
-def took_hold(event: Event, life: tuple[Event, ...], history: Reading) -> bool:
-    """Whether a decision had an effect: what it had read was unchanged, and its cause was not decided before."""
+def did_decision_take_effect(
+    event: CauseEvent, cause_events: tuple[CauseEvent, ...], history: Reading
+) -> bool:
+    """Return whether the decision in ``event`` had an effect.
+
+    It had one if the state that it had read was unchanged, and its cause was not decided before.
+    """
     assert isinstance(event.payload, Decided)
-    if sum(isinstance(other.payload, Decided) for other in life) == 1:
+    if sum(isinstance(other.payload, Decided) for other in cause_events) == 1:
         return True
-    before = recover(history, Index(event.entry.index - 1))
-    return event.payload.cause in before.waiting and evolve.is_decision_current(
-        before, event.payload
+    state_before = recover_state(history, Index(event.entry.index - 1))
+    return event.payload.cause in state_before.waiting and evolve.is_decision_current(
+        state_before, event.payload
     )
 
 
-def leader_of(term: Term, history: Reading) -> str | None:
-    """The replica that led ``term``. A binary search, since terms never fall along the log."""
-    before = bisect_left(
-        range(history.head().index), term, key=lambda at: history.page(Index(at), 1)[0].entry.term
+def find_term_leader(term: Term, history: Reading) -> str | None:
+    """Return the replica that led ``term``, or None if the log does not say.
+
+    This is a binary search, since terms never decrease along the log.
+    """
+    index_before_term = bisect_left(
+        range(history.head().index),
+        term,
+        key=lambda index: history.page(Index(index), 1)[0].entry.term,
     )
-    first = (one.entry for one in history.page(Index(before), 8))
-    return next((one.key for one in first if (one.kind, one.term) == (TERM_STARTED, term)), None)
+    first_entries = (committed.entry for committed in history.page(Index(index_before_term), 8))
+    return next(
+        (entry.key for entry in first_entries if (entry.kind, entry.term) == (TERM_STARTED, term)),
+        None,
+    )
 
 
-def _received(cause: str, history: Reading) -> Received | None:
-    for event in life_of(cause, history):
+def _find_received_payload(cause: str, history: Reading) -> Received | None:
+    for event in read_cause_events(cause, history):
         if isinstance(event.payload, Received):
             return event.payload
     return None
 
 
-def _event(committed: CommittedEntry) -> Event:
-    return Event(committed.entry, codec.decode(committed.entry) if committed.first else None)
+def _decode_event(committed: CommittedEntry) -> CauseEvent:
+    return CauseEvent(committed.entry, codec.decode(committed.entry) if committed.first else None)
 
 
-def _actions(committed: CommittedEntry) -> tuple[str, ...]:
+def _list_action_ids(committed: CommittedEntry) -> tuple[str, ...]:
     decided = codec.decode(committed.entry)
     assert isinstance(decided, Decided)
-    return tuple(make_action_id(decided.cause, place) for place in range(len(decided.actions)))
+    return tuple(
+        make_action_id(decided.cause, position) for position in range(len(decided.actions))
+    )

@@ -1,9 +1,14 @@
-"""Describes facts, the ends of writes, and features' own inbounds in words. Features add their own sentences."""
+"""Describes facts, the results of writes and features' own inbounds in words. Features add their own descriptions."""
 
 from collections.abc import Callable
 from typing import Any
 
-from bot.orchestrator.say.log_text import LogDescription, LogText, when, who
+from bot.orchestrator.say.log_text import (
+    LogDescription,
+    LogFormatter,
+    format_provenance,
+    format_timestamp,
+)
 from bot.record.detail import CheckKept, WriteDetail
 from bot.record.fact import (
     DELETED_TEXT_TIME,
@@ -35,122 +40,145 @@ from bot.record.link import (
 from bot.registry import Registry, derived
 
 
-def sentence(noun: Fact | WriteDetail | FeatureInbound, say: LogText) -> str:
-    return _sentences()[type(noun)](noun, say)
+def describe_record(record: Fact | WriteDetail | FeatureInbound, log_text: LogFormatter) -> str:
+    """Return the sentence that describes a fact, the result of a write, or an inbound of a feature."""
+    return _index_describers_by_type()[type(record)](record, log_text)
 
 
 @derived
-def _sentences() -> dict[type[Fact | WriteDetail | FeatureInbound], Callable[[Any, LogText], str]]:
-    return {row.fact: row.text for row in SENTENCES.rows}
+def _index_describers_by_type() -> dict[
+    type[Fact | WriteDetail | FeatureInbound], Callable[[Any, LogFormatter], str]
+]:
+    return {description.fact: description.text for description in LOG_DESCRIPTIONS.rows}
 
 
-def _installed(fact: InstallationObserved, say: LogText) -> str:
-    state = ", and suspended" if fact.suspended else ""
-    return f"installation {fact.installation} belongs to {fact.login}{state}"
+def _describe_installation_observed(fact: InstallationObserved, log_text: LogFormatter) -> str:
+    suspension = ", and suspended" if fact.suspended else ""
+    return f"installation {fact.installation} belongs to {fact.login}{suspension}"
 
 
-def _observed(fact: RepositoryObserved, say: LogText) -> str:
-    known = fact.repository
+def _describe_repository_observed(fact: RepositoryObserved, log_text: LogFormatter) -> str:
+    repository = fact.repository
     reach = "installed" if fact.installation else "not installed"
-    return f"{known.name} is {known.visibility.value}, ecos is {reach} there"
+    return f"{repository.name} is {repository.visibility.value}, ecos is {reach} there"
 
 
-def _seen(fact: BodySeen, say: LogText) -> str:
+def _describe_body_seen(fact: BodySeen, log_text: LogFormatter) -> str:
     writer = "ecos" if fact.ours else "a person"
-    return f"{writer} wrote the body of {say.item(fact.item)}, {when(fact.at)}"
+    return (
+        f"{writer} wrote the body of {log_text.format_item(fact.item)}, {format_timestamp(fact.at)}"
+    )
 
 
-def _gone(fact: ItemRemoved, say: LogText) -> str:
-    where = f" to {say.item(fact.moved_to)}" if fact.moved_to else ""
-    return f"{say.item(fact.item)} is gone{where}"
+def _describe_item_removed(fact: ItemRemoved, log_text: LogFormatter) -> str:
+    destination = f" to {log_text.format_item(fact.moved_to)}" if fact.moved_to else ""
+    return f"{log_text.format_item(fact.item)} is gone{destination}"
 
 
-def _stated(fact: EvidenceStated, say: LogText) -> str:
-    place = say.place(fact.origin)
+def _describe_evidence_stated(fact: EvidenceStated, log_text: LogFormatter) -> str:
+    place = log_text.format_origin(fact.origin)
     if not fact.evidence:
         return f"{place} no longer states a link"
-    at = "" if fact.at == DELETED_TEXT_TIME else f", {when(fact.at)}"
+    time_suffix = "" if fact.at == DELETED_TEXT_TIME else f", {format_timestamp(fact.at)}"
     proofs = "; ".join(
-        f"{say.link(one.link)}, with {say.words(one.words)}" for one in fact.evidence
+        f"{log_text.format_link(evidence.link)}, with {log_text.quote_span(evidence.words)}"
+        for evidence in fact.evidence
     )
-    return f"{place} by {who(fact.provenance)}{at} states {proofs}"
+    return f"{place} by {format_provenance(fact.provenance)}{time_suffix} states {proofs}"
 
 
-def _vouched(fact: LinkVouched, say: LogText) -> str:
+def _describe_link_vouched(fact: LinkVouched, log_text: LogFormatter) -> str:
     texts = f"as {len(fact.texts)} text(s) say it"
-    return f"{who(fact.provenance)} confirmed, {texts}: {say.link(fact.link)}"
+    return f"{format_provenance(fact.provenance)} confirmed, {texts}: {log_text.format_link(fact.link)}"
 
 
-def _withheld(fact: ReplyWithheld, say: LogText) -> str:
-    why = "it is muted" if fact.muted else "the thread reached its hourly reply limit"
-    return f"no reply in {say.item(fact.item)}: {why}"
+def _describe_reply_withheld(fact: ReplyWithheld, log_text: LogFormatter) -> str:
+    reason = "it is muted" if fact.muted else "the thread reached its hourly reply limit"
+    return f"no reply in {log_text.format_item(fact.item)}: {reason}"
 
 
-SENTENCES = Registry[LogDescription[Any]](
-    LogDescription(InstallationObserved, _installed),
+LOG_DESCRIPTIONS = Registry[LogDescription[Any]](
+    LogDescription(InstallationObserved, _describe_installation_observed),
     LogDescription(
         InstallationRemoved, lambda fact, _: f"installation {fact.installation} is gone"
     ),
-    LogDescription(RepositoryObserved, _observed),
+    LogDescription(RepositoryObserved, _describe_repository_observed),
     LogDescription(
         ReachChanged,
-        lambda fact, say: (
-            f"the token {'reaches' if fact.reached else 'does not reach'} {say.repository(fact.repo)} now"
+        lambda fact, log_text: (
+            f"the token {'reaches' if fact.reached else 'does not reach'} {log_text.format_repository(fact.repo)} now"
         ),
     ),
     LogDescription(
         RepositoryRemoved,
-        lambda fact, say: (
-            f"{say.repository(fact.repo)} is {'out of reach' if fact.returns else 'gone'}"
+        lambda fact, log_text: (
+            f"{log_text.format_repository(fact.repo)} is {'out of reach' if fact.returns else 'gone'}"
         ),
     ),
     LogDescription(
         CommandSubmitted,
-        lambda form, say: (
-            f"on the dashboard, {form.by.login} chose `{' '.join(form.words)}` for {say.item(form.item)}"
+        lambda form, log_text: (
+            f"on the dashboard, {form.by.login} chose `{' '.join(form.words)}` for {log_text.format_item(form.item)}"
         ),
     ),
-    LogDescription(LookDue, lambda due, say: f"ecos asks GitHub about {say.item(due.item)} again"),
-    LogDescription(Imported, lambda fact, say: f"{say.repository(fact.repo)} is imported"),
+    LogDescription(
+        LookDue,
+        lambda due, log_text: f"ecos asks GitHub about {log_text.format_item(due.item)} again",
+    ),
+    LogDescription(
+        Imported, lambda fact, log_text: f"{log_text.format_repository(fact.repo)} is imported"
+    ),
     LogDescription(
         ItemObserved,
-        lambda fact, say: (
-            f"{say.item(fact.item.id)} {say.text(fact.item.title)} is {fact.item.state.value}"
+        lambda fact, log_text: (
+            f"{log_text.format_item(fact.item.id)} {log_text.quote_text(fact.item.title)} is {fact.item.state.value}"
         ),
     ),
     LogDescription(
         HeadObserved,
-        lambda fact, say: f"the newest commit of {say.item(fact.item)} is {fact.commit[:7]}",
+        lambda fact, log_text: (
+            f"the newest commit of {log_text.format_item(fact.item)} is {fact.commit[:7]}"
+        ),
     ),
     LogDescription(CheckKept, lambda ended, _: f"check run {ended.run} on {ended.commit[:7]}"),
-    LogDescription(BodySeen, _seen),
-    LogDescription(ItemRemoved, _gone),
-    LogDescription(EvidenceStated, _stated),
+    LogDescription(BodySeen, _describe_body_seen),
+    LogDescription(ItemRemoved, _describe_item_removed),
+    LogDescription(EvidenceStated, _describe_evidence_stated),
     LogDescription(
         EntriesRead,
-        lambda fact, say: (
-            f"entries of work in the lists of {say.item(fact.item)}: {len(fact.entries)}"
+        lambda fact, log_text: (
+            f"entries of work in the lists of {log_text.format_item(fact.item)}: {len(fact.entries)}"
         ),
     ),
     LogDescription(
-        LinkDeclared, lambda fact, say: f"{who(fact.provenance)} linked: {say.link(fact.link)}"
+        LinkDeclared,
+        lambda fact, log_text: (
+            f"{format_provenance(fact.provenance)} linked: {log_text.format_link(fact.link)}"
+        ),
     ),
     LogDescription(
-        LinkDeclined, lambda fact, say: f"{who(fact.provenance)} unlinked: {say.link(fact.link)}"
+        LinkDeclined,
+        lambda fact, log_text: (
+            f"{format_provenance(fact.provenance)} unlinked: {log_text.format_link(fact.link)}"
+        ),
     ),
-    LogDescription(LinkVouched, _vouched),
+    LogDescription(LinkVouched, _describe_link_vouched),
     LogDescription(
-        LinkRestored, lambda fact, say: f"both ends are known again: {say.link(fact.link)}"
+        LinkRestored,
+        lambda fact, log_text: f"both ends are known again: {log_text.format_link(fact.link)}",
     ),
-    LogDescription(CommandRan, lambda fact, say: f"the command was written {when(fact.at)}"),
+    LogDescription(
+        CommandRan, lambda fact, log_text: f"the command was written {format_timestamp(fact.at)}"
+    ),
     LogDescription(
         CommandsHandled,
-        lambda fact, say: (
-            f"{len(fact.digests)} command(s) in {say.place(fact.origin)} answered"
+        lambda fact, log_text: (
+            f"{len(fact.digests)} command(s) in {log_text.format_origin(fact.origin)} answered"
             if fact.digests
-            else f"mistakes in {say.place(fact.origin)} corrected"
+            else f"mistakes in {log_text.format_origin(fact.origin)} corrected"
         ),
     ),
     LogDescription(OperatorAnswered, lambda *_: "the terminal was answered"),
-    LogDescription(ReplyWithheld, _withheld),
+    LogDescription(ReplyWithheld, _describe_reply_withheld),
 )
+"""The registry that says how each type of fact, write result and feature inbound is put into words."""

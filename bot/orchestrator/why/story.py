@@ -4,9 +4,13 @@ from collections.abc import Iterator, Mapping
 
 from bot.frozen import dataclass
 from bot.log.history import Reading
-from bot.orchestrator.say.log_text import when
-from bot.orchestrator.why.cause_history import Event, leader_of, took_hold
-from bot.orchestrator.why.sentences import Sentences
+from bot.orchestrator.say.log_text import format_timestamp
+from bot.orchestrator.why.cause_history import (
+    CauseEvent,
+    did_decision_take_effect,
+    find_term_leader,
+)
+from bot.orchestrator.why.sentences import LogDescriber
 from bot.record.action import make_action_id
 from bot.record.clients import InboxRead, TokenChanged
 from bot.record.detail import WriteDetail
@@ -34,57 +38,64 @@ from bot.vocabulary import Term
 
 
 @dataclass(frozen=True, slots=True)
-class Story:
-    """Without ``replay``, it does not find out which of several decisions had an effect: that reads the whole log."""
+class CauseNarrator:
+    """Describes the history of one cause for an operator, log entry by log entry."""
 
-    say: Sentences
+    say: LogDescriber
+    """Puts single inbounds, facts and actions into words."""
     history: Reading
     replay: bool = True
+    """Whether to find out which of several decisions had an effect. Doing so reads the whole log."""
 
-    def steps(self, life: tuple[Event, ...]) -> Iterator[tuple[Entry, Iterator[str]]]:
-        """Each entry of one cause with its lines, of which the first is a summary."""
+    def describe_entries(
+        self, cause_events: tuple[CauseEvent, ...]
+    ) -> Iterator[tuple[Entry, Iterator[str]]]:
+        """Yield each log entry of one cause with the lines that describe it. The first line is a summary."""
         actions: dict[str, str] = {}
-        for event in life:
+        for event in cause_events:
             if isinstance(event.payload, Decided):
-                actions = actions | self._actions(event.payload)
-            yield event.entry, self._event(event, life, actions)
+                actions = actions | self._describe_actions(event.payload)
+            yield event.entry, self._describe_event(event, cause_events, actions)
 
-    def outlook(self, cause: str) -> Iterator[str]:
+    def describe_pending_state(self, cause: str) -> Iterator[str]:
+        """Yield a sentence if ``cause`` still waits for its decision, and one if its webhook has not arrived yet."""
         if cause in self.say.audience.state.waiting:
             yield "It is waiting for a decision."
         if cause in self.say.audience.state.missed:
             yield "It has not arrived yet."
 
-    def _event(
-        self, event: Event, life: tuple[Event, ...], actions: Mapping[str, str]
+    def _describe_event(
+        self, event: CauseEvent, cause_events: tuple[CauseEvent, ...], actions: Mapping[str, str]
     ) -> Iterator[str]:
         match event.payload:
             case None:
                 yield "delivered again; ignored, since it was known"
             case Received(inbound):
-                yield f"received: {self.say.received(inbound)}"
-            case DeliveryMissed(_, attempt, name, action, at):
-                what = f"{name} {action or ''}".strip()
-                yield f"missed: GitHub sent {what} at {when(at)}, and it did not arrive"
+                yield f"received: {self.say.describe_inbound(inbound)}"
+            case DeliveryMissed(_, attempt, name, action, sent_at):
+                summary = f"{name} {action or ''}".strip()
+                yield f"missed: GitHub sent {summary} at {format_timestamp(sent_at)}, and it did not arrive"
                 yield f"GitHub is asked for its delivery {attempt}"
             case Reconciled(ignored=True):
                 yield "it is not needed: ecos ignores it, or has it already"
             case Reconciled(upto, lost):
-                yield f"everything that GitHub sent before {when(upto)} has arrived, or is noted as missed"
+                yield f"everything that GitHub sent before {format_timestamp(upto)} has arrived, or is noted as missed"
                 if lost is not None:
-                    yield f"but not what was lost since {when(lost)}, so what changed since then is imported"
+                    yield f"but not what was lost since {format_timestamp(lost)}, so what changed since then is imported"
             case Decided():
-                yield from self._decided(event, event.payload, life)
+                yield from self._describe_decision(event, event.payload, cause_events)
             case Attempting(_, action, term):
-                yield f"about to {actions.get(action, 'act')} ({action}), in {self._led(term)}"
+                yield f"about to {actions.get(action, 'act')} ({action}), in {self._describe_term(term)}"
             case Done():
-                yield self._done(event.payload, actions)
+                yield self._describe_finished_action(event.payload, actions)
             case Settled(_, action, term, twins):
-                yield f"checked again ({action}, {self._led(term)}): {twins} late copies removed"
+                yield f"checked again ({action}, {self._describe_term(term)}): {twins} late copies removed"
             case Failed(_, action, reason, retry_at, uncertain):
-                then = f"tried again from {when(retry_at)}" if retry_at else "given up"
+                next_step = (
+                    f"tried again from {format_timestamp(retry_at)}" if retry_at else "given up"
+                )
                 doubt = "; it may show on GitHub all the same" if uncertain else ""
-                yield f"could not {actions.get(action, 'act')} ({action}): {reason}; {then}{doubt}"
+                yield f"could not {actions.get(action, 'act')} ({action}): {reason}; {next_step}{doubt}"
             case Parked(_, reason):
                 yield f"parked: {reason}; `ecos parked retry` or `drop` settles it"
             case Unparked(_, verdict, by):
@@ -94,15 +105,17 @@ class Story:
             case FilesRead(files):
                 yield "configuration files read"
                 for place, file in files:
-                    known = self.say.audience.state.repositories.get(place.repo)
-                    name = str(known.snapshot.name) if known else "a repository that is gone"
+                    repository = self.say.audience.state.repositories.get(place.repo)
+                    name = (
+                        str(repository.snapshot.name) if repository else "a repository that is gone"
+                    )
                     if file is None:
-                        what = "gone"
+                        summary = "gone"
                     else:
-                        what = "with mistakes" if file.wrong else "in force"
-                    yield f"{place.path} of {name}: {what}"
+                        summary = "with mistakes" if file.wrong else "in force"
+                    yield f"{place.path} of {name}: {summary}"
             case TermStarted(term):
-                yield f"{self._led(term)} began"
+                yield f"{self._describe_term(term)} began"
             case MembershipChanged(change):
                 yield f"the group of replicas changed: {change}"
             case GroupChanged(group, added, joined, removed, agreed):
@@ -114,37 +127,57 @@ class Story:
                 yield f"token {digest[:8]} " + (f"added as {grant.name}" if grant else "revoked")
             case InboxRead(holder, index):
                 yield f"{holder} has read its inbox up to entry {index}"
-            case Erased(texts, why):
-                yield f"{len(texts)} texts erased: {why}"
+            case Erased(texts, reason_for_erasure):
+                yield f"{len(texts)} texts erased: {reason_for_erasure}"
 
-    def _decided(self, event: Event, decided: Decided, life: tuple[Event, ...]) -> Iterator[str]:
-        say = self.say
+    def _describe_decision(
+        self, event: CauseEvent, decided: Decided, cause_events: tuple[CauseEvent, ...]
+    ) -> Iterator[str]:
+        describer = self.say
         policy = decided.policy[:12] or "none"
         yield f"decided by rules {decided.rules}, policy {policy}"
-        if not self.replay and sum(isinstance(one.payload, Decided) for one in life) > 1:
+        if (
+            not self.replay
+            and sum(isinstance(other.payload, Decided) for other in cause_events) > 1
+        ):
             yield "at most one of the decisions here had an effect: `ecos why` says which"
-        elif not took_hold(event, life, self.history):
+        elif not did_decision_take_effect(event, cause_events, self.history):
             yield "no effect: something that it had read changed, or it was decided already"
-        read = ", ".join(f"{say.key(one.key)} at {one.version}" for one in decided.based_on)
-        yield f"based on: {read}"
-        yield from (f"GitHub said: {line}" for line in say.asked(decided.observed, _received(life)))
-        yield from (f"found: {say.fact(fact)}" for fact in decided.facts)
-        yield from (f"to do: {words} ({id_})" for id_, words in self._actions(decided).items())
+        keys_read = ", ".join(
+            f"{describer.describe_state_key(dependency.key)} at {dependency.version}"
+            for dependency in decided.based_on
+        )
+        yield f"based on: {keys_read}"
+        yield from (
+            f"GitHub said: {line}"
+            for line in describer.describe_observations(
+                decided.observed, _find_inbound(cause_events)
+            )
+        )
+        yield from (f"found: {describer.describe_fact(fact)}" for fact in decided.facts)
+        yield from (
+            f"to do: {words} ({action})"
+            for action, words in self._describe_actions(decided).items()
+        )
         if not decided.facts and not decided.actions:
             yield "nothing followed"
 
-    def _actions(self, decided: Decided) -> dict[str, str]:
+    def _describe_actions(self, decided: Decided) -> dict[str, str]:
+        """Return the description of each action of a decision, by the action's id."""
         return {
-            make_action_id(decided.cause, place): self.say.action(action)
-            for place, action in enumerate(decided.actions)
+            make_action_id(decided.cause, position): self.say.describe_action(action)
+            for position, action in enumerate(decided.actions)
         }
 
-    def _done(self, done: Done, actions: Mapping[str, str]) -> str:
-        text = f"done: {actions.get(done.action, 'an action')} ({done.action}), in {self._led(done.term)}"
-        needless = done.already and not (done.refused and done.status)
+    def _describe_finished_action(self, done: Done, actions: Mapping[str, str]) -> str:
+        text = f"done: {actions.get(done.action, 'an action')} ({done.action}), in {self._describe_term(done.term)}"
+        was_unneeded = done.already and not (done.refused and done.status)
         parts = [
-            "it was so already" if needless else f"GitHub answered {done.status}",
-            *(self.say.detail(one) for one in done.details.get_all(WriteDetail)),
+            "it was so already" if was_unneeded else f"GitHub answered {done.status}",
+            *(
+                self.say.describe_write_result(detail)
+                for detail in done.details.get_all(WriteDetail)
+            ),
             f"comment {done.comment}" if done.comment else "",
             f"made from entry {done.as_of}" if done.as_of else "",
             f"{done.twins_removed} late copies removed" if done.twins_removed else "",
@@ -152,11 +185,11 @@ class Story:
         ]
         return f"{text}; {', '.join(part for part in parts if part)}"
 
-    def _led(self, term: Term) -> str:
-        leader = leader_of(term, self.history) or "?"
+    def _describe_term(self, term: Term) -> str:
+        leader = find_term_leader(term, self.history) or "?"
         return f"term {term} of replica {leader.removeprefix('replica-')[:8]}"
 
 
-def _received(life: tuple[Event, ...]) -> Inbound | None:
-    payloads = (event.payload for event in life)
-    return next((one.inbound for one in payloads if isinstance(one, Received)), None)
+def _find_inbound(cause_events: tuple[CauseEvent, ...]) -> Inbound | None:
+    payloads = (event.payload for event in cause_events)
+    return next((payload.inbound for payload in payloads if isinstance(payload, Received)), None)

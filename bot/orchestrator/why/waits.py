@@ -6,8 +6,8 @@ from typing import Any
 
 from bot.frozen import dataclass
 from bot.log.history import Reading
-from bot.orchestrator.runtime.recovery import recorded_at
-from bot.orchestrator.say.log_text import when
+from bot.orchestrator.runtime.recovery import get_entry_time
+from bot.orchestrator.say.log_text import format_timestamp
 from bot.record import codec
 from bot.record.action import ActionId
 from bot.record.payload import Failed
@@ -15,11 +15,12 @@ from bot.state.backlog import Backlog, BacklogKind, list_backlogs
 from bot.state.model import State
 from bot.vocabulary import Instant
 
-SURVEY = "survey"
-AT_WORK = "in progress"
-OFFLINE = "it goes on when GitHub answers again"
-STOPPED: Mapping[str, Any] = {"running": False}
-_NOUNS = {
+SURVEY_WORK_NAME = "survey"
+IN_PROGRESS_REASON = "in progress"
+OFFLINE_REASON = "it goes on when GitHub answers again"
+STOPPED_BOT_REPORT: Mapping[str, Any] = {"running": False}
+"""The report that stands for a bot that does not answer."""
+_SINGULAR_AND_PLURAL_BY_KIND = {
     BacklogKind.EVENTS: ("event to decide", "events to decide"),
     BacklogKind.IMPORTS: ("import of {} repository", "import of {} repositories"),
     BacklogKind.UPDATES: ("update to write on GitHub", "updates to write on GitHub"),
@@ -29,62 +30,79 @@ _NOUNS = {
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """``number`` pieces of work of one kind wait in one installation, the oldest ``since`` then."""
+    """The pending work of one kind in one installation, and the reason why it waits."""
 
     what: BacklogKind
     number: int
+    """How many pieces of work are waiting."""
     since: Instant
+    """When the oldest of them began to wait."""
     why: str
 
     def __str__(self) -> str:
-        noun = _NOUNS[self.what][self.number != 1]
+        noun = _SINGULAR_AND_PLURAL_BY_KIND[self.what][self.number != 1]
         counted = noun.format(self.number) if "{}" in noun else f"{self.number} {noun}"
-        return f"{counted}, since {_minute(self.since)}: {self.why}"
+        return f"{counted}, since {_format_to_minute(self.since)}: {self.why}"
 
 
-def waits(state: State, history: Reading, report: Mapping[str, Any] | None) -> Iterator[Wait]:
-    """The pending work. ``report``: the running bot's report; ``None`` for a state in the past."""
-    for group in list_backlogs(state, partial(recorded_at, history)):
-        why = _why(group, state, history, report)
-        yield Wait(group.what, len(group.works), group.since, why)
+def list_pending_work(
+    state: State, history: Reading, report: Mapping[str, Any] | None
+) -> Iterator[Wait]:
+    """Yield the pending work, grouped by kind and installation.
+
+    ``report`` is the running bot's report, or None for a state in the past.
+    """
+    for group in list_backlogs(state, partial(get_entry_time, history)):
+        reason = _explain_wait(group, state, history, report)
+        yield Wait(group.what, len(group.works), group.since, reason)
 
 
-def _why(group: Backlog, state: State, history: Reading, report: Mapping[str, Any] | None) -> str:
+def _explain_wait(
+    group: Backlog, state: State, history: Reading, report: Mapping[str, Any] | None
+) -> str:
+    """Return the reason why a group of pending work is waiting."""
     if group.what is BacklogKind.PARKED:
         return "`ecos parked` lists them"
     if state.is_suspended(group.home) and group.home is not None:
         return f"{state.installations[group.home].login} is suspended on GitHub"
-    if report == STOPPED:
+    if report == STOPPED_BOT_REPORT:
         return "ecos does not answer: does `ecos serve` run?"
     report = report or {}
     if report.get("polling", {}).get("unreachable"):
-        return OFFLINE
-    calls = ("read", "write") if group.what is BacklogKind.UPDATES else ("read",)
-    held = report.get("held", {})
-    until = max((held.get(f"{call} {group.home}", 0) for call in calls), default=0)
+        return OFFLINE_REASON
+    call_kinds = ("read", "write") if group.what is BacklogKind.UPDATES else ("read",)
+    rate_limited_until = report.get("held", {})
+    until = max(
+        (rate_limited_until.get(f"{call_kind} {group.home}", 0) for call_kind in call_kinds),
+        default=0,
+    )
     if until:
-        return f"GitHub's rate limit until {_minute(until)}"
+        return f"GitHub's rate limit until {_format_to_minute(until)}"
     delays = report.get("delays", {})
-    named = [delays[work] for work in (*group.works, SURVEY) if work in delays]
-    if named:
-        return f"{named[0]['why']}; tried again at {_minute(named[0]['until'])}"
+    matching_delays = [delays[work] for work in (*group.works, SURVEY_WORK_NAME) if work in delays]
+    if matching_delays:
+        return f"{matching_delays[0]['why']}; tried again at {_format_to_minute(matching_delays[0]['until'])}"
     if group.what is BacklogKind.UPDATES:
-        return _failed(group, state, history) or AT_WORK
-    return AT_WORK
+        return _find_failure_reason(group, state, history) or IN_PROGRESS_REASON
+    return IN_PROGRESS_REASON
 
 
-def _failed(group: Backlog, state: State, history: Reading) -> str | None:
-    """Why the oldest postponed action failed, from the log."""
+def _find_failure_reason(group: Backlog, state: State, history: Reading) -> str | None:
+    """Return why the oldest postponed action of ``group`` failed according to the log, or None if there is none."""
     for action in map(ActionId, group.works):
         pending = state.outbox[action]
         if pending.postponed and pending.retry_at is not None:
-            for one in reversed([*history.by_key(pending.cause)]):
-                payload = codec.decode(one.entry) if one.entry.index <= state.applied else None
+            for committed in reversed([*history.by_key(pending.cause)]):
+                payload = (
+                    codec.decode(committed.entry)
+                    if committed.entry.index <= state.applied
+                    else None
+                )
                 if isinstance(payload, Failed) and payload.action == action:
-                    return f"{payload.reason}; tried again at {_minute(pending.retry_at)}"
+                    return f"{payload.reason}; tried again at {_format_to_minute(pending.retry_at)}"
     return None
 
 
-def _minute(at: Instant | int) -> str:
-    """``2026-11-05 20:00Z``."""
-    return f"{when(Instant(at))[:16]}Z"
+def _format_to_minute(instant: Instant | int) -> str:
+    """Format a time to the minute, such as ``2026-11-05 20:00Z``."""
+    return f"{format_timestamp(Instant(instant))[:16]}Z"

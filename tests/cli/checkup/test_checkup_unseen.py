@@ -17,8 +17,8 @@ from bot.cli.checkup import deliveries, doctor, gates, machine
 from bot.config.folder import address_in, ledger_in, settings_in
 from bot.github.writes.check_run import DEPENDENCIES
 from bot.log.reader import LedgerReader
-from bot.orchestrator.runtime.recovery import recover
-from bot.orchestrator.why.waits import AT_WORK, STOPPED, Wait
+from bot.orchestrator.runtime.recovery import recover_state
+from bot.orchestrator.why.waits import IN_PROGRESS_REASON, STOPPED_BOT_REPORT, Wait
 from bot.state.backlog import BacklogKind
 from bot.state.model import State
 from bot.vocabulary import DAY, InstallationId, Instant
@@ -120,7 +120,7 @@ def history(folder: Path) -> Iterator[LedgerReader]:
 def test_githubs_list_is_compared_with_the_log(
     history: LedgerReader, changes: Mapping[str, Any], line: str
 ) -> None:
-    state = recover(history)
+    state = recover_state(history)
     now = state.recorded_at + DAY
     at = datetime.fromtimestamp(now // 1000 - changes.get("age", 60), UTC).isoformat()
     row = {"id": 1, "guid": "g", "delivered_at": at, "event": "issues", "action": "opened"}
@@ -134,7 +134,7 @@ def test_githubs_list_is_compared_with_the_log(
 @pytest.mark.parametrize(
     ("report", "line"),
     [
-        (STOPPED, "warn   replica: it gave no report"),
+        (STOPPED_BOT_REPORT, "warn   replica: it gave no report"),
         ({}, "warn   replica: it gave no report"),
         ({"signatures": {"valid": 0, "wrong": 0, "last_valid": True}}, "skip   signatures: no"),
         ({"delays": {"deliveries": {"why": "502"}}}, "warn   deliveries: the bot cannot look"),
@@ -149,7 +149,7 @@ def test_what_the_bot_has_not_seen_either_does_not_pass(
 
 
 def test_work_that_stays_in_progress_is_a_warning() -> None:
-    wait = Wait(BacklogKind.UPDATES, 1, Instant(0), AT_WORK)
+    wait = Wait(BacklogKind.UPDATES, 1, Instant(0), IN_PROGRESS_REASON)
 
     assert doctor._wait(wait, doctor.STALLED).verdict == "ok"
     assert doctor._wait(wait, doctor.STALLED + 1).verdict == "warn"

@@ -5,12 +5,12 @@ import pytest
 from bot.features.drafts.facts import THEORY
 from bot.features.rollup.comment import ROLL_UP
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.why.sentences import Sentences
+from bot.orchestrator.why.sentences import LogDescriber
 from bot.record.action import BLOCKED_LABEL, Aspect, Refresh
 from bot.state.model import State
 from bot.vocabulary import IssueId, RepoId
 
-SAY = Sentences(Audience(State(), lambda _: None, ""))
+SAY = LogDescriber(Audience(State(), lambda _: None, ""))
 ITEM = IssueId(RepoId(1), 29)
 
 
@@ -23,4 +23,4 @@ ITEM = IssueId(RepoId(1), 29)
     ],
 )
 def test_what_is_kept_up_to_date_has_a_name(aspect: Aspect, name: str) -> None:
-    assert SAY.action(Refresh(ITEM, aspect)) == f"update {name} of repository 1 #29"
+    assert SAY.describe_action(Refresh(ITEM, aspect)) == f"update {name} of repository 1 #29"

@@ -104,7 +104,7 @@ class Bots:
         await asyncio.gather(*(self.stop(name, kill=True) for name in [*self.up]))
 
     def _leading(self) -> list[str]:
-        return [name for name, run in self.up.items() if run.bot.shell.leading]
+        return [name for name, run in self.up.items() if run.bot.shell.is_leading]
 
 
 @asynccontextmanager

@@ -18,7 +18,7 @@ from bot.github import reader
 from bot.github.port import Answer, Call, NoToken, Outcome
 from bot.lab.sandbox import acts
 from bot.log.outcome import Refused
-from bot.orchestrator.verify_decision import DIFFERENT, OUTDATED, Recheck
+from bot.orchestrator.verify_decision import DIFFERENT, OUTDATED, DecisionVerifier
 from bot.record import codec
 from bot.record.clients import Grant, TokenChanged
 from bot.record.entry import Proposal
@@ -61,7 +61,11 @@ async def decision(group: Parties, cause: str, *, rights: str | None = None) -> 
                 one.body.update(permission=rights, role_name=rights)
         return tuple(outcomes)
 
-    made = await group["b"].replica.recheck(send)._again(cause, Proposal("", "", b""), wall_clock())
+    made = (
+        await group["b"]
+        .replica.recheck(send)
+        ._decide_again(cause, Proposal("", "", b""), wall_clock())
+    )
     assert made is not None
     return made
 
@@ -138,7 +142,7 @@ async def test_forgeries_at_the_executor_do_not_keep_it_from_fetching_a_dropped_
 
 async def test_a_decision_counts_only_if_the_others_get_the_same(tmp_path: Path) -> None:
     async with parties(tmp_path) as group:
-        group["a"].shell.yield_lead()
+        group["a"].shell.step_down()
         for nth, (by, words) in enumerate((("rita", LINK), ("anna", "/ecos help")), 1):
             group.life.say(by, words)
             await group.until(partial(all_wait_for, group, nth))
@@ -178,14 +182,16 @@ async def test_a_cause_that_is_decided_during_the_check_gets_no_second_decision(
     tmp_path: Path,
 ) -> None:
     async with parties(tmp_path) as group:
-        group["a"].shell.yield_lead()
+        group["a"].shell.step_down()
         group.life.say("anna", LINK)
         await group.until(partial(all_wait_for, group, 1))
         (cause,) = group["b"].replica.inbounds
         true = await decision(group, cause)
 
-        class Overtaken(Recheck):
-            async def _again(self, cause: str, proposal: Proposal, at: Instant) -> Proposal:
+        class Overtaken(DecisionVerifier):
+            async def _decide_again(
+                self, cause: str, proposal: Proposal, decided_at: Instant
+            ) -> Proposal:
                 assert await group.refusal("a", [true]) is None
                 await group.until(partial(all_wait_for, group, 0))
                 return proposal
@@ -193,14 +199,17 @@ async def test_a_cause_that_is_decided_during_the_check_gets_no_second_decision(
         real = group["b"].replica.recheck(lambda _: asyncio.sleep(0, ()))
         check = Overtaken(real.context, real.around, real.send)
 
-        assert await check.refusal(true, codec.from_bytes(true.kind, true.payload)) == OUTDATED
+        assert (
+            await check.find_rejection_reason(true, codec.from_bytes(true.kind, true.payload))
+            == OUTDATED
+        )
 
 
 @pytest.mark.long
 async def test_what_a_survey_has_found_is_decided_before_later_commands(tmp_path: Path) -> None:
     async with parties(tmp_path) as group:
         life, inbounds = group.life, group["b"].replica.inbounds
-        group["a"].shell.yield_lead()
+        group["a"].shell.step_down()
         life.world.act(acts.RenameAccount("anna", "gerivdb", "geri"), wall_clock())
         life.box.touched()
         await group.until(partial(all_wait_for, group, 2))

@@ -36,7 +36,7 @@ async def test_a_dropped_webhook_and_a_primary_that_does_not_decide(
 ) -> None:
     async with parties(tmp_path, replace(TIMES, sweep=0.05, overdue=0.3)) as group:
         world, liar = group.life.world, group["a"].shell
-        liar.yield_lead()
+        liar.step_down()
         monkeypatch.setattr(liar, "lead", lambda *_: None)
         world.act(acts.Comment("anna", WAZAA, 29, "/ecos help"), wall_clock())
         (hook,) = world.due_webhooks(wall_clock())

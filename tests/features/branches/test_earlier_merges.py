@@ -1,7 +1,7 @@
 """Pull requests that were merged into a side branch before the import."""
 
 from bot.lab.sandbox import acts
-from bot.orchestrator.sync.earlier_merges import carry_changes, find_waiting
+from bot.orchestrator.sync.earlier_merges import find_pulls_on_side_branches, trace_merged_changes
 from bot.record.snapshots import Branches
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
 from bot.work.reasons import Status
@@ -17,7 +17,10 @@ def waiting_on_day_100(*pulls: Branches) -> set[int]:
     merges = {IssueId(RepoId(1), nth): merge for nth, merge in enumerate(pulls) if merge.merged_at}
     open_pulls = [branches for branches in pulls if not branches.merged_at]
     return {
-        item.number for item in find_waiting(carry_changes(merges), open_pulls, Instant(100 * DAY))
+        item.number
+        for item in find_pulls_on_side_branches(
+            trace_merged_changes(merges), open_pulls, Instant(100 * DAY)
+        )
     }
 
 

@@ -4,7 +4,7 @@ import pytest
 
 from bot.github import objects
 from bot.lab.sandbox import acts
-from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.inputs import pull_clues
 from bot.record.inbound import LookDue
 from bot.record.payload import Received
@@ -64,8 +64,8 @@ def test_import_finds_the_issues_of_open_and_merged_pull_requests() -> None:
 
     replica = import_anew(earlier)
 
-    replayed = replay(replica.history.read(), replica.history.text)
-    assert Outcome.DIFFERS not in {decision.outcome for decision in replayed}
+    replayed = replay_decisions(replica.history.read(), replica.history.text)
+    assert ReplayOutcome.DIFFERS not in {decision.outcome for decision in replayed}
     assert replica.links() >= {(pull, "implements", ISSUE) for pull in (titled, branched, merged)}
 
 

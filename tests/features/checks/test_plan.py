@@ -49,7 +49,7 @@ def test_twice_as_many_cost_twice_as_much_and_what_is_left_out_is_counted(closed
     plan = (PlanShown(IssueId(WAZAA.id, 100)),)
 
     def cost(audience: Audience) -> int:
-        return calls(lambda: said.append(replies.reply(plan, audience)))
+        return calls(lambda: said.append(replies.render_reply(plan, audience)))
 
     few, many = row(250, closed=closed), row(500, closed=closed)
     cost(row(250, closed=closed))  # reads the templates

@@ -9,7 +9,7 @@ from bot.features.claims.tools.arguments import Claim, Done
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
 from bot.lab.sandbox.journal import Requested
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
 from bot.state.feature_tables.runs import has_passed_all_checks
@@ -34,7 +34,7 @@ class PolledShift(Shift):
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         super().__init__(
             plan=plan,
-            course=Course(limits=Limits(polling=Polling()), token="ghp_anna"),
+            course=Course(limits=Limits(polling=PollingSettings()), token="ghp_anna"),
             store=replace(store, user_tokens=store.user_tokens.update(tokens)),
         )
 

@@ -79,9 +79,9 @@ class Member(Life):
         """In place of ``FreshnessRelay``, which needs a network."""
         leader, *followers = self._group.members
         if self in followers:
-            report = leader.replica.freshness.report_to_members()
+            report = leader.replica.freshness.build_leader_report()
             with self._events.running():
-                self.replica.freshness.hear_leader(report)
+                self.replica.freshness.receive_leader_report(report)
             self._events.turn()
 
     def _copy(self, upto: Index) -> None:

@@ -12,7 +12,7 @@ from bot.features.claims.teams.model import ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.orchestrator.say.audience import Audience
 from bot.vocabulary import Permission
 from tests.features.claims.harness import AGENTS, MINUTE, AgentHarness
@@ -30,7 +30,7 @@ def harness_with(rules: dict[str, Any], *, polls: bool = False) -> AgentHarness:
         return AgentHarness(chosen)
     store = seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
-    course = Course(limits=Limits(polling=Polling()), token="ghp_anna")
+    course = Course(limits=Limits(polling=PollingSettings()), token="ghp_anna")
     harness = AgentHarness(
         chosen, course=course, store=replace(store, user_tokens=store.user_tokens.update(tokens))
     )

@@ -14,7 +14,7 @@ from bot.features.claims.teams.model import AssignTasks, FormTeam, ProfileChange
 from bot.features.claims.teams.offers import OFFERS, ROUNDS
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
-from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.record.policy import Policy
 from bot.record.snapshots import Marks
 from bot.vocabulary import DAY, HOUR
@@ -93,8 +93,10 @@ def test_offers_are_shown_and_block_nobody(harness: AgentHarness) -> None:
         [],
         ["made", "taken"],
     )
-    outcomes = {one.outcome for one in replay(harness.history.read(), harness.history.text)}
-    assert Outcome.DIFFERS not in outcomes
+    outcomes = {
+        one.outcome for one in replay_decisions(harness.history.read(), harness.history.text)
+    }
+    assert ReplayOutcome.DIFFERS not in outcomes
 
 
 @pytest.mark.parametrize(

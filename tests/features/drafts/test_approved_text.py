@@ -10,7 +10,7 @@ from bot.features.drafts.table import OPEN
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import WebhookRates
 from bot.lab.sandbox.model.records import Comment, Reaction
-from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Received
@@ -321,5 +321,7 @@ def test_what_was_seen_stands_in_the_log() -> None:
     harness.flow().wait(5_000)
     approve(harness)
 
-    outcomes = {one.outcome for one in replay(harness.history.read(), harness.history.text)}
-    assert outcomes == {Outcome.SAME}
+    outcomes = {
+        one.outcome for one in replay_decisions(harness.history.read(), harness.history.text)
+    }
+    assert outcomes == {ReplayOutcome.SAME}

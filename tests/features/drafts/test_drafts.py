@@ -15,7 +15,7 @@ from bot.lab.sandbox.faults import Rates
 from bot.lab.sandbox.model.records import Reaction, User
 from bot.orchestrator.runtime.limits import Limits
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.replies import reply as told_as
+from bot.orchestrator.say.replies import render_reply as told_as
 from bot.record.draft import CrewFault, DraftEngine, ModelUsage
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Erased, Received

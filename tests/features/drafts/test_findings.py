@@ -11,7 +11,7 @@ from bot.features.drafts.writers.findings_writer import LIMIT, with_part
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
-from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.payload import Received
 from bot.record.session import Erasure, Note, NoteKind, SessionId
@@ -91,8 +91,8 @@ def test_findings_wait_for_an_open_draft_and_get_their_own_section() -> None:
     assert section(harness)
     assert not findings(harness)
     assert not stored(harness, "Findings and decisions")
-    again = replay(harness.history.read(), harness.words.get)
-    assert {one.outcome for one in again} <= {Outcome.SAME, Outcome.VOID}
+    again = replay_decisions(harness.history.read(), harness.words.get)
+    assert {one.outcome for one in again} <= {ReplayOutcome.SAME, ReplayOutcome.VOID}
 
 
 def test_findings_stay_beside_another_draft_and_rejected_ones_return_only_on_request() -> None:

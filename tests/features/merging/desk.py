@@ -6,7 +6,7 @@ from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
 from bot.messaging.tokens import OPERATOR
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 from bot.vocabulary import RepoName
 from tests.features.claims.group import GroupHarness
@@ -40,7 +40,7 @@ class Desk(AgentHarness):
         self.polls = polls
         course = Course(seed=seed)
         if polls:
-            course = replace(course, limits=Limits(polling=Polling()), token="ghp_anna")
+            course = replace(course, limits=Limits(polling=PollingSettings()), token="ghp_anna")
         super().__init__(policy=policy, store=store or build_store(), course=course, **more)
         self.plan = self.open("anna", "WAZAA", "A plan")
         self.issues = []

@@ -85,7 +85,7 @@ def link(harness: ReplicaHarness, first: str, relation: str, second: str) -> Lin
 def why(harness: ReplicaHarness, where: str) -> str:
     """What the terminal is told."""
     audience = Audience(harness.state, harness.history.text, "")
-    return replies.reply((WhyShown(harness.id(where)),), audience)
+    return replies.render_reply((WhyShown(harness.id(where)),), audience)
 
 
 def mirrors(harness: ReplicaHarness) -> list[Link]:
@@ -365,7 +365,7 @@ def test_both_ends_tell_and_it_counts_once_in_any_order(
 def test_without_asking_what_came_first_would_count(
     relation: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(relation_recheck, "question", lambda *_: None)
+    monkeypatch.setattr(relation_recheck, "build_relation_query", lambda *_: None)
 
     assert there_and_back(relation, 0, backwards=True).links()
 

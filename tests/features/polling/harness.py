@@ -10,8 +10,8 @@ from bot.lab.sandbox.model.store import Store
 from bot.log.history import Change
 from bot.log.memory import Memory
 from bot.messaging.database import Database
-from bot.orchestrator.inputs.incoming_text import source_of
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.record import codec
 from bot.record.listed import PageListed
 from bot.record.payload import Received
@@ -33,7 +33,7 @@ class PollingHarness(ReplicaHarness):
         user: str | None = None,
         plan: FaultPlan = NO_FAULTS,
         *,
-        polling: Polling = Polling(),
+        polling: PollingSettings = PollingSettings(),
         policy: Policy | None = policy(),
         store: Store | None = None,
     ) -> None:
@@ -43,7 +43,9 @@ class PollingHarness(ReplicaHarness):
         ReplicaHarness.__init__(self, _course(user, polling), plan, policy=policy, store=store)
         self.catch_up()
 
-    def restart(self, user: str | None, polling: Polling | None = Polling()) -> "PollingHarness":
+    def restart(
+        self, user: str | None, polling: PollingSettings | None = PollingSettings()
+    ) -> "PollingHarness":
         """On the same data folder, with the token of ``user`` or as the App; without ``polling``, with webhooks."""
         self.course = _course(user, polling)
         self.die()
@@ -67,7 +69,9 @@ class PollingHarness(ReplicaHarness):
             inbound = payload.inbound if isinstance(payload, Received) else None
             if isinstance(inbound, PageListed):
                 heard += ["text" for t in inbound.texts if t.origin.comment and t.by.login == login]
-            elif inbound and (source := source_of(inbound)) and source.sender.login == login:
+            elif (
+                inbound and (source := get_inbound_source(inbound)) and source.sender.login == login
+            ):
                 heard.append(type(inbound).__name__)
         return heard
 
@@ -88,5 +92,5 @@ class PollingHarness(ReplicaHarness):
         return [e for e in self.world.journal if isinstance(e, Requested) and e.at >= since]
 
 
-def _course(user: str | None, polling: Polling | None) -> Course:
+def _course(user: str | None, polling: PollingSettings | None) -> Course:
     return Course(limits=Limits(polling=polling), token=user and f"ghp_{user}")

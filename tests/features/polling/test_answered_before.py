@@ -88,7 +88,7 @@ def test_a_proposal_is_an_answer_though_the_desktop_stopped_before_its_reactions
     laptop = Laptop("token")
     laptop.sleep(DAY)
     desktop = Installation(laptop).catch_up()
-    with patch.object(correction, "react", return_value=()):
+    with patch.object(correction, "add_reaction", return_value=()):
         desktop.say("anna", PLAN, "/ecos split")
         desktop.catch_up()
     said = list_comments(laptop)
@@ -224,7 +224,7 @@ def test_the_terminal_asks_for_a_name_if_two_drafts_are_open():
 
     audience = Audience(laptop.state, laptop.history.text, "", now=laptop.now)
     (message,) = answer.messages
-    assert "Several drafts are open" in replies._mistake(message, audience)
+    assert "Several drafts are open" in replies._render_mistake(message, audience)
 
 
 @long

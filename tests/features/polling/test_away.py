@@ -11,8 +11,8 @@ from bot.features.awareness.facts import DigestDue
 from bot.features.claims.tools.arguments import Claim
 from bot.github.port import Answer, Call, NoAnswer, Outcome
 from bot.lab.sandbox.direct import Port
-from bot.orchestrator.runtime.limits import Limits, Polling
-from bot.orchestrator.runtime.recovery import recover
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.runtime.recovery import recover_state
 from bot.record.payload import Failed, Parked, Received
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import DAY, HOUR, Duration, Instant
@@ -23,7 +23,7 @@ from tests.replica.virtual import Course
 
 PLAN, CHORE = "WAZAA#29", "WAZAA#31"
 NO_NETWORK = NoAnswer("ConnectError", sent=False)
-RARELY = Polling(active=Duration(MINUTE))
+RARELY = PollingSettings(active=Duration(MINUTE))
 """Hours pass quickly with it."""
 
 
@@ -148,7 +148,7 @@ def test_an_agent_gets_back_the_time_that_ecos_was_away(laptop: Laptop, away: st
 
     laptop.wait(34 * MINUTE)
     assert laptop.status(CHORE) == "claimed ada"
-    assert CLAIMS.of(recover(laptop.history)) == CLAIMS.of(laptop.state)
+    assert CLAIMS.of(recover_state(laptop.history)) == CLAIMS.of(laptop.state)
     laptop.wait(10 * MINUTE)
     assert laptop.status(CHORE) == "free"
 

@@ -10,8 +10,8 @@ from bot.features.claims.teams.model import AssignTasks
 from bot.features.claims.tools.arguments import Claim, Context, Done, Next, Ready
 from bot.github.port import Answer
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import Limits, Polling
-from bot.orchestrator.say.wording import minute
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
+from bot.orchestrator.say.wording import format_minute
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import HOUR, Duration, Instant
 from tests.dashboard.visitor import Visitor
@@ -33,7 +33,9 @@ class Laptop(RunHarness):
         store = seeded_store()
         tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
         store = replace(store, user_tokens=store.user_tokens.update(tokens))
-        limits = Limits(polling=Polling(), asleep=Duration(3 * MINUTE)) if polls else Limits()
+        limits = (
+            Limits(polling=PollingSettings(), asleep=Duration(3 * MINUTE)) if polls else Limits()
+        )
         super().__init__(course=Course(limits=limits, token=token), store=store)
 
     def settle(self):
@@ -122,7 +124,7 @@ def test_the_beat_of_a_released_runner_waits_until_its_issue_is_read_again():
 def test_a_sleep_is_noticed_while_only_the_clock_of_the_machine_shows_it():
     laptop = Laptop()
     job = laptop.job()
-    laptop.replica.freshness._machine = lambda: laptop.now + NIGHT
+    laptop.replica.freshness._machine_clock = lambda: laptop.now + NIGHT
 
     assert laptop.check_before_push(job).stale
     answer = laptop.wait(10_000).check_before_push(job)
@@ -237,7 +239,7 @@ def test_work_that_waits_for_the_rate_limit_names_its_reset():
     with failing(Answer(403, headers, {"message": "API rate limit exceeded"})):
         laptop.wait(MINUTE)
 
-    assert f"rate limit lets ecos read again at {minute(reset)}" in laptop.next().message
+    assert f"rate limit lets ecos read again at {format_minute(reset)}" in laptop.next().message
 
 
 def test_work_that_waits_for_the_reserve_of_the_rate_limit_says_so(monkeypatch):

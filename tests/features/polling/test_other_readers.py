@@ -13,7 +13,7 @@ from bot.config.settings import read_settings
 from bot.config.user_token import user_auth
 from bot.github.own.seal import sealed
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.running import Running, running
 from bot.state.imports import is_synthetic_installation
 from bot.system.clock import wall_clock
@@ -26,7 +26,7 @@ pytestmark = [pytest.mark.anyio, pytest.mark.long]
 API = RepoName("octo", "api")
 SOON = Duration(200)
 QUICK = replace(
-    LONG_TIMEOUTS, polling=Polling(active=SOON, quiet=SOON), loop=Limits(roll_up_gap=SOON)
+    LONG_TIMEOUTS, polling=PollingSettings(active=SOON, quiet=SOON), loop=Limits(roll_up_gap=SOON)
 )
 STORY = """
 name: own

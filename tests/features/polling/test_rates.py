@@ -13,7 +13,7 @@ from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
 from bot.messaging.tokens import OPERATOR
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.vocabulary import DAY, HOUR, Instant, ItemState, RepoId, RepoName
 from tests.features.claims.harness import AgentHarness
 from tests.features.polling.harness import PollingHarness
@@ -28,7 +28,7 @@ WAYS = pytest.mark.parametrize("user", ["gerivdb", None], ids=["token", "App"])
 @pytest.mark.parametrize("count", [1, 22, 200, 1_000])
 @pytest.mark.parametrize("age", [0, 2 * DAY])
 def test_the_plan_stays_within_the_requests_of_a_minute(count: int, age: int) -> None:
-    pace = Polling()
+    pace = PollingSettings()
     changed = {RepoId(number): Instant(NOW - age - number) for number in range(count)}
     turns = plan(changed, pace, NOW)
     rate = sum(MINUTE / t.items + OTHER_LISTS * MINUTE / t.others for t in turns.values())
@@ -38,7 +38,7 @@ def test_the_plan_stays_within_the_requests_of_a_minute(count: int, age: int) ->
 
 
 def test_no_repository_is_active_once_polling_has_used_its_share() -> None:
-    pace = Polling()
+    pace = PollingSettings()
     assert plan({RepoId(1): NOW}, pace, NOW, saving=True)[RepoId(1)].items == pace.quiet
 
 
@@ -183,7 +183,7 @@ def test_slow_answers_stay_under_90_seconds_a_minute(user, takes, reply_seconds,
 @pytest.mark.parametrize("affordable", [0.5, 20, 135, 258])
 def test_the_plan_stays_within_the_affordable_requests(affordable):
     changed = {RepoId(number): NOW for number in range(REPOSITORIES)}
-    turns = plan(changed, slow_down(Polling(), affordable), NOW)
+    turns = plan(changed, slow_down(PollingSettings(), affordable), NOW)
     rate = sum(MINUTE / t.items + OTHER_LISTS * MINUTE / t.others for t in turns.values())
     assert affordable / 2 <= rate <= max(1, affordable)
 
@@ -207,7 +207,7 @@ def test_work_goes_on_soon_after_a_night(user, restarts, monkeypatch) -> None:
     harness = AgentHarness(
         chosen,
         store=replace(store, user_tokens=store.user_tokens.update(tokens)),
-        course=Course(limits=Limits(polling=Polling()), token=user and f"ghp_{user}"),
+        course=Course(limits=Limits(polling=PollingSettings()), token=user and f"ghp_{user}"),
     )
     harness.run(harness.request(OPERATOR, runs.Enroll("coder")))
     harness.say("gerivdb", "r199#3", "Depends on gerivdb/r198#2")

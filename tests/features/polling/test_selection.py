@@ -7,7 +7,7 @@ import pytest
 
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.orchestrator.runtime.limits import Polling
+from bot.orchestrator.runtime.limits import PollingSettings
 from bot.record.policy import Policy
 from bot.vocabulary import HOUR, RepoName
 from tests.features.polling.harness import ROUND, PollingHarness
@@ -65,7 +65,7 @@ def test_what_is_not_selected_costs_no_request_and_leaves_no_text(way: str) -> N
     assert not any("secret" in text.casefold() for text in harness.words.values())
     lists = [path for path in paths(harness)[before:] if path.endswith(("/repos", "/repositories"))]
     assert len(lists) <= (
-        0 if way == "webhooks" else 1 + (HOUR // 6 + ROUND) // Polling().repositories
+        0 if way == "webhooks" else 1 + (HOUR // 6 + ROUND) // PollingSettings().repositories
     )
 
 

@@ -7,7 +7,7 @@ import pytest
 from bot.errors import Misconfigured
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import SLOW_POLLING, Polling
+from bot.orchestrator.runtime.limits import SLOW_POLLING, PollingSettings
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.imports import is_synthetic_installation
@@ -27,8 +27,8 @@ from tests.features.polling.test_own_writes import (
 from tests.replica.harness import policy
 
 
-@pytest.mark.parametrize("polling", [Polling(), SLOW_POLLING], ids=["polling", "webhooks"])
-def test_an_app_keeps_everything_and_the_roll_up(polling: Polling) -> None:
+@pytest.mark.parametrize("polling", [PollingSettings(), SLOW_POLLING], ids=["polling", "webhooks"])
+def test_an_app_keeps_everything_and_the_roll_up(polling: PollingSettings) -> None:
     harness = WithAgents()
     harness.say("tom", CHORE, WORK)
     harness.say("anna", "ECOYSTEM#236", "/ecos mute")

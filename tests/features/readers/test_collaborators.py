@@ -11,7 +11,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.orchestrator.decide import decision_worker
-from bot.orchestrator.runtime.limits import Polling
+from bot.orchestrator.runtime.limits import PollingSettings
 from bot.vocabulary import HOUR, RepoName, Visibility
 from tests.features.polling.harness import PollingHarness
 from tests.features.readers.account import (
@@ -84,7 +84,7 @@ def test_change_during_an_absence_is_learnt_before_the_next_write(
     harness.act(acts.CloseIssue("noor", CORE, 2))
 
     if restarts:
-        harness.restart("noor", Polling())
+        harness.restart("noor", PollingSettings())
     harness.catch_up()
 
     deeds = [*harness.deeds()][written:]

@@ -121,7 +121,7 @@ def test_two_thousand_children_fit_and_what_is_left_out_is_counted(
 
 
 def test_a_share_that_is_not_kept_would_show(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(rollup, "cut", lambda rows, share: [*rows])
+    monkeypatch.setattr(rollup, "take_rows_that_fit", lambda rows, share: [*rows])
     play = scene()
     for number in range(2, 2_002):
         play.link(play.item(number, "é" * 500), Relation.PART_OF, PLAN)
@@ -315,7 +315,7 @@ def test_a_title_is_nothing_but_words(found: list[str]) -> None:
 
 
 def test_a_title_that_is_not_escaped_would_show(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(mermaid, "_plain", lambda words: words)
+    monkeypatch.setattr(mermaid, "_escape_label", lambda words: words)
     play = scene()
     play.link(play.item(2, '"]; click n0 "x"'), Relation.PART_OF, PLAN)
     play.link(play.item(2, '"]; click n0 "x"'), Relation.DEPENDS_ON, PLAN)
@@ -329,9 +329,9 @@ def test_a_drawing_is_bounded_and_counts_what_it_left_out() -> None:
         play.link(play.item(number), Relation.PART_OF, PLAN if number % 2 else play.item(2))
     play.link(play.item(2), Relation.PART_OF, PLAN)
     audience = Audience(play.state, play.titles.get, "https://github.com", REPO)
-    text = replies.reply((GraphShown(PLAN),), audience)
+    text = replies.render_reply((GraphShown(PLAN),), audience)
 
-    assert sum(bool(_NODE.fullmatch(line)) for line in text.splitlines()) == mermaid.NODES
+    assert sum(bool(_NODE.fullmatch(line)) for line in text.splitlines()) == mermaid.MAX_NODES
     assert text.endswith("… and 61 more.")
 
 
@@ -442,10 +442,10 @@ def test_long_answers_end_with_how_much_they_left_out() -> None:
     terminal = Audience(play.state, play.titles.get, "https://github.com")
 
     for message in (StatusShown(PLAN), WhyShown(PLAN)):
-        text = replies.reply((message,), thread)
+        text = replies.render_reply((message,), thread)
         assert text.count("\n- includes ") == 50
         assert text.endswith("\n- … and 350 more.")
-        assert replies.reply((message,), terminal).count("\n- includes ") == 400
+        assert replies.render_reply((message,), terminal).count("\n- includes ") == 400
 
 
 def test_answers_that_do_not_fit_into_a_comment_are_counted(
@@ -455,8 +455,8 @@ def test_answers_that_do_not_fit_into_a_comment_are_counted(
     play.link(play.item(2), Relation.PART_OF, PLAN)
     audience = Audience(play.state, play.titles.get, "https://github.com", REPO)
     said = (StatusShown(PLAN), WhyShown(PLAN), GraphShown(PLAN))
-    monkeypatch.setattr(replies, "BODY_LIMIT", 450)
+    monkeypatch.setattr(replies, "MAX_COMMENT_CHARS", 450)
 
-    text = replies.reply(said, audience)
-    assert text.startswith(replies.reply(said[:1], audience))
+    text = replies.render_reply(said, audience)
+    assert text.startswith(replies.render_reply(said[:1], audience))
     assert "2 more answers do not fit" in text

@@ -9,7 +9,7 @@ from bot.features.standing_back.facts import RivalSeen
 from bot.github.own.agent_mark import write_agent_mark
 from bot.github.own.writer_mark import WriterMark, add_writer_mark
 from bot.lab.sandbox import acts
-from bot.orchestrator.runtime.limits import SLOW_POLLING, Limits, Polling
+from bot.orchestrator.runtime.limits import SLOW_POLLING, Limits, PollingSettings
 from bot.orchestrator.say.audience import Audience
 from bot.record.clients import AttemptEnding
 from bot.record.observed import LATE_COMMAND_AGE
@@ -197,7 +197,7 @@ def test_a_restore_from_before_several_take_overs_goes_on_as_the_last_one_says(c
 
 @long
 def test_a_change_of_leader_is_no_conflict():
-    group = GroupHarness(course=Course(limits=Limits(polling=Polling())))
+    group = GroupHarness(course=Course(limits=Limits(polling=PollingSettings())))
     for answers in (1, 2, 3):
         group.say("anna", CHORE, "/ecos status")
         group.wait(ROUND).flow()

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from bot.features.suggestions.search import SHOWN
-from bot.orchestrator.say.item_terms import terms_in
+from bot.orchestrator.say.item_terms import extract_text_terms
 from bot.text.tfidf import Index
 from tests.text.recorded import ABSENT, recording
 
@@ -36,7 +36,9 @@ def pairs(name: str, recorded: Any) -> Iterator[tuple[str, Item, Item]]:
 def main(path: Path) -> None:
     recorded = json.loads(gzip.decompress(path.read_bytes()))
     terms = {
-        (name, one["number"]): terms_in(one["title"], _REFERENCE.sub("", one.get("body") or ""))
+        (name, one["number"]): extract_text_terms(
+            one["title"], _REFERENCE.sub("", one.get("body") or "")
+        )
         for name, repository in recorded.items()
         for one in repository["issues"]
     }

@@ -13,7 +13,7 @@ from bot.lab.sandbox.world import World
 from bot.log.history import Change
 from bot.log.memory import Memory
 from bot.messaging.database import Database
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.record import codec
 from bot.record.action import Reply, make_action_id
 from bot.record.fact import CommandsHandled
@@ -106,7 +106,7 @@ class Laptop(AgentHarness):
 
     def __init__(self, world, line, seed, now, folder=None):
         self._line, self._edits, self._folder = line, Store(None), folder
-        limits = Limits(polling=Polling(), asleep=TOLERANCE)
+        limits = Limits(polling=PollingSettings(), asleep=TOLERANCE)
         VirtualReplica.__init__(self, world, POLICY, Course(seed, limits=limits, token=TOKEN), now)
 
     def _live(self):

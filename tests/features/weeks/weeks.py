@@ -6,7 +6,7 @@ from random import Random
 from bot.features.claims.tools.arguments import Next
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.vocabulary import DAY, FOREVER, HOUR, Instant
 from tests.features.standing_back.harness import run_together, take_over
@@ -79,7 +79,7 @@ class Weeks:
         return self
 
     def settle(self):
-        self._run(SETTLING + Polling().quiet)
+        self._run(SETTLING + PollingSettings().quiet)
         self.laptop.flow(HOUR)
         self.now = self.laptop.now
 

@@ -53,7 +53,7 @@ def _(patch: Patch) -> None:
     async def begin(self: Any, call: Call) -> None:
         self.began = True
 
-    patch.setattr(ActionRun, "_begin", begin)
+    patch.setattr(ActionRun, "_begin_attempt", begin)
 
 
 @mutant("nobody looks before a create is repeated", range(1, 61), "P3", tune=pausing)
@@ -70,7 +70,7 @@ async def believes(self: Context) -> None:
 
 @mutant("acts without asking whether it still leads", range(1, 61), "P4", tune=pausing)
 def _(patch: Patch) -> None:
-    patch.setattr(Context, "_unconfirmed", believes)
+    patch.setattr(Context, "_find_write_objection", believes)
 
 
 @mutant("a stale leader acts", range(1, 101), "P3", "P4", tune=pausing)
@@ -87,7 +87,7 @@ def _(patch: Patch) -> None:
 
     before = Context.propose
     patch.setattr(Context, "propose", propose)
-    patch.setattr(Context, "_unconfirmed", believes)
+    patch.setattr(Context, "_find_write_objection", believes)
 
 
 @mutant("a cause is decided each time somebody decides it", range(1, 41), "P2", "P3")
@@ -153,4 +153,4 @@ def _(patch: Patch) -> None:
         return written("", name, content)
 
     patch.setattr(section, "with_section", with_section)
-    patch.setattr(edit_conflict, "lost", lambda *_: ())
+    patch.setattr(edit_conflict, "find_lost_edits", lambda *_: ())

@@ -268,7 +268,7 @@ def _(patch: Patch) -> None:
     "the leader does not look for the repositories of a new owner", SOME, "liveness", tune=quiet
 )
 def _(patch: Patch) -> None:
-    patch.setattr(SurveyWorker, "adopted", lambda _: None)
+    patch.setattr(SurveyWorker, "on_policy_adopted", lambda _: None)
 
 
 @mutant("a stale member answers 204", SOME, "P1", tune=cut_off)

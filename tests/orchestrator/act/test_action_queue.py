@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.features.drafts.facts import ASPECTS, THEORY
 from bot.features.rollup.comment import ROLL_UP
 from bot.orchestrator.act.action_queue import ActionQueue
-from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.act.write_table import get_write_kind
 from bot.record.action import (
     Action,
     ActionId,
@@ -32,7 +32,7 @@ LATER = Instant(START + 60_000)
 
 def agenda_of(log: Writer, most: int = 8) -> ActionQueue:
     agenda = ActionQueue(lambda: log.state, most)
-    agenda.fill()
+    agenda.rebuild()
     return agenda
 
 
@@ -73,10 +73,10 @@ def test_of_one_target_only_the_first_is_in_hand_until_the_log_holds_its_end() -
     (first,) = taken(agenda)
     log.write(Attempting("1/3", first, Term(1)))
     log.write(Done("1/3", first, Term(1), 201))
-    agenda.settled(first)
+    agenda.finish_action(first)
     (second,) = taken(agenda)
 
-    assert [row_of(log.state.outbox[second].action).target(REPLY)] == ["replies/1/1"]
+    assert [get_write_kind(log.state.outbox[second].action).target(REPLY)] == ["replies/1/1"]
     assert log.state.outbox[second].place[1] == 1
 
 
@@ -85,10 +85,10 @@ def test_what_failed_keeps_its_target_until_it_is_due_again() -> None:
     agenda = agenda_of(log)
     (first,) = taken(agenda)
     log.write(Failed("1/3", first, "502", LATER, uncertain=False))
-    agenda.settled(first)
+    agenda.finish_action(first)
 
     assert list(taken(agenda)) == []
-    assert list(agenda.wakes()) == [LATER]
+    assert list(agenda.list_wake_times()) == [LATER]
     assert list(taken(agenda, LATER)) == [first]
 
 
@@ -103,10 +103,10 @@ def test_whom_the_pacer_holds_back_keeps_its_turn_and_its_like_wait_with_it() ->
     agenda = agenda_of(log)
     first = agenda.take(START)
     assert first is not None
-    agenda.shut(first, LATER)
+    agenda.throttle_group(first, LATER)
 
     assert agenda.take(START) is None
-    assert list(agenda.wakes()) == [LATER]
+    assert list(agenda.list_wake_times()) == [LATER]
     assert agenda.take(LATER) == first
 
 
@@ -119,10 +119,10 @@ def test_what_a_suspended_installation_owes_waits_without_waking_anybody_until_i
     assert first is not None
     log.find(InstallationObserved(HERE, OWNER.id, OWNER.login, suspended=True))
     log.write(Failed("1/3", first, "no token", LATER, uncertain=False))
-    agenda.settled(first)
+    agenda.finish_action(first)
 
     assert agenda.take(LATER) is None
-    assert list(agenda.wakes()) == []
+    assert list(agenda.list_wake_times()) == []
     log.find(InstallationObserved(HERE, OWNER.id, OWNER.login))
     assert list(taken(agenda, LATER)) == [first]
 
@@ -148,8 +148,8 @@ def test_what_was_superseded_while_it_was_in_hand_is_let_go() -> None:
     log.find(do=(LINKS,))
     agenda.add(make_action_id(cause, 0))
     assert list(taken(agenda)) == []
-    agenda.drop(older)
-    agenda.settled(older)
+    agenda.release(older)
+    agenda.finish_action(older)
 
     assert list(taken(agenda)) == [make_action_id(cause, 0)]
 

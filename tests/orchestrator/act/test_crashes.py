@@ -93,7 +93,7 @@ def test_a_crash_while_github_is_in_trouble_too(trouble: TimeoutAfter | LateWrit
 def _forgetful(monkeypatch: pytest.MonkeyPatch) -> None:
     """What was attempted is not written down, and nobody expects a restore, so nobody looks before writing."""
     monkeypatch.setattr(outbox, "begin_attempt", lambda *_: None)
-    monkeypatch.setattr(task_builder, "happened_before", lambda *_: None)
+    monkeypatch.setattr(task_builder, "find_time_if_before_term", lambda *_: None)
 
 
 def test_without_the_note_of_the_attempt_a_second_reply_appears(

@@ -4,9 +4,9 @@ from bot.features.drafts.facts import THEORY
 from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP
 from bot.github.writes.task import Task, Tries
-from bot.orchestrator.act.action_run import earliest
-from bot.orchestrator.act.write_kind import Harm
-from bot.orchestrator.act.write_table import row_of
+from bot.orchestrator.act.action_run import compute_earliest_repeat_time
+from bot.orchestrator.act.write_kind import LateWriteHarm
+from bot.orchestrator.act.write_table import get_write_kind
 from bot.record.action import (
     BLOCKED_LABEL,
     Action,
@@ -46,13 +46,13 @@ ACTIONS: list[Action] = [
 
 
 def test_different_kinds_of_action_do_not_wait_for_one_another() -> None:
-    assert len({row_of(action).target(action) for action in ACTIONS}) == len(ACTIONS)
+    assert len({get_write_kind(action).target(action) for action in ACTIONS}) == len(ACTIONS)
 
 
 def test_whatever_writes_a_body_takes_its_turn() -> None:
     section, edit = Refresh(ITEM, THEORY), Restore(ITEM, TextId("a"), None)
 
-    assert row_of(section).target(section) == row_of(edit).target(edit)
+    assert get_write_kind(section).target(section) == get_write_kind(edit).target(edit)
 
 
 @pytest.mark.parametrize(
@@ -67,8 +67,8 @@ def test_whatever_writes_a_body_takes_its_turn() -> None:
     ],
 )
 def test_what_writes_to_different_places_does_not_wait(first: Action, second: Action) -> None:
-    assert row_of(first).target(first) != row_of(second).target(second)
-    assert row_of(first).target(first) == row_of(first).target(first)
+    assert get_write_kind(first).target(first) != get_write_kind(second).target(second)
+    assert get_write_kind(first).target(first) == get_write_kind(first).target(first)
 
 
 @pytest.mark.parametrize("action", ACTIONS)
@@ -76,5 +76,5 @@ def test_only_what_can_have_a_twin_waits_for_an_uncertain_attempt(action: Action
     tries = Tries(1, Instant(1_000), Instant(5_000), uncertain=True)
     task = Task(ActionId("a"), action, NAME, InstallationId(1), UserId(1), Index(1), tries=tries)
 
-    waits = row_of(action).late_duplicate is Harm.TWIN
-    assert earliest(task) == (25_000 if waits else 0)
+    waits = get_write_kind(action).late_duplicate is LateWriteHarm.TWIN
+    assert compute_earliest_repeat_time(task) == (25_000 if waits else 0)

@@ -35,20 +35,20 @@ class Waiting:
 
     async def end(self, name: str) -> list[str]:
         if self._counted[name]:
-            self.turns.leave()
+            self.turns.release()
         return await self.settled()
 
     async def open(self) -> list[str]:
         self.shut.clear()
-        self.turns.look()
+        self.turns.wake_waiting_causes()
         return await self.settled()
 
     async def settled(self) -> list[str]:
-        await self.scheduler.idled()
+        await self.scheduler.wait_until_idle()
         return self.begun
 
     async def _take(self, name: str, inbound: Inbound) -> None:
-        self._counted[name] = await self.turns.enter(inbound)
+        self._counted[name] = await self.turns.acquire(inbound)
         self.begun.append(name)
 
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.orchestrator.decide.replay import Outcome, replay
-from bot.orchestrator.runtime.locks import Locks
+from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
+from bot.orchestrator.runtime.locks import StateKeyLocks
 from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.payload import Decided
@@ -31,8 +31,10 @@ def most_in_flight(harness: ReplicaHarness) -> int:
 
 def void(harness: ReplicaHarness) -> int:
     """Decisions that were made in vain."""
-    outcomes = [one.outcome for one in replay(harness.history.read(), harness.history.text)]
-    return outcomes.count(Outcome.VOID)
+    outcomes = [
+        one.outcome for one in replay_decisions(harness.history.read(), harness.history.text)
+    ]
+    return outcomes.count(ReplayOutcome.VOID)
 
 
 def greeted() -> ReplicaHarness:
@@ -64,10 +66,10 @@ def test_a_decision_that_reads_what_another_changes_waits() -> None:
 
 
 def test_without_waiting_it_would_be_made_in_vain(monkeypatch: pytest.MonkeyPatch) -> None:
-    async def free(self: Locks, keys: frozenset[str]) -> None:
+    async def free(self: StateKeyLocks, keys: frozenset[str]) -> None:
         """Nobody waits."""
 
-    monkeypatch.setattr(Locks, "free", free)
+    monkeypatch.setattr(StateKeyLocks, "wait_until_free", free)
     harness = greeted()
     harness.say("tom", "WAZAA#30", "Uses: ECOYSTEM#236")
     harness.say("tom", "ECOYSTEM#236", "/ecos status")

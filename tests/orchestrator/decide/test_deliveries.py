@@ -7,7 +7,7 @@ import pytest
 from bot.config.policy import policy_hash
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status, WebhookRates
-from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.inputs.decision import Decision
 from bot.orchestrator.rules import ruleset
 from bot.orchestrator.runtime.limits import Limits
@@ -152,8 +152,10 @@ def test_a_decision_whose_grounds_moved_is_made_again() -> None:
     harness.propose(PolicyAdopted(policy_hash(other), other), "policy")
     harness.flow()
 
-    outcomes = [one.outcome for one in replay(harness.history.read(), harness.history.text)]
-    assert Outcome.VOID in outcomes
+    outcomes = [
+        one.outcome for one in replay_decisions(harness.history.read(), harness.history.text)
+    ]
+    assert ReplayOutcome.VOID in outcomes
     assert ("WAZAA#29", "depends-on", "WAZAA#31") in harness.links()
     assert harness.labels("WAZAA#29") == ["waits"]
 

@@ -7,8 +7,8 @@ import pytest
 from bot.github.port import Answer
 from bot.lab.sandbox.faults import FaultPlan, Rates, Rule, Status
 from bot.lab.sandbox.journal import Requested
-from bot.orchestrator.decide.decision_worker import FRESH
-from bot.orchestrator.decide.writer_rights import rights_in
+from bot.orchestrator.decide.decision_worker import RESPONSE_CACHE_TTL
+from bot.orchestrator.decide.writer_rights import fetch_permissions
 from bot.record.snapshots import Actor, RepositorySnapshot
 from bot.state.imports import make_scan_installation_id
 from bot.vocabulary import Duration, Permission, RepoId, RepoName, UserId, Visibility
@@ -68,9 +68,9 @@ def test_an_answer_is_not_believed_for_long() -> None:
     harness.flow()
     harness.world.faults = failing(1_000)
     harness.say("tom", "WAZAA#29", SAID)
-    harness.wait(FRESH // 2)
+    harness.wait(RESPONSE_CACHE_TTL // 2)
     assert asked(harness, "/WAZAA/issues/300") == [404]
-    harness.wait(20 * FRESH)
+    harness.wait(20 * RESPONSE_CACHE_TTL)
 
     assert 1 < len(asked(harness, "/WAZAA/issues/300")) < 20
 
@@ -84,5 +84,8 @@ async def test_a_scan_knows_the_right_of_an_owner_whom_the_list_lacks():
     async def list_nobody(_):
         return Answer(200, body=[])
 
-    rights = await rights_in(home, owner, list_nobody)
-    assert (rights.of(owner.id), rights.of(UserId(8))) == (Permission.ADMIN, Permission.NONE)
+    rights = await fetch_permissions(home, owner, list_nobody)
+    assert (rights.get_permission(owner.id), rights.get_permission(UserId(8))) == (
+        Permission.ADMIN,
+        Permission.NONE,
+    )

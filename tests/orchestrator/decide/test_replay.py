@@ -12,12 +12,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.orchestrator.decide.replay import Outcome, Replayed, replay
+from bot.orchestrator.decide.replay import ReplayOutcome, ReplayResult, replay_decisions
 from bot.orchestrator.inputs import situation
-from bot.orchestrator.inputs.incoming_text import incoming_texts
+from bot.orchestrator.inputs.incoming_text import list_incoming_texts
 from bot.orchestrator.rules import ruleset
-from bot.orchestrator.rules.command import command
-from bot.orchestrator.rules.track import track
+from bot.orchestrator.rules.command import handle_commands
+from bot.orchestrator.rules.track import track_snapshots
 from bot.record import codec
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Parked, ParkedChoice, PolicyAdopted, Received, Unparked
@@ -68,8 +68,8 @@ def rivers(draw: st.DrawFn) -> Decider:
     return decider
 
 
-def outcomes(decider: Decider) -> list[Outcome]:
-    return [one.outcome for one in replay(decider.entries, decider.words)]
+def outcomes(decider: Decider) -> list[ReplayOutcome]:
+    return [one.outcome for one in replay_decisions(decider.entries, decider.words)]
 
 
 def decisions(decider: Decider) -> int:
@@ -78,10 +78,10 @@ def decisions(decider: Decider) -> int:
 
 @given(rivers())
 def test_every_decision_comes_out_the_same(decider: Decider) -> None:
-    assert outcomes(decider) == [Outcome.SAME] * decisions(decider)
+    assert outcomes(decider) == [ReplayOutcome.SAME] * decisions(decider)
 
 
-def digest(decider: Decider, again: list[Replayed]) -> str:
+def digest(decider: Decider, again: list[ReplayResult]) -> str:
     """All that was decided, replayed and folded, in one line."""
     spelled = b"".join(one.entry.payload for one in decider.entries) + snapshot.serialize_state(
         decider.state
@@ -93,13 +93,13 @@ def digest(decider: Decider, again: list[Replayed]) -> str:
 SAY_DIGEST = """
 from bot.feature_list import register_features
 register_features()
-from bot.orchestrator.decide.replay import replay
+from bot.orchestrator.decide.replay import replay_decisions
 
 from tests.orchestrator.decide.test_replay import digest
 from tests.orchestrator.decider import a_decider
 
 decider = a_decider()
-print(digest(decider, list(replay(decider.entries, decider.words))))
+print(digest(decider, list(replay_decisions(decider.entries, decider.words))))
 """
 
 
@@ -122,16 +122,20 @@ def test_every_process_decides_the_same(alien: Mapping[str, str]) -> None:
         check=True,
     )
 
-    assert said.stdout.strip() == digest(decider, list(replay(decider.entries, decider.words)))
+    assert said.stdout.strip() == digest(
+        decider, list(replay_decisions(decider.entries, decider.words))
+    )
     assert f"[('same', {decisions(decider)})]" in said.stdout
 
 
 def test_a_rule_that_changed_is_noticed(monkeypatch: pytest.MonkeyPatch) -> None:
     decider = a_decider()
     of_features = ruleset.RULES.rows[len(ruleset.RULES.core) :]
-    monkeypatch.setattr(ruleset.RULES, "rows", (track, command, *of_features))
+    monkeypatch.setattr(ruleset.RULES, "rows", (track_snapshots, handle_commands, *of_features))
     changed = [
-        one for one in replay(decider.entries, decider.words) if one.outcome is Outcome.DIFFERS
+        one
+        for one in replay_decisions(decider.entries, decider.words)
+        if one.outcome is ReplayOutcome.DIFFERS
     ]
 
     assert changed
@@ -147,11 +151,11 @@ def test_an_erased_text_is_told_from_a_changed_rule() -> None:
     decider = Decider()
     decider.settle_in()
     decider.open(PLAN, "Depends on: FLUENCE#1")
-    assert outcomes(decider)[-1] is Outcome.SAME
+    assert outcomes(decider)[-1] is ReplayOutcome.SAME
     (erased,) = [text for text, words in decider.texts.items() if words.startswith("Depends")]
     del decider.texts[erased]
 
-    assert outcomes(decider)[-1] is Outcome.TEXT_ERASED
+    assert outcomes(decider)[-1] is ReplayOutcome.TEXT_ERASED
 
 
 def test_a_text_that_did_not_matter_may_be_gone() -> None:
@@ -161,14 +165,16 @@ def test_a_text_that_did_not_matter_may_be_gone() -> None:
     def words(text: TextId) -> str | None:
         return None if text == titles[0] else decider.texts[text]
 
-    assert [one.outcome for one in replay(decider.entries, words)].count(Outcome.DIFFERS) == 0
+    assert [one.outcome for one in replay_decisions(decider.entries, words)].count(
+        ReplayOutcome.DIFFERS
+    ) == 0
 
 
 def test_decisions_of_other_rules_are_not_compared(monkeypatch: pytest.MonkeyPatch) -> None:
     decider = a_decider()
     monkeypatch.setattr("bot.orchestrator.decide.replay.RULES_VERSION", ruleset.RULES_VERSION + 1)
 
-    assert set(outcomes(decider)) == {Outcome.OTHER_RULES}
+    assert set(outcomes(decider)) == {ReplayOutcome.OTHER_RULES}
 
 
 def test_what_folded_to_nothing_is_not_decided_again() -> None:
@@ -183,7 +189,7 @@ def test_what_folded_to_nothing_is_not_decided_again() -> None:
     decider.write(fresh, "1/late")
     decider.write(fresh, "1/late")
 
-    assert outcomes(decider)[-3:] == [Outcome.VOID, Outcome.SAME, Outcome.VOID]
+    assert outcomes(decider)[-3:] == [ReplayOutcome.VOID, ReplayOutcome.SAME, ReplayOutcome.VOID]
 
 
 def test_what_was_parked_and_retried_is_decided_again() -> None:
@@ -194,24 +200,26 @@ def test_what_was_parked_and_retried_is_decided_again() -> None:
     decider.write(Unparked("1/stuck", ParkedChoice.RETRY, "root"), "1/stuck")
     decider.write(decider.decided("1/stuck", inbound, ()), "1/stuck")
 
-    assert outcomes(decider) == [Outcome.SAME]
+    assert outcomes(decider) == [ReplayOutcome.SAME]
 
 
-def without_shortcuts(decider: Decider) -> set[Outcome]:
+def without_shortcuts(decider: Decider) -> set[ReplayOutcome]:
     """Replay with all rules on all texts, also those that say nothing."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(ruleset, "_is_plain_comment", lambda *_: False)
         patch.setattr(
             situation,
-            "incoming_texts",
-            lambda *given: tuple(replace(one, unrecorded=False) for one in incoming_texts(*given)),
+            "list_incoming_texts",
+            lambda *given: tuple(
+                replace(one, unrecorded=False) for one in list_incoming_texts(*given)
+            ),
         )
         return set(outcomes(decider))
 
 
 @given(rivers())
 def test_the_shortcuts_for_plain_comments_change_no_decision(decider: Decider) -> None:
-    assert without_shortcuts(decider) == {Outcome.SAME}
+    assert without_shortcuts(decider) == {ReplayOutcome.SAME}
 
 
 def test_a_plain_comment_or_body_still_counts_where_it_changes_something() -> None:
@@ -224,4 +232,4 @@ def test_a_plain_comment_or_body_still_counts_where_it_changes_something() -> No
     decider.open(PLAN, "hello")
 
     assert not decider.state.links
-    assert without_shortcuts(decider) == {Outcome.SAME}
+    assert without_shortcuts(decider) == {ReplayOutcome.SAME}

@@ -6,7 +6,7 @@ import pytest
 from immutables import Map
 
 from bot.lab.sandbox import acts
-from bot.orchestrator.decide.github_lookups import Questions
+from bot.orchestrator.decide.github_lookups import GitHubLookups
 from bot.record.comment import split_comment_id
 from bot.vocabulary import CommentId, Instant
 from tests.lab.sandbox.client import START
@@ -75,7 +75,7 @@ def test_the_last_words_within_a_second_count(at_line: bool, order: Order) -> No
 def test_without_asking_the_first_words_would_stay(
     at_line: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Questions, "unclear_comment", lambda _: ())
+    monkeypatch.setattr(GitHubLookups, "build_comment_calls", lambda _: ())
 
     assert twice(at_line, lambda hooks: hooks[::-1]).links() == {
         ("WAZAA#30", "depends-on", "WAZAA#31")

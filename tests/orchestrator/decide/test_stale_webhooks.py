@@ -12,7 +12,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
-from bot.orchestrator.decide.github_lookups import Questions
+from bot.orchestrator.decide.github_lookups import GitHubLookups
 from bot.record.fact import InstallationObserved
 from bot.record.inbound import CommentWritten, InstallationChanged
 from bot.record.payload import Decided, Received
@@ -79,7 +79,7 @@ def test_an_edit_that_was_reverted_does_not_count(order: Order, pause: int) -> N
 
 
 def test_without_asking_again_the_first_words_would_stay(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Questions, "unclear_comment", lambda _: ())
+    monkeypatch.setattr(GitHubLookups, "build_comment_calls", lambda _: ())
     harness = settled()
     comment_twice(harness, 0, lambda hooks: hooks[::-1])
 

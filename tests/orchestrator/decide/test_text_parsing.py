@@ -23,9 +23,9 @@ WORDS = [
 def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed: int) -> None:
     dice = random.Random(seed)
     some = dice.sample(WORDS, dice.randint(1, 6))
-    text = " ".join(dice.choices(some, k=dice.randint(1, 400)))[: text_parsing.PLAIN]
+    text = " ".join(dice.choices(some, k=dice.randint(1, 400)))[: text_parsing.MAX_PLAIN_TEXT_CHARS]
     document, words = read(text), grammar(aliases=frozenset({"wazaa"}))
-    said, found = read_links(document, words), text_parsing.reading_of(text, words, plan=False)
+    said, found = read_links(document, words), text_parsing.parse_content(text, words, plan=False)
 
     assert found.whole
     assert (found.claims, found.placed) == (said.claims, parse(document, words)) == ((), ())
@@ -35,6 +35,8 @@ def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed
 @pytest.mark.parametrize("text", ["see #12", "GH-12", "gh-12", "/ecos help", "@ecos help", "a/b#1"])
 def test_a_sign_of_one_has_the_text_parsed(text: str) -> None:
     name = TextId("a")
-    looked = text_parsing.read(TextRequest((name,), ((name, None),), grammar()), {name: text}.get)
+    looked = text_parsing.fetch_and_parse_texts(
+        TextRequest((name,), ((name, None),), grammar()), {name: text}.get
+    )
 
     assert looked.readings[name] != ParsedText()

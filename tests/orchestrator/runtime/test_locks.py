@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from bot.orchestrator.runtime.locks import Locks
+from bot.orchestrator.runtime.locks import StateKeyLocks
 from bot.orchestrator.runtime.scheduler import Scheduler
 from bot.vocabulary import Instant
 
@@ -16,7 +16,7 @@ class Crowd:
 
     def __init__(self) -> None:
         self.scheduler = Scheduler(lambda: Instant(0), lambda error: None)
-        self.locks = Locks(self.scheduler)
+        self.locks = StateKeyLocks(self.scheduler)
         self.free: list[str] = []
         self.holding = 0
 
@@ -24,16 +24,16 @@ class Crowd:
         self.scheduler.start(self._wait(name, frozenset(keys), takes))
 
     async def _wait(self, name: str, keys: frozenset[str], takes: str | None) -> None:
-        await self.locks.free(keys)
+        await self.locks.wait_until_free(keys)
         self.free.append(name)
         if takes is not None:
-            with self.locks.held({takes}):
+            with self.locks.hold_keys({takes}):
                 self.holding += 1
                 await asyncio.sleep(0)
                 self.holding -= 1
 
     async def settled(self) -> list[str]:
-        await self.scheduler.idled()
+        await self.scheduler.wait_until_idle()
         return self.free
 
 
@@ -44,7 +44,7 @@ async def crowd() -> Crowd:
 
 async def test_a_crowd_behind_one_key_is_let_go_one_by_one_in_its_order(crowd: Crowd) -> None:
     names = [f"{nth}" for nth in range(100)]
-    with crowd.locks.held({"hub"}):
+    with crowd.locks.hold_keys({"hub"}):
         for name in names:
             crowd.wait(name, "other", "hub", takes="hub")
         assert await crowd.settled() == []
@@ -56,7 +56,7 @@ async def test_a_crowd_behind_one_key_is_let_go_one_by_one_in_its_order(crowd: C
 
 
 async def test_whoever_does_not_take_the_key_lets_the_next_one_go(crowd: Crowd) -> None:
-    with crowd.locks.held({"hub"}):
+    with crowd.locks.hold_keys({"hub"}):
         crowd.wait("b", "hub")
         crowd.wait("c", "hub")
         await crowd.settled()
@@ -65,8 +65,8 @@ async def test_whoever_does_not_take_the_key_lets_the_next_one_go(crowd: Crowd) 
 
 
 async def test_whoever_waits_for_two_keys_waits_until_both_are_free(crowd: Crowd) -> None:
-    with crowd.locks.held({"two"}):
-        with crowd.locks.held({"one"}):
+    with crowd.locks.hold_keys({"two"}):
+        with crowd.locks.hold_keys({"one"}):
             crowd.wait("c", "one", "two")
             assert await crowd.settled() == []
         assert await crowd.settled() == []
@@ -77,7 +77,7 @@ async def test_whoever_waits_for_two_keys_waits_until_both_are_free(crowd: Crowd
 @pytest.mark.parametrize("first_out", ["the earlier", "the later"])
 async def test_of_two_that_write_a_key_the_later_one_keeps_it(crowd: Crowd, first_out: str) -> None:
     """Proposals that got lost are made again, so the log may take the later one first."""
-    earlier, later = crowd.locks.held({"hub"}), crowd.locks.held({"hub"})
+    earlier, later = crowd.locks.hold_keys({"hub"}), crowd.locks.hold_keys({"hub"})
     earlier.__enter__()
     later.__enter__()
     crowd.wait("c", "hub")

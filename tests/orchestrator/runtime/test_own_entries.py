@@ -1,6 +1,6 @@
 """A replica does not decode what it has just encoded, and decodes all else."""
 
-from bot.orchestrator.runtime.own_entries import MOST, OwnEntries
+from bot.orchestrator.runtime.own_entries import MAX_CACHED_PAYLOADS, PayloadCache
 from bot.record import codec
 from bot.record.entry import Entry, Proposal
 from bot.record.payload import Parked
@@ -14,7 +14,7 @@ def committed(proposal: Proposal) -> Entry:
 
 
 def test_a_payload_is_remembered_until_it_is_committed() -> None:
-    own = OwnEntries()
+    own = PayloadCache()
     proposal = own.encode(PARKED, "key")
 
     assert proposal == codec.encode(PARKED, "key")
@@ -25,16 +25,16 @@ def test_a_payload_is_remembered_until_it_is_committed() -> None:
 
 
 def test_another_entry_with_the_same_key_is_decoded() -> None:
-    own, other = OwnEntries(), Parked("cause", "another reason")
+    own, other = PayloadCache(), Parked("cause", "another reason")
     own.encode(PARKED, "key")
 
     assert own.decode(committed(codec.encode(other, "key"))) == other
 
 
 def test_what_is_never_committed_is_dropped() -> None:
-    own = OwnEntries()
+    own = PayloadCache()
     first = own.encode(PARKED, "key")
-    for nth in range(MOST):
+    for nth in range(MAX_CACHED_PAYLOADS):
         own.encode(Parked("cause", str(nth)), "key")
 
     assert own.decode(committed(first)) is not PARKED

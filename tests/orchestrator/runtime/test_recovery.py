@@ -8,7 +8,12 @@ import pytest
 from bot.errors import BrokenInvariant
 from bot.log.history import Change, Slot, Snapshot
 from bot.log.memory import Memory
-from bot.orchestrator.runtime.recovery import from_snapshot, received, recover, snapshot_of
+from bot.orchestrator.runtime.recovery import (
+    build_snapshot,
+    load_inbound,
+    load_latest_snapshot,
+    recover_state,
+)
 from bot.record import codec
 from bot.record.payload import Received
 from bot.state.model import State
@@ -34,23 +39,23 @@ def history(decider: Decider) -> Memory:
 
 
 def kept(state: State, blob: bytes | None = None) -> Snapshot:
-    whole = snapshot_of(state)
+    whole = build_snapshot(state)
     if blob is None:
         return whole
     return replace(whole, blob=blob, state_hash=StateHash(sha256(blob).hexdigest()))
 
 
 def test_the_log_alone_tells_the_state_and_what_it_was(decider: Decider, history: Memory) -> None:
-    assert recover(history) == decider.state
-    assert recover(history, Index(9)) == decider.states[9]
+    assert recover_state(history) == decider.state
+    assert recover_state(history, Index(9)) == decider.states[9]
 
 
 def test_a_snapshot_is_the_start_of_what_comes_after_it(decider: Decider, history: Memory) -> None:
     history.save_snapshot(kept(decider.states[9]))
 
-    assert from_snapshot(history, decider.state.applied) == decider.states[9]
-    assert recover(history) == decider.state
-    assert recover(history, Index(5)) == decider.states[5], "one that is too late is no start"
+    assert load_latest_snapshot(history, decider.state.applied) == decider.states[9]
+    assert recover_state(history) == decider.state
+    assert recover_state(history, Index(5)) == decider.states[5], "one that is too late is no start"
 
 
 def test_a_snapshot_that_is_not_sound_is_left_aside(decider: Decider, history: Memory) -> None:
@@ -62,15 +67,15 @@ def test_a_snapshot_that_is_not_sound_is_left_aside(decider: Decider, history: M
     }
     for what, snapshot in unsound.items():
         history.save_snapshot(snapshot)
-        assert from_snapshot(history, decider.state.applied) is None, what
-        assert recover(history) == decider.state
+        assert load_latest_snapshot(history, decider.state.applied) is None, what
+        assert recover_state(history) == decider.state
 
 
 def test_what_a_cause_received_is_found_in_the_log(history: Memory, decider: Decider) -> None:
     for committed in decider.entries:
         payload = codec.decode(committed.entry)
         if isinstance(payload, Received):
-            assert received(history, committed.entry.key) == payload.inbound
+            assert load_inbound(history, committed.entry.key) == payload.inbound
 
     with pytest.raises(BrokenInvariant, match="1/nobody waits"):
-        received(history, "1/nobody")
+        load_inbound(history, "1/nobody")

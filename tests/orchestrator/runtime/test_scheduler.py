@@ -5,7 +5,7 @@ import asyncio
 import pytest
 import uvloop
 
-from bot.orchestrator.runtime.scheduler import TIMER_SLACK, Scheduler, Signal
+from bot.orchestrator.runtime.scheduler import TIMER_SLACK_SECONDS, Scheduler, Signal
 from bot.vocabulary import Instant
 
 pytestmark = pytest.mark.anyio
@@ -26,16 +26,16 @@ async def test_who_was_woken_is_under_way_before_he_did_anything() -> None:
         await done.wait()
 
     clock.scheduler.start(work())
-    assert not clock.scheduler.idle, "it has not even begun"
-    await clock.scheduler.idled()
-    assert clock.scheduler.sleeps_until == 9_000
+    assert not clock.scheduler.is_idle, "it has not even begun"
+    await clock.scheduler.wait_until_idle()
+    assert clock.scheduler.next_wake_time == 9_000
 
     clock.now = Instant(9_000)
-    clock.scheduler.tick()
-    assert not clock.scheduler.idle
+    clock.scheduler.wake_due()
+    assert not clock.scheduler.is_idle
 
     done.set()
-    await clock.scheduler.idled()
+    await clock.scheduler.wait_until_idle()
 
 
 @pytest.mark.parametrize(
@@ -48,14 +48,17 @@ async def test_a_clock_that_leaps_makes_nobody_oversleep(
     """A timer that was set for nine seconds may have ten milliseconds left."""
     clock = Clock()
     clock.scheduler.start(clock.scheduler.sleep_until(Instant(9_000)))
-    await clock.scheduler.idled()
+    await clock.scheduler.wait_until_idle()
     clock.now = Instant(leap)
     clock.scheduler.start(clock.scheduler.sleep_until(Instant(wanted)))
-    await clock.scheduler.idled()
+    await clock.scheduler.wait_until_idle()
 
-    assert clock.scheduler.sleeps_until == wakes
+    assert clock.scheduler.next_wake_time == wakes
     assert clock.scheduler._timer is not None
-    assert clock.scheduler._timer.when() - asyncio.get_running_loop().time() <= delay + TIMER_SLACK
+    assert (
+        clock.scheduler._timer.when() - asyncio.get_running_loop().time()
+        <= delay + TIMER_SLACK_SECONDS
+    )
     clock.scheduler.cancel(persistent=True)
 
 
@@ -66,22 +69,22 @@ async def test_a_signal_that_was_set_before_anybody_waits_is_not_lost() -> None:
     await signal.wait()
 
     clock.scheduler.start(signal.wait(Instant(5)))
-    await clock.scheduler.idled()
+    await clock.scheduler.wait_until_idle()
     signal.set()
-    assert not clock.scheduler.idle
-    await clock.scheduler.idled()
-    assert clock.scheduler.sleeps_until is None, "nobody waits for that time any more"
+    assert not clock.scheduler.is_idle
+    await clock.scheduler.wait_until_idle()
+    assert clock.scheduler.next_wake_time is None, "nobody waits for that time any more"
 
 
 async def test_who_is_cancelled_does_not_count_as_resting() -> None:
     clock = Clock()
-    clock.scheduler.start(clock.scheduler.for_ever())
-    await clock.scheduler.idled()
+    clock.scheduler.start(clock.scheduler.wait_forever())
+    await clock.scheduler.wait_until_idle()
     clock.scheduler.cancel(persistent=True)
     await asyncio.sleep(0)
     await asyncio.sleep(0)
 
-    assert clock.scheduler.resting == 0
+    assert clock.scheduler.waiting_count == 0
 
 
 async def test_an_error_that_nobody_handles_is_told() -> None:
@@ -91,7 +94,7 @@ async def test_an_error_that_nobody_handles_is_told() -> None:
         raise KeyError(1)
 
     clock.scheduler.start(breaks())
-    await clock.scheduler.idled()
+    await clock.scheduler.wait_until_idle()
     assert [*map(type, clock.errors)] == [KeyError]
 
 
@@ -107,13 +110,13 @@ async def test_times_that_nobody_waits_for_any_more_do_not_pile_up() -> None:
     clock.scheduler.start(work())
     clock.scheduler.start(clock.scheduler.sleep_until(Instant(10**11)))
     for _ in range(100):
-        await clock.scheduler.idled()
+        await clock.scheduler.wait_until_idle()
         clock.now = Instant(clock.now + 10)
-        clock.scheduler.tick()
-        await clock.scheduler.idled()
+        clock.scheduler.wake_due()
+        await clock.scheduler.wait_until_idle()
         signal.set()
 
-    assert len(clock.scheduler._times) < 10
+    assert len(clock.scheduler._wake_heap) < 10
     clock.scheduler.cancel(persistent=True)
 
 

@@ -42,7 +42,7 @@ def stick(log: Writer, cause: str, where: RepositorySnapshot) -> None:
 
 def said(log: Writer, lacks: Lacks | None = None) -> str:
     audience = Audience(log.state, lambda text: None, "https://github.com", HERE)
-    return replies.reply((DoctorShown(IssueId(HERE.id, 29), lacks),), audience)
+    return replies.render_reply((DoctorShown(IssueId(HERE.id, 29), lacks),), audience)
 
 
 @pytest.fixture

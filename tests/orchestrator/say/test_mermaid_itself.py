@@ -42,8 +42,8 @@ def test_mermaid_draws_every_title_as_words(tmp_path: Path) -> None:
     for number, title in enumerate(TITLES[1:], 2):
         play.link(play.item(number, title), Relation.PART_OF, PLAN)
     audience = Audience(play.state, play.titles.get, "https://github.com", REPO)
-    near = mermaid.neighbourhood(PLAN, audience)
-    block = mermaid.graph(PLAN, near, audience)
+    near = mermaid.find_neighbours(PLAN, audience)
+    block = mermaid.render_neighbourhood(PLAN, near, audience)
     source = json.dumps(block.removeprefix("```mermaid\n").removesuffix("\n```"))
     page = tmp_path / "page.html"
     page.write_text(PAGE.format(library=LIBRARY.as_uri(), source=source.replace("<", r"\u003c")))
@@ -59,7 +59,7 @@ def test_mermaid_draws_every_title_as_words(tmp_path: Path) -> None:
     found = re.search("<title>(.*?)</title>", told.stdout, re.DOTALL)
 
     assert found is not None
-    most = mermaid.TITLE
+    most = mermaid.MAX_TITLE_CHARS
     cut = [one if len(one) <= most else f"{one[: most - 1]}…" for one in TITLES]
     drawn = json.loads(unescape(found[1]))
     assert sorted(drawn) == sorted(f"WAZAA#{nth} {one}" for nth, one in enumerate(cut, 1))

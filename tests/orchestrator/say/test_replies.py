@@ -5,7 +5,7 @@ import pytest
 from bot.features.drafts.messages import DraftSettled
 from bot.features.links.texts import LinkConfirmed, UnlinkConfirmed
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.replies import reply
+from bot.orchestrator.say.replies import render_reply
 from bot.record import codec
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.record.text import Span
@@ -20,7 +20,7 @@ ABOUT_ITEMS = [
 
 
 def said(mistake: MistakeNoted, words: str | None = "lnik") -> str:
-    return reply((mistake,), Audience(State(), {TEXT: words}.get, "https://github.com"))
+    return render_reply((mistake,), Audience(State(), {TEXT: words}.get, "https://github.com"))
 
 
 @pytest.mark.parametrize("kind", MistakeKind)
@@ -45,7 +45,7 @@ def test_no_two_mistakes_are_told_alike() -> None:
     "message", ABOUT_ITEMS, ids=lambda message: codec.get_kind_name(type(message))
 )
 def test_what_was_hidden_after_the_decision_is_not_there(message: Message) -> None:
-    text = reply((message,), Audience(State(), {TEXT: "words"}.get, "https://github.com"))
+    text = render_reply((message,), Audience(State(), {TEXT: "words"}.get, "https://github.com"))
 
     assert text.startswith("There is no such issue or pull request")
 

@@ -1,6 +1,6 @@
 """How ecos behaves among people: it answers each thing once, not itself, not bots, and not without end."""
 
-from bot.orchestrator.inputs.reply_limit import REPLY_BUDGET
+from bot.orchestrator.inputs.reply_limit import MAX_REPLIES_PER_HOUR
 from bot.record.fact import ReplyWithheld
 from bot.record.payload import Decided
 from tests.features.drafts.test_drafts import DOCS, planned
@@ -12,10 +12,10 @@ HOUR = 3_600_000
 def busy(language: str = "en") -> ReplicaHarness:
     """The thread has had all its replies of this hour."""
     harness = planned(policy=policy(language=language))
-    for _ in range(REPLY_BUDGET):
+    for _ in range(MAX_REPLIES_PER_HOUR):
         harness.say("tom", "WAZAA#29", "/ecos help")
         harness.wait(2_000)
-    assert len(harness.said("WAZAA#29")) == REPLY_BUDGET
+    assert len(harness.said("WAZAA#29")) == MAX_REPLIES_PER_HOUR
     return harness
 
 
@@ -27,7 +27,7 @@ def test_past_its_replies_of_an_hour_a_thread_is_told_so_once_and_commands_still
     harness.flow()
 
     *_, told = harness.said("WAZAA#29")
-    assert len(harness.said("WAZAA#29")) == REPLY_BUDGET + 1
+    assert len(harness.said("WAZAA#29")) == MAX_REPLIES_PER_HOUR + 1
     assert "reached its hourly limit of 20 replies. Until the hour is over" in told
     assert ("WAZAA#29", "uses", "FLUENCE#20") in harness.links()
     assert sorted(harness.reactions(late)) == ["eyes", "rocket"]
@@ -44,7 +44,7 @@ def test_past_its_replies_of_an_hour_a_thread_is_told_so_once_and_commands_still
     harness.wait(HOUR)
     harness.say("tom", "WAZAA#29", "/ecos help")
     harness.flow()
-    assert len(harness.said("WAZAA#29")) == REPLY_BUDGET + 2
+    assert len(harness.said("WAZAA#29")) == MAX_REPLIES_PER_HOUR + 2
 
 
 def test_the_limit_is_told_in_the_language_of_the_policy() -> None:
@@ -60,7 +60,7 @@ def test_a_draft_that_finds_no_room_is_announced_and_comes_when_there_is_some() 
     harness.say("anna", "WAZAA#29", DOCS)
     harness.wait(60_000)
     assert "and drafts come later" in harness.said("WAZAA#29")[-1]
-    assert len(harness.said("WAZAA#29")) == REPLY_BUDGET + 1
+    assert len(harness.said("WAZAA#29")) == MAX_REPLIES_PER_HOUR + 1
     harness.wait(HOUR)
 
     assert "/ecos approve" in harness.said("WAZAA#29")[-1]

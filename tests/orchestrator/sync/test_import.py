@@ -17,9 +17,9 @@ from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.inputs import incoming_text, text_parsing
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.rules import ruleset
-from bot.orchestrator.sync.import_worker import FEW
+from bot.orchestrator.sync.import_worker import MAX_UNDECIDED_CAUSES
 from bot.record.entry import Proposal
 from bot.record.inbound import ImportEnded, Inbound, ItemWritten, TextDue
 from bot.record.listed import PageListed, RelationSummary
@@ -202,9 +202,11 @@ def test_what_is_deleted_while_it_is_listed_does_not_come_back() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("few", [FEW, 10_000], ids=["as shipped", "without the pause"])
+@pytest.mark.parametrize(
+    "few", [MAX_UNDECIDED_CAUSES, 10_000], ids=["as shipped", "without the pause"]
+)
 def test_who_speaks_meanwhile_goes_first(few: int, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("bot.orchestrator.sync.import_worker.FEW", few)
+    monkeypatch.setattr("bot.orchestrator.sync.import_worker.MAX_UNDECIDED_CAUSES", few)
     slow = Rule(Status(502), method="GET", path="tom/permission$", times=80)
     harness = ReplicaHarness(plan=FaultPlan(rules=(slow,)), store=lived_in(60))
     while len(imported(harness)) < 5:
@@ -213,8 +215,10 @@ def test_who_speaks_meanwhile_goes_first(few: int, monkeypatch: pytest.MonkeyPat
         harness.say("tom", f"WAZAA#{nth}", "/ecos help")
     harness.flow()
 
-    crowded = sum(crowd > FEW + 2 for crowd in _others_before_each_piece(harness))
-    assert (crowded <= 2) is (few == FEW), "one of each installation was on its way"
+    crowded = sum(crowd > MAX_UNDECIDED_CAUSES + 2 for crowd in _others_before_each_piece(harness))
+    assert (crowded <= 2) is (few == MAX_UNDECIDED_CAUSES), (
+        "one of each installation was on its way"
+    )
 
 
 def quietly(world: World) -> Store:
@@ -507,12 +511,12 @@ def test_nothing_is_written_before_it_is_adopted_but_the_one_comment() -> None:
 def test_commands_of_old_would_be_answered_if_they_counted(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    real = incoming_text._again
+    real = incoming_text._extract_reread_text
 
     def credulous(*given: Any) -> object:
         return tuple(replace(one, commands=True) for one in real(*given))
 
-    monkeypatch.setattr(incoming_text, "_again", credulous)
+    monkeypatch.setattr(incoming_text, "_extract_reread_text", credulous)
     assert came(4).said("WAZAA#32") != []
 
 
@@ -533,7 +537,7 @@ def test_an_import_whose_end_is_parked_does_not_end_over_and_over(
     def raises(inbound: Inbound, _: object) -> Decision:
         if isinstance(inbound, ImportEnded):
             raise ZeroDivisionError
-        return NOTHING
+        return EMPTY_DECISION
 
     monkeypatch.setattr(ruleset.RULES, "rows", (*ruleset.RULES.rows, raises))
     harness = ReplicaHarness(store=lived_in(3))

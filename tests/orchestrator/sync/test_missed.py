@@ -7,7 +7,7 @@ from bot.lab.sandbox.faults import FaultPlan, Rule, Status, WebhookRates
 from bot.lab.sandbox.journal import Requested
 from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
-from bot.orchestrator.sync.catch_up import TRIES
+from bot.orchestrator.sync.catch_up import MAX_REDELIVERY_REQUESTS
 from bot.record.payload import DeliveryMissed, Received, Reconciled
 from bot.replica import App
 from bot.vocabulary import AttemptId, DeliveryId, Duration, Instant
@@ -248,12 +248,12 @@ def test_one_that_neither_comes_nor_can_be_read_is_asked_for_some_times_a_term_a
     monkeypatch.setattr(ReplicaHarness, "receive", refuses)
     harness.world.faults = FaultPlan(rules=(Rule(Status(404), "GET", r"/deliveries/\d+$", 99),))
     harness.wait(HOUR)
-    assert (asked(harness), len(missed(harness))) == (TRIES, 1)
+    assert (asked(harness), len(missed(harness))) == (MAX_REDELIVERY_REQUESTS, 1)
     assert harness.state.missed
 
     harness.die()
     harness.wait(HOUR)
-    assert (asked(harness), len(missed(harness))) == (2 * TRIES, 1)
+    assert (asked(harness), len(missed(harness))) == (2 * MAX_REDELIVERY_REQUESTS, 1)
 
     harness.now = Instant(harness.now + 4 * DAY)
     harness.die()

@@ -238,7 +238,7 @@ def test_words_count_by_the_right_that_their_author_has_when_they_are_read_again
 
 
 def test_a_crash_while_links_are_restored_loses_none(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(texts_to_reread, "CHUNK", 1)
+    monkeypatch.setattr(texts_to_reread, "SWEEP_CHUNK_SIZE", 1)
 
     def back(course: Course | None = None) -> ReplicaHarness:
         harness = ReplicaHarness(course)

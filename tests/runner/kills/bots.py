@@ -101,9 +101,9 @@ async def serve() -> None:
     async with running(settings, QUICK, None, shared) as run:
         led = False
         while not run.ended and os.getppid() == parent:
-            if run.bot.shell.leading and not led:
+            if run.bot.shell.is_leading and not led:
                 print(run.url, flush=True)
-            led = run.bot.shell.leading
+            led = run.bot.shell.is_leading
             await asyncio.sleep(0.05)
         if run.ended:
             await run.broken()

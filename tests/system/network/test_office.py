@@ -23,7 +23,7 @@ from bot.github.client import HttpGitHub
 from bot.github.evidence.log_download import download_log
 from bot.github.port import Answer, Call, NoAnswer
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
-from bot.orchestrator.runtime.library import Query, Service, ServiceUnavailable
+from bot.orchestrator.runtime.library import PaperQuery, PaperService, ServiceUnavailable
 from bot.runner.git.program import Git, GitFailed
 from bot.system.network import authorities
 from bot.system.network.clients import create_client
@@ -214,11 +214,14 @@ async def test_logs_the_model_and_events_name_the_proxy():
 
 
 @pytest.mark.usefixtures("locked_proxy")
-@pytest.mark.parametrize("service", [Service.ARXIV, Service.CROSSREF])
+@pytest.mark.parametrize("service", [PaperService.ARXIV, PaperService.CROSSREF])
 @pytest.mark.long
 def test_research_names_the_proxy(service):
     with pytest.raises(ServiceUnavailable, match=r"\(407\)"):
-        fetch(Query(service, title="Paxos made simple"), ResearchSettings(arxiv=API, crossref=API))
+        fetch(
+            PaperQuery(service, title="Paxos made simple"),
+            ResearchSettings(arxiv=API, crossref=API),
+        )
 
 
 @pytest.mark.usefixtures("locked_proxy")

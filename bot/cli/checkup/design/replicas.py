@@ -197,7 +197,7 @@ def _pbft_trust(size: int, parties: int | None) -> Finding:
 
 def _sides(state: State) -> list[str]:
     """The owners; those that ``trust`` connects, also through others, are one side."""
-    sides = [{owner} for owner in name_lookup.owners(state)]
+    sides = [{owner} for owner in name_lookup.list_ecosystem_owners(state)]
     for repositories in state.policy.trust:
         owners = {one.owner.casefold() for one in repositories}
         joined = {owner for side in sides if side & owners for owner in side}

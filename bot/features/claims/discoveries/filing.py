@@ -8,7 +8,7 @@ from bot.frozen import dataclass
 from bot.github.writes.marker import digest
 from bot.github.writes.new_issue import IssueFiled, NewIssue, close_twins, file_issue
 from bot.github.writes.task import Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
@@ -187,11 +187,13 @@ SENTENCES = (
 )
 WRITE = WriteKind(
     action=FileIssue,
-    target=place("discovered"),
+    target=make_item_target("discovered"),
     urgency=Urgency.ONCE,
-    late_duplicate=Harm.TWIN,
+    late_duplicate=LateWriteHarm.TWIN,
     perform=file_issue,
     settle=close_twins,
-    describe=lambda action, log: f"file {log.text(action.title)}, found at {log.item(action.item)}",
+    describe=lambda action, log: (
+        f"file {log.quote_text(action.title)}, found at {log.format_item(action.item)}"
+    ),
     worded=_worded,
 )

@@ -6,8 +6,8 @@ A receipt leads to no writes, so they are declared in a decision. Then GitHub sh
 from collections.abc import Iterator
 
 from bot.features.claims.discoveries.filing import UNPLACED
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -33,11 +33,11 @@ class IssuePlaced(Fact):
 
 def placed(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, PlacingDue):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     state = situation.known
     if (unplaced := UNPLACED.of(state).get(item)) is None:
-        return NOTHING
+        return EMPTY_DECISION
     declared = (
         LinkDeclared(link, Origin(link.source), unplaced.provenance, situation.now)
         for link in unplaced.links
@@ -62,7 +62,7 @@ class PlacingWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(UNPLACED.of)
+        changed = context.watch_state(UNPLACED.of)
         while True:
             for item in self._due():
                 cause = f"placing:{item.repo}/{item.number}@{context.state.applied}"
@@ -78,8 +78,12 @@ class PlacingWatcher(FeatureWorker):
 
 
 FOLD = Fold(IssuePlaced, lambda branch, fact, index, now: UNPLACED.drop(branch, fact.item, index))
-NEEDS = Needs(_keys)
+NEEDS = DecisionNeeds(_keys)
 SENTENCES = (
-    LogDescription(PlacingDue, lambda due, log: f"the new {log.item(due.item)} needs its links"),
-    LogDescription(IssuePlaced, lambda fact, log: f"the new {log.item(fact.item)} has its links"),
+    LogDescription(
+        PlacingDue, lambda due, log: f"the new {log.format_item(due.item)} needs its links"
+    ),
+    LogDescription(
+        IssuePlaced, lambda fact, log: f"the new {log.format_item(fact.item)} has its links"
+    ),
 )

@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from bot.features.claims.discoveries.filing import DISCOVERED, Discovery, FileIssue, list_links
 from bot.features.claims.discoveries.mark import DiscoveryMark, read_discovery_mark
 from bot.github.writes.marker import marker_of
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder
@@ -53,7 +53,7 @@ class DiscoveryFinder(OwnIssueFinder[DiscoveryFound]):
         mark = read_discovery_mark(body)
         return None if mark is None else DiscoveryFound(item, mark, marker_of(body) or "")
 
-    async def _link_due(self) -> None:
+    async def _link_ready_issues(self) -> None:
         for item in self._list_due():
             if not self._is_recorded(item):
                 cause = f"discovery:{item.repo}/{item.number}"
@@ -63,7 +63,7 @@ class DiscoveryFinder(OwnIssueFinder[DiscoveryFound]):
     def _list_due(self) -> list[IssueId]:
         """An issue that is being filed may be seen before its receipt, and any before the item where it was found."""
         state = self._context.state
-        if not self._unlinked or self._context.upgrading:
+        if not self._unlinked or self._context.is_upgrading:
             return []
         actions = (pending.action for pending in state.outbox.values())
         filing_at = {action.item for action in actions if isinstance(action, FileIssue)}
@@ -77,14 +77,14 @@ class DiscoveryFinder(OwnIssueFinder[DiscoveryFound]):
 def link_found_discovery(inbound: Inbound, situation: Situation) -> Decision:
     """Declare the links with at most the right that the agent had."""
     if not isinstance(inbound, DiscoveryFound):
-        return NOTHING
+        return EMPTY_DECISION
     new = inbound.item
     mark = inbound.mark
     state = situation.known
     if new not in state.items or new in DISCOVERED.of(state):
-        return NOTHING
+        return EMPTY_DECISION
     right = Permission.TRIAGE if mark.right.covers(Permission.TRIAGE) else mark.right
-    by = Provenance(situation.me, "ecos", right)
+    by = Provenance(situation.own_user, "ecos", right)
     declared = (
         LinkDeclared(link, Origin(link.source), by, situation.now)
         for link in list_links(new, mark.item, mark.kinship, mark.plan)
@@ -106,13 +106,13 @@ def _recognise(branch: State, fact: DiscoveryRecognised, index: Index, now: Inst
 
 
 FOLD = Fold(DiscoveryRecognised, _recognise)
-NEEDS = Needs(_list_keys)
+NEEDS = DecisionNeeds(_list_keys)
 SENTENCES = (
     LogDescription(
         DiscoveryFound,
-        lambda found, log: f"{log.item(found.item)} says that an agent discovered it",
+        lambda found, log: f"{log.format_item(found.item)} says that an agent discovered it",
     ),
     LogDescription(
-        DiscoveryRecognised, lambda fact, log: f"{log.item(fact.item)} has its links again"
+        DiscoveryRecognised, lambda fact, log: f"{log.format_item(fact.item)} has its links again"
     ),
 )

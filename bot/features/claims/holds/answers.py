@@ -14,10 +14,15 @@ from bot.features.claims.hold_facts import (
     QuestionSettled,
 )
 from bot.frozen import replace
-from bot.orchestrator.inputs.command_answer import submitter
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
-from bot.orchestrator.inputs.reply_limit import replying
+from bot.orchestrator.inputs.command_answer import build_submitter_provenance
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+)
+from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.fact import DELETED_TEXT_TIME, Fact, OperatorAnswered
 from bot.record.inbound import CommentDeleted, CommentWritten, Inbound, ItemWritten
@@ -42,11 +47,11 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
     if isinstance(inbound, AnswerSubmitted):
         return _submitted(inbound, situation)
     if not isinstance(inbound, (CommentWritten, CommentDeleted, ItemWritten)):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item.id
     state = situation.known
     if not (questions := QUESTIONS.of(state).get(item)):
-        return NOTHING
+        return EMPTY_DECISION
     facts: list[Fact] = []
     if isinstance(inbound, CommentWritten) and _may_answer(inbound, state):
         facts += _commented(inbound, questions[-1], situation)
@@ -65,14 +70,14 @@ def _submitted(form: AnswerSubmitted, situation: Situation) -> Decision:
     """Ecos quotes the answer on the issue, where the question is."""
     item = form.item
     question = find_open_question(form.item, situation.known)
-    right = submitter(form.by, item.repo, situation).right
+    right = build_submitter_provenance(form.by, item.repo, situation).right
     if not (_is_person(form.by, situation.known) and right.covers(Permission.TRIAGE)):
         refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
         return Decision((OperatorAnswered((refused,)),))
     if question is None or question.not_planned or question.text != form.question:
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     answered = QuestionAnswered(item, QuestionAnswer(form.by.login, situation.now, text=form.text))
-    posted = replying(item, AnswerPosted(form.by.login, form.text), situation)
+    posted = decide_reply(item, AnswerPosted(form.by.login, form.text), situation)
     return Decision((answered, LapsesCleared(item), OperatorAnswered(()))) + posted
 
 
@@ -118,7 +123,7 @@ def _ends_hold_here(command: str) -> bool:
 def _have_rights(written: CommentWritten, situation: Situation) -> bool:
     return all(
         _is_person(writer, situation.known)
-        and situation.right(writer.id, written.item.id.repo).covers(Permission.TRIAGE)
+        and situation.get_permission(writer.id, written.item.id.repo).covers(Permission.TRIAGE)
         for writer in _writers(written)
     )
 
@@ -171,7 +176,11 @@ def _deleted(deleted: CommentDeleted, question: Question, situation: Situation) 
     if question.answer is not None:
         if question.answer.comment == deleted.comment:
             yield from _withdrawn(deleted, question)
-    elif question.comment == deleted.comment and sender.id != situation.me and not question.settled:
+    elif (
+        question.comment == deleted.comment
+        and sender.id != situation.own_user
+        and not question.settled
+    ):
         yield QuestionAnswered(deleted.item.id, QuestionAnswer(sender.login, situation.now))
 
 
@@ -191,14 +200,14 @@ def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
         yield from (writer for writer in _writers(inbound) if _is_person(writer, state))
 
 
-async def _count_lines(asked: Asked, asking: Asking) -> Answers:
+async def _count_lines(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     written = asked.inbound
     if not isinstance(written, CommentWritten) or not _may_answer(written, asked.state):
         return (), ()
     if (body := written.comment.body) is None:
         return (), ()
-    words = (await asking.look(TextRequest((body,), (), grammar()))).contents.get(body, "")
+    words = (await asking.read_texts(TextRequest((body,), (), grammar()))).contents.get(body, "")
     return (LinesCounted(sum(bool(line.strip()) for line in words.splitlines())),), ()
 
 
-NEEDS = Needs(lambda *_: (), _people, _count_lines)
+NEEDS = DecisionNeeds(lambda *_: (), _people, _count_lines)

@@ -13,8 +13,8 @@ from bot.features.claims.hold_facts import (
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.rules import act
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.fact import Fact, OperatorAnswered
@@ -36,7 +36,7 @@ MOST_READ = 500
 
 def called(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, (BlockCalled, AskCalled)):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     state = situation.known
     released = release(inbound, state, situation.now)
@@ -89,4 +89,4 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield from map(make_item_key, islice(read, MOST_READ))
 
 
-NEEDS = Needs(_keys)
+NEEDS = DecisionNeeds(_keys)

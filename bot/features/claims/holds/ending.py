@@ -13,8 +13,8 @@ from bot.github.writes.classify import Denied, Success, ask, failure
 from bot.github.writes.marker import digest, text_of
 from bot.github.writes.own_comments import comment_path, read_comment
 from bot.github.writes.task import Performed, Result, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
-from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
@@ -42,7 +42,9 @@ class QuestionEnded(WriteDetail):
     was: str
 
 
-def list_ended(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
+def list_ended(
+    inbound: Inbound, situation: Situation, changes: DecisionChanges
+) -> Iterator[Action]:
     """List an edit for each posted question that this decision ends without an answer in words."""
     for item in sorted(QUESTIONS.find_changed_keys(changes.before, changes.after)):
         asked = find_open_question(item, changes.before)
@@ -81,11 +83,11 @@ async def _edit_question(task: Task) -> Result:
 
 WRITE = WriteKind(
     action=EndQuestion,
-    target=place("questions"),
+    target=make_item_target("questions"),
     urgency=Urgency.ONCE,
-    late_duplicate=Harm.NONE,
+    late_duplicate=LateWriteHarm.NONE,
     perform=_edit_question,
-    describe=lambda action, log: f"say that the hold of {log.item(action.item)} has ended",
+    describe=lambda action, log: f"say that the hold of {log.format_item(action.item)} has ended",
     worded=_add_text,
 )
 SENTENCES = (LogDescription(QuestionEnded, lambda *_: "it no longer asks for an answer"),)

@@ -13,8 +13,13 @@ from bot.features.claims.hold_facts import (
     QuestionSettled,
 )
 from bot.github.own.question_comment import PostedQuestion, read_answer, read_question
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+)
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.record.inbound import CommentWritten, Inbound
 from bot.record.kind import Fact
@@ -29,7 +34,7 @@ from bot.vocabulary import ItemKind, ItemState
 def recognise_question(inbound: Inbound, situation: Situation) -> Decision:
     """Record the question or the answer that was read in one of ecos's comments."""
     if not isinstance(inbound, CommentWritten):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item.id
     comment = inbound.comment
     details = situation.observed.details
@@ -53,7 +58,7 @@ def recognise_question(inbound: Inbound, situation: Situation) -> Decision:
     return Decision(tuple(facts))
 
 
-async def _read_own_comment(asked: Asked, asking: Asking) -> Answers:
+async def _read_own_comment(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     written = asked.inbound
     if not isinstance(written, CommentWritten) or written.comment.author.id != asked.app.user:
         return (), ()
@@ -67,7 +72,7 @@ async def _read_own_comment(asked: Asked, asking: Asking) -> Answers:
         return (), ()
     questions = QUESTIONS.of(asked.state).get(item.id, ())
     unposted = [question.text for question in questions if question.comment is None]
-    words = (await asking.look(TextRequest((body, *unposted), (), grammar()))).contents
+    words = (await asking.read_texts(TextRequest((body, *unposted), (), grammar()))).contents
     place = Place(item.id.repo, item.id.number)
 
     if (question := read_question(words.get(body, ""))) is not None:
@@ -100,4 +105,4 @@ def _has_same_words(known: str | None, posted: PostedQuestion) -> bool:
     return [*filter(str.isalnum, known)] == [*filter(str.isalnum, posted.words)]
 
 
-NEEDS = Needs(lambda *_: (), ask=_read_own_comment)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_read_own_comment)

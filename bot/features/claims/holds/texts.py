@@ -2,7 +2,7 @@
 
 from bot.features.claims import hold_facts as facts
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
 from bot.text.escape import inert
 from bot.text.templates import Markdown, Texts
@@ -45,20 +45,20 @@ def _finish(message: facts.FinishPosted, audience: Audience) -> str:
 
 
 def _cycle(message: facts.CycleRefused, audience: Audience) -> str:
-    item = audience.name(message.item)
-    blocker = audience.name(message.blocker)
+    item = audience.render_item_link(message.item)
+    blocker = audience.render_item_link(message.blocker)
     return TEXTS[audience.language].cycle(item=item, blocker=blocker)
 
 
-def _asked(asked: facts.AskCalled | facts.QuestionAsked, log: LogText) -> str:
+def _asked(asked: facts.AskCalled | facts.QuestionAsked, log: LogFormatter) -> str:
     verb = "proposed to drop" if asked.not_planned else "asked about"
-    return f"{asked.by} {verb} {log.item(asked.item)}: {log.text(asked.text)}"
+    return f"{asked.by} {verb} {log.format_item(asked.item)}: {log.quote_text(asked.text)}"
 
 
-def _answered(fact: facts.QuestionAnswered, log: LogText) -> str:
+def _answered(fact: facts.QuestionAnswered, log: LogFormatter) -> str:
     if fact.answer is None:
-        return f"the question about {log.item(fact.item)} is open again"
-    return f"{fact.answer.login} answered the question about {log.item(fact.item)}"
+        return f"the question about {log.format_item(fact.item)} is open again"
+    return f"{fact.answer.login} answered the question about {log.format_item(fact.item)}"
 
 
 WORDINGS = (
@@ -71,27 +71,31 @@ SENTENCES = (
     LogDescription(
         facts.BlockCalled,
         lambda call, log: (
-            f"{call.by} called block: {log.item(call.item)} waits for {log.item(call.blocker)}"
+            f"{call.by} called block: {log.format_item(call.item)} waits for {log.format_item(call.blocker)}"
         ),
     ),
     LogDescription(
-        facts.StopLifted, lambda fact, log: f"runners may take {log.item(fact.item)} again"
+        facts.StopLifted, lambda fact, log: f"runners may take {log.format_item(fact.item)} again"
     ),
     LogDescription(facts.AskCalled, _asked),
     LogDescription(
         facts.AnswerSubmitted,
         lambda form, log: (
-            f"on the dashboard, {form.by.login} wrote an answer about {log.item(form.item)}"
+            f"on the dashboard, {form.by.login} wrote an answer about {log.format_item(form.item)}"
         ),
     ),
     LogDescription(facts.QuestionAsked, _asked),
     LogDescription(
         facts.QuestionRecognised,
-        lambda fact, log: f"comment {fact.comment} is ecos's question about {log.item(fact.item)}",
+        lambda fact, log: (
+            f"comment {fact.comment} is ecos's question about {log.format_item(fact.item)}"
+        ),
     ),
     LogDescription(facts.QuestionAnswered, _answered),
     LogDescription(
         facts.QuestionSettled,
-        lambda fact, log: f"the question about {log.item(fact.item)} needs no answer any more",
+        lambda fact, log: (
+            f"the question about {log.format_item(fact.item)} needs no answer any more"
+        ),
     ),
 )

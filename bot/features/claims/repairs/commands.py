@@ -15,16 +15,21 @@ from bot.features.claims.repairs.tracking import around
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
+    CommandSubject,
     Speaker,
-    Subject,
-    holder_of,
-    item_meant,
-    other_repository,
-    right_in,
+    build_claim_holder,
+    find_other_repository,
+    get_speaker_right,
+    resolve_command_item,
 )
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+)
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.detail import Detail
@@ -111,16 +116,18 @@ def _pulls(item: IssueId, state: State) -> list[IssueId]:
     ]
 
 
-def _ask(command: Repair, speaker: Speaker, situation: Situation) -> Answer:
+def _ask(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
     state = situation.known
-    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
-        return Answer(item)
-    if not right_in(item.repo, speaker, situation).covers(Permission.TRIAGE):
-        return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage"))
+        return CommandAnswer(item)
+    if not get_speaker_right(item.repo, speaker, situation).covers(Permission.TRIAGE):
+        return CommandAnswer(
+            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage")
+        )
     pulls = (pull for pull in _pulls(item, state) if is_agent_pull(pull, state))
     if (pull := next((pull for pull in pulls if find_issue_for_repair(pull, state)), None)) is None:
-        return Answer(RepairRefused(item))
+        return CommandAnswer(RepairRefused(item))
     by_agent = find_agent_by_bot_login(speaker.provenance.login, state) is not None
     wish = _find_wish(command, pull, speaker, situation)
     request = Request(f"asked:{situation.cause}", situation.now, wish=wish, by_agent=by_agent)
@@ -129,15 +136,15 @@ def _ask(command: Repair, speaker: Speaker, situation: Situation) -> Answer:
     with_wishes = [earlier for earlier in repair.requests if earlier.wish][-KEPT_WISHES:]
     repair = replace(repair, requests=(*others, *with_wishes, request))
     if by_agent:
-        return Answer(None, (RepairNoted(pull, repair),))
+        return CommandAnswer(None, (RepairNoted(pull, repair),))
     counted = store_count(count_from_request(repair), pull, state)
     issue = find_issue_for_repair(pull, state)
     if issue is None or issue.repo != item.repo:  # The speaker's rights there are not known.
-        return Answer(None, counted)
+        return CommandAnswer(None, counted)
     if find_intervention_reason(issue, state) in SPENT:
-        return Answer(RepairWaits(issue), counted)
+        return CommandAnswer(RepairWaits(issue), counted)
     lifted = lift_for_request(issue, speaker.provenance.login, state, situation.now)
-    return Answer(None, (*counted, *lifted))
+    return CommandAnswer(None, (*counted, *lifted))
 
 
 def _find_wish(
@@ -149,10 +156,10 @@ def _find_wish(
     if command.wish is None or speaker.origin is None or speaker.origin.item == pull:
         return None
     words = Span(speaker.text, command.wish.start, command.wish.end)
-    return RepairInstruction(holder_of(speaker, situation.known), words)
+    return RepairInstruction(build_claim_holder(speaker, situation.known), words)
 
 
-async def _store_typed_wish(asked: Asked, asking: Asking) -> Answers:
+async def _store_typed_wish(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     """Store the words that were typed on the terminal. They are erased with the item that they are about."""
     if isinstance(asked.inbound, CommandSubmitted) and asked.inbound.remark:
         return (WishTyped(asked.inbound.remark),), ()
@@ -172,7 +179,7 @@ def _find_item(command: Repair, here: IssueId | None, state: State) -> IssueId |
     if command.target is None:
         return here
     home = state.repositories.get(here.repo) if here else None
-    found = name_lookup.look_up(command.target, home.snapshot if home else None, state)
+    found = name_lookup.look_up_mention(command.target, home.snapshot if home else None, state)
     return found[1] if found else None
 
 
@@ -185,12 +192,12 @@ def _reads(command: Repair, here: IssueId | None, state: State) -> Iterator[str]
 
 
 def _refused(message: RepairRefused, audience: Audience) -> str:
-    name = audience.name(message.item) if audience.readable(message.item) else ""
+    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     return TEXTS[audience.language].refused(name=name)
 
 
 def _waits(message: RepairWaits, audience: Audience) -> str:
-    name = audience.name(message.item) if audience.readable(message.item) else ""
+    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     return TEXTS[audience.language].waits(name=name)
 
 
@@ -198,9 +205,9 @@ MEANING = CommandHandler(
     Repair,
     _ask,
     _reads,
-    lambda command, *place: other_repository(command.target, *place),
+    lambda command, *place: find_other_repository(command.target, *place),
     in_order=True,
-    subject=lambda command: Subject((command.target,), (Hindrance.CLOSED, Hindrance.PUSHED)),
+    subject=lambda command: CommandSubject((command.target,), (Hindrance.CLOSED, Hindrance.PUSHED)),
 )
-NEEDS = Needs(lambda *_: (), ask=_store_typed_wish)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_store_typed_wish)
 WORDINGS = (MessageRenderer(RepairRefused, _refused), MessageRenderer(RepairWaits, _waits))

@@ -1,7 +1,7 @@
 """The facts about repairs, and how they change the state."""
 
 from bot.frozen import replace
-from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -69,8 +69,8 @@ def _recount(branch: State, fact: TurnsRecounted, index: Index, now: Instant) ->
         AGENT_RUNS.put(branch, fact.item, replace(run, used=used), index)
 
 
-def _noted(fact: RepairNoted, log: LogText) -> str:
-    name = log.item(fact.item)
+def _noted(fact: RepairNoted, log: LogFormatter) -> str:
+    name = log.format_item(fact.item)
     repair = fact.repair
     if repair is None:
         return f"{name} gets no more repairs"
@@ -82,16 +82,19 @@ def _noted(fact: RepairNoted, log: LogText) -> str:
 
 FOLDS = (Fold(RepairNoted, _note), Fold(RepairBegun, _begin), Fold(TurnsRecounted, _recount))
 SENTENCES = (
-    LogDescription(ConflictSeen, lambda seen, log: f"{log.item(seen.item)} has conflicts"),
+    LogDescription(ConflictSeen, lambda seen, log: f"{log.format_item(seen.item)} has conflicts"),
     LogDescription(RepairNoted, _noted),
     LogDescription(
-        RecountDue, lambda due, log: f"the repairs of {log.item(due.item)} are counted again"
+        RecountDue, lambda due, log: f"the repairs of {log.format_item(due.item)} are counted again"
     ),
     LogDescription(
-        TurnsRecounted, lambda fact, log: f"failed repairs of {log.item(fact.item)}: {fact.turns}"
+        TurnsRecounted,
+        lambda fact, log: f"failed repairs of {log.format_item(fact.item)}: {fact.turns}",
     ),
     LogDescription(
         RepairBegun,
-        lambda fact, log: f"the claim of {log.item(fact.item)} is to repair {log.item(fact.pull)}",
+        lambda fact, log: (
+            f"the claim of {log.format_item(fact.item)} is to repair {log.format_item(fact.pull)}"
+        ),
     ),
 )

@@ -6,14 +6,14 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.repairs import REPAIRS
 
 REPAIRING = Feature(
-    rows=(commands.ROW,),
-    meanings=(commands.MEANING,),
+    commands=(commands.ROW,),
+    command_handlers=(commands.MEANING,),
     folds=facts.FOLDS,
     tables=(REPAIRS,),
-    wordings=commands.WORDINGS,
-    sentences=facts.SENTENCES,
+    message_renderers=commands.WORDINGS,
+    log_descriptions=facts.SENTENCES,
     rules=(tracking.noticed, watcher.decide_recount),
-    works=(watcher.RepairWatcher,),
-    needs=(tracking.NEEDS, commands.NEEDS),
-    events=(EVENTS,),
+    workers=(watcher.RepairWatcher,),
+    decision_inputs=(tracking.NEEDS, commands.NEEDS),
+    event_sources=(EVENTS,),
 )

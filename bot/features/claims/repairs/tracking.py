@@ -6,8 +6,8 @@ from bot.features.claims.inbounds import ClaimDue, WorkCalled
 from bot.features.claims.repairs.counting import count_from_request, store_count
 from bot.features.claims.repairs.facts import ConflictSeen, RecountDue, RepairNoted
 from bot.frozen import replace
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.comment import split_comment_id
 from bot.record.fact import Fact, OperatorAnswered
@@ -53,7 +53,7 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
             facts.append(RepairNoted(pull, after))
     if isinstance(inbound, ConflictSeen):
         return Decision((*facts, OperatorAnswered(())))
-    return Decision(tuple(facts)) if facts else NOTHING
+    return Decision(tuple(facts)) if facts else EMPTY_DECISION
 
 
 def _has_new_request_of_person(before: RepairState, after: RepairState) -> bool:
@@ -118,7 +118,7 @@ def _reviewed(repair: RepairState, inbound: Inbound, situation: Situation) -> Re
             state = situation.known
             reviewer = review.author
             repo = pull.id.repo
-            has_rights = situation.right(reviewer.id, repo).covers(Permission.TRIAGE)
+            has_rights = situation.get_permission(reviewer.id, repo).covers(Permission.TRIAGE)
             if not (has_rights or is_registered_bot(reviewer, repo, state)):
                 return repair
             judged = _judged(repair, reviewer, review.id, verdict)
@@ -206,4 +206,4 @@ def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
             yield reviewer
 
 
-NEEDS = Needs(_keys, _people)
+NEEDS = DecisionNeeds(_keys, _people)

@@ -4,7 +4,7 @@ from bot.features.claims.expiry import PAUSE
 from bot.features.claims.repairs.counting import count_failures, store_count
 from bot.features.claims.repairs.facts import RecountDue
 from bot.features.claims.repairs.lifting import lift_needless_hold
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import Inbound
@@ -17,7 +17,7 @@ from bot.vocabulary import Instant, IssueId
 
 def decide_recount(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, RecountDue):
-        return NOTHING
+        return EMPTY_DECISION
     return Decision(_find_changes(inbound.item, situation.known))
 
 
@@ -37,7 +37,7 @@ class RepairWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(lambda state: state if REPAIRS.of(state) else None)
+        changed = context.watch_state(lambda state: state if REPAIRS.of(state) else None)
         while True:
             for pull in self._find_due():
                 cause = f"recount:{pull.repo}/{pull.number}@{context.state.applied}"

@@ -11,14 +11,14 @@ from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.runs.facts import RunHeld
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
-    Answer,
+    CommandAnswer,
     CommandHandler,
+    CommandSubject,
     Speaker,
-    Subject,
-    item_meant,
-    item_named,
-    other_repository,
-    right_in,
+    find_other_repository,
+    get_speaker_right,
+    predict_command_item,
+    resolve_command_item,
 )
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.kind import kind
@@ -65,23 +65,25 @@ def _issue(item: IssueId, state: State) -> IssueId:
     return next((issue for issue in issues if issue in runs and runs[issue].pull == item), item)
 
 
-def _stop(command: Stop, speaker: Speaker, situation: Situation) -> Answer:
+def _stop(command: Stop, speaker: Speaker, situation: Situation) -> CommandAnswer:
     state = situation.known
-    item = item_meant(command.target, Slot.TARGET, command, speaker, situation)
+    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
-        return Answer(item)
-    if not right_in(item.repo, speaker, situation).covers(Permission.TRIAGE):
-        return Answer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "stop", "triage"))
+        return CommandAnswer(item)
+    if not get_speaker_right(item.repo, speaker, situation).covers(Permission.TRIAGE):
+        return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "stop", "triage"))
     item = _issue(item, state)
     if not is_workable(item, state):
-        return Answer(WorkRefused(item, Reason.NO_WORK))
+        return CommandAnswer(WorkRefused(item, Reason.NO_WORK))
     ended = (ClaimEnded(item, End.REMOVED),) if is_claimed_by_runner(item, state) else ()
-    return Answer(RunStopped(item), (*ended, RunHeld(item, InterventionReason.STOPPED)))
+    return CommandAnswer(RunStopped(item), (*ended, RunHeld(item, InterventionReason.STOPPED)))
 
 
 def _reads(command: Stop, here: IssueId | None, state: State) -> Iterator[str]:
     home = state.repositories.get(here.repo) if here else None
-    item = item_named(command.target, here, home.snapshot, state) if here and home else None
+    item = (
+        predict_command_item(command.target, here, home.snapshot, state) if here and home else None
+    )
     return map(make_item_key, (item, _issue(item, state)) if item else ())
 
 
@@ -89,6 +91,6 @@ MEANING = CommandHandler(
     Stop,
     _stop,
     _reads,
-    lambda command, *place: other_repository(command.target, *place),
-    subject=lambda command: Subject((command.target,), matter="work"),
+    lambda command, *place: find_other_repository(command.target, *place),
+    subject=lambda command: CommandSubject((command.target,), matter="work"),
 )

@@ -9,8 +9,8 @@ from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, JOINT_RUNS
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
 
 RUNNING = Feature(
-    rows=(commands.ROW,),
-    meanings=(commands.MEANING,),
+    commands=(commands.ROW,),
+    command_handlers=(commands.MEANING,),
     folds=(*facts.FOLDS, *joint_facts.FOLDS, requests.FOLD),
     tables=(
         AGENT_RUNS,
@@ -20,9 +20,9 @@ RUNNING = Feature(
         JOINT_RUN_MEMBERS,
         RUNNER_DELIVERIES,
     ),
-    wordings=(texts.WORDING,),
-    sentences=(*texts.SENTENCES, *requests.SENTENCES, *joint_facts.SENTENCES),
+    message_renderers=(texts.WORDING,),
+    log_descriptions=(*texts.SENTENCES, *requests.SENTENCES, *joint_facts.SENTENCES),
     rules=(rules.called, requests.decide_request, joining.decide_together),
-    needs=(rules.NEEDS, requests.NEEDS),
-    works=(RunWatcher,),
+    decision_inputs=(rules.NEEDS, requests.NEEDS),
+    workers=(RunWatcher,),
 )

@@ -16,7 +16,7 @@ from bot.features.claims.runs.joint_facts import (
     WorkDelivered,
 )
 from bot.frozen import replace
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import Inbound
@@ -55,7 +55,7 @@ class Wait(StrEnum):
 def decide_together(inbound: Inbound, situation: Situation) -> Decision:
     """Record the operator's choice for a plan."""
     if not isinstance(inbound, TogetherCalled):
-        return NOTHING
+        return EMPTY_DECISION
     chosen = TogetherChosen(inbound.item, inbound.by, inbound.together)
     return Decision((chosen, OperatorAnswered(())))
 

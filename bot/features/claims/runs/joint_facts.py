@@ -102,23 +102,30 @@ FOLDS = (
 )
 SENTENCES = (
     LogDescription(
-        TogetherCalled, lambda call, log: f"{call.by.login} chose how {log.item(call.item)} runs"
+        TogetherCalled,
+        lambda call, log: f"{call.by.login} chose how {log.format_item(call.item)} runs",
     ),
     LogDescription(
         TogetherChosen,
         lambda fact, log: (
-            f"the issues of {log.item(fact.item)} run {'together' if fact.together else 'apart'}"
+            f"the issues of {log.format_item(fact.item)} run {'together' if fact.together else 'apart'}"
         ),
     ),
     LogDescription(
         MemberBegun,
-        lambda fact, log: f"{log.item(fact.item)} begins in the run of {log.item(fact.plan)}",
+        lambda fact, log: (
+            f"{log.format_item(fact.item)} begins in the run of {log.format_item(fact.plan)}"
+        ),
     ),
     LogDescription(
-        MemberChanged, lambda fact, log: f"{log.item(fact.item)} has its place in a joint run"
+        MemberChanged,
+        lambda fact, log: f"{log.format_item(fact.item)} has its place in a joint run",
     ),
-    LogDescription(MemberLeft, lambda fact, log: f"{log.item(fact.item)} left its joint run"),
     LogDescription(
-        WorkDelivered, lambda fact, log: f"a runner pushed a commit for {log.item(fact.item)}"
+        MemberLeft, lambda fact, log: f"{log.format_item(fact.item)} left its joint run"
+    ),
+    LogDescription(
+        WorkDelivered,
+        lambda fact, log: f"a runner pushed a commit for {log.format_item(fact.item)}",
     ),
 )

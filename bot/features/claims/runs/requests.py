@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.frozen import dataclass, replace
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.fact import OperatorAnswered
@@ -46,7 +46,7 @@ class RunRequested(Fact):
 def decide_request(inbound: Inbound, situation: Situation) -> Decision:
     """Record the request. The answer has a message only if it is refused."""
     if not isinstance(inbound, RunCalled):
-        return NOTHING
+        return EMPTY_DECISION
     item = inbound.item
     state = situation.known
     if not is_workable(item, state):
@@ -71,13 +71,15 @@ def _store_request(branch: State, fact: RunRequested, index: Index, now: Instant
     RUN_REQUESTS.put(branch, fact.item, replace(fact.request, at=now), index)
 
 
-NEEDS = Needs(_list_keys)
+NEEDS = DecisionNeeds(_list_keys)
 FOLD = Fold(RunRequested, _store_request)
 SENTENCES = (
     LogDescription(
-        RunCalled, lambda call, log: f"{call.request.by.login} asked to run {log.item(call.item)}"
+        RunCalled,
+        lambda call, log: f"{call.request.by.login} asked to run {log.format_item(call.item)}",
     ),
     LogDescription(
-        RunRequested, lambda fact, log: f"agents may take {log.item(fact.item)} without a label"
+        RunRequested,
+        lambda fact, log: f"agents may take {log.format_item(fact.item)} without a label",
     ),
 )

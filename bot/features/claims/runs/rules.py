@@ -32,8 +32,8 @@ from bot.features.claims.runs.facts import (
 from bot.features.claims.runs.joint_facts import TogetherCalled
 from bot.features.claims.runs.limits import budget_of, is_running
 from bot.frozen import replace
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.record.action import Reply
 from bot.record.clients import INTERRUPTIONS, NOT_STARTED_ENDINGS, AttemptEnding
@@ -96,7 +96,7 @@ def called(inbound: Inbound, situation: Situation) -> Decision:
         case LimitsCalled():
             decision = Decision(chosen(inbound, state, now))
         case _:
-            return NOTHING
+            return EMPTY_DECISION
     return decision + Decision((OperatorAnswered(()),))
 
 
@@ -117,17 +117,17 @@ def started(call: StartCalled, state: State, now: Instant) -> Decision:
     turn = call.pull is not None
     busy = is_running(item, state) or any(b.slot == slot for b in budget.account.running)
     if busy or find_intervention_reason(item, state) or budget.obstacle(call.runner):
-        return NOTHING
+        return EMPTY_DECISION
     if budget.find_wait(call.runner, item, is_named=call.plan == item):
-        return NOTHING
+        return EMPTY_DECISION
     if call.joint and not joining.is_start_allowed(item, call.joint, call.basis, state):
-        return NOTHING
+        return EMPTY_DECISION
     shares_pull = not joining.opens_pull(item, call.joint, state)
     if budget.obstacle_at(item.repo, None if turn or shares_pull else call.closed):
-        return NOTHING
+        return EMPTY_DECISION
     claiming = WorkCalled(item, Verb.CLAIM, call.by, lasting=call.lasting, pull=call.pull)
     if isinstance(claimed := act(claiming, state, now), WorkRefused):
-        return NOTHING
+        return EMPTY_DECISION
     run = prepare_run(item, call.pull, state, now)
     if need := budget.need(run, turn=turn):
         return _asked(call, need, call.by, item)
@@ -185,7 +185,7 @@ def _asked(
 ) -> Decision:
     """Nothing if the call has no text for ``need``. Then the next start asks."""
     if call.question is None or call.need is not need or call.item != item:
-        return NOTHING
+        return EMPTY_DECISION
     facts = RunHeld(item, need), QuestionAsked(item, by, call.question)
     return Decision(facts, (Reply(item, (QuestionPosted(by, call.question),)),))
 
@@ -278,7 +278,7 @@ def _ended(call: EndCalled, situation: Situation) -> Decision:
     settled = _settle_claim(call, ended, booking, situation)
     # Settling the claim and updating the joint run may both write the repair record of the pull request.
     if item in JOINT_RUN_MEMBERS.of(state):
-        state = situation.after(settled.facts).known
+        state = situation.with_facts_applied(settled.facts).known
     membership = tuple(joining.end_member(call, item, ended.pull, state, situation.now))
     return settled + Decision(membership)
 
@@ -302,14 +302,14 @@ def _settle_claim(
             facts += repairs.postponed(item, state)
         if call.broke_off and booking.turn:
             facts += repairs.keep_requests_open(ended.pull, state)
-        delivered = _delivered(ended.pull, item, claim, situation.after(facts).known)
+        delivered = _delivered(ended.pull, item, claim, situation.with_facts_applied(facts).known)
         return Decision((*facts, *delivered))
     if claim is None:
         return Decision((ended,))
     released = *repairs.postponed(item, state), ClaimEnded(item, End.RELEASED, waits=True)
     need = need_after(ended, booking, state, situation.now)
     return Decision((ended, *released)) + (
-        _asked(call, need, claim.holder, item) if need else NOTHING
+        _asked(call, need, claim.holder, item) if need else EMPTY_DECISION
     )
 
 
@@ -377,4 +377,4 @@ def _keys(inbound: Inbound, state: State) -> Iterator[str]:
             yield from map(make_item_key, joining.list_run_items(plan, state))
 
 
-NEEDS = Needs(_keys)
+NEEDS = DecisionNeeds(_keys)

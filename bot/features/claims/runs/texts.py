@@ -16,7 +16,7 @@ def question(need: InterventionReason, language: Language) -> str:
 
 
 def _stopped(message: RunStopped, audience: Audience) -> str:
-    name = audience.name(message.item) if audience.readable(message.item) else ""
+    name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     return TEXTS[audience.language].stopped(name=name)
 
 
@@ -24,15 +24,15 @@ WORDING = MessageRenderer(RunStopped, _stopped)
 SENTENCES = (
     LogDescription(
         facts.StartCalled,
-        lambda call, log: f"a runner of {call.by} asked for {log.item(call.item)}",
+        lambda call, log: f"a runner of {call.by} asked for {log.format_item(call.item)}",
     ),
     LogDescription(
         facts.BeatCalled,
-        lambda call, log: f"a runner of {call.profile} still works on {log.item(call.item)}",
+        lambda call, log: f"a runner of {call.profile} still works on {log.format_item(call.item)}",
     ),
     LogDescription(
         facts.EndCalled,
-        lambda call, log: f"the attempt of {call.profile} at {log.item(call.item)} is over",
+        lambda call, log: f"the attempt of {call.profile} at {log.format_item(call.item)} is over",
     ),
     LogDescription(
         facts.LimitsCalled, lambda call, _: f"somebody asked to change the limits of {call.profile}"
@@ -40,27 +40,29 @@ SENTENCES = (
     LogDescription(
         facts.AttemptBegun,
         lambda fact, log: (
-            f"{fact.attempt.profile} began attempt {fact.attempt.number} at {log.item(fact.item)}"
+            f"{fact.attempt.profile} began attempt {fact.attempt.number} at {log.format_item(fact.item)}"
         ),
     ),
     LogDescription(
         facts.AttemptReported,
         lambda fact, log: (
-            f"the agent at {log.item(fact.item)} ran for {fact.booking.time // 1000} s"
+            f"the agent at {log.format_item(fact.item)} ran for {fact.booking.time // 1000} s"
         ),
     ),
     LogDescription(
         facts.AttemptEnded,
-        lambda fact, log: f"the attempt at {log.item(fact.item)} ended: {fact.ending.value}",
+        lambda fact, log: f"the attempt at {log.format_item(fact.item)} ended: {fact.ending.value}",
     ),
     LogDescription(
         facts.AttemptCharged,
-        lambda fact, log: f"the cost of an attempt at {log.item(fact.item)} came after its end",
+        lambda fact, log: (
+            f"the cost of an attempt at {log.format_item(fact.item)} came after its end"
+        ),
     ),
     LogDescription(
         facts.AttemptGivenBack,
         lambda fact, log: (
-            f"an attempt at {log.item(fact.item)} does not count, since {fact.profile} fails on any task"
+            f"an attempt at {log.format_item(fact.item)} does not count, since {fact.profile} fails on any task"
         ),
     ),
     LogDescription(
@@ -72,7 +74,9 @@ SENTENCES = (
     ),
     LogDescription(
         facts.RunHeld,
-        lambda fact, log: f"runners leave {log.item(fact.item)} to a person: {fact.need.value}",
+        lambda fact, log: (
+            f"runners leave {log.format_item(fact.item)} to a person: {fact.need.value}"
+        ),
     ),
     LogDescription(
         facts.LimitsChosen, lambda fact, _: f"the limits or the pause of {fact.profile} changed"

@@ -30,8 +30,8 @@ class RunWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(_while_running)
-        context.watch(lambda _: context.since, changed)
+        changed = context.watch_state(_while_running)
+        context.watch_state(lambda _: context.active_since, changed)
         while True:
             looked = context.now
             deadlines = self._deadlines()
@@ -60,7 +60,11 @@ class RunWatcher(FeatureWorker):
         state = self._context.state
         ending = {call.token for call in context.inbounds.values() if isinstance(call, EndCalled)}
         return [
-            (Instant(max(booking.seen + booking.lasting, context.since + GRACE)), profile, booking)
+            (
+                Instant(max(booking.seen + booking.lasting, context.active_since + GRACE)),
+                profile,
+                booking,
+            )
             for profile, account in sorted(PROFILE_ACCOUNTS.of(state).items())
             for booking in account.running
             if booking.token not in ending

@@ -8,9 +8,9 @@ from enum import StrEnum
 
 from bot.features.claims.teams.model import Algorithm
 from bot.frozen import dataclass
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.fact import OperatorAnswered
 from bot.record.inbound import FeatureInbound, Inbound
 from bot.record.kind import Fact, kind
@@ -117,7 +117,7 @@ def offered_to(item: IssueId, state: State) -> str | None:
 def changed(inbound: Inbound, situation: Situation) -> Decision:
     """An item that was taken or closed meanwhile gets no offer."""
     if not isinstance(inbound, StaffingChanged):
-        return NOTHING
+        return EMPTY_DECISION
     state = situation.known
     offers = (
         one
@@ -137,10 +137,10 @@ def _set(
         table.put(branch, key, value, index)
 
 
-def _sentence(one: OfferSet, log: LogText) -> str:
+def _sentence(one: OfferSet, log: LogFormatter) -> str:
     if one.offer is None:
-        return f"the offer of {log.item(one.item)} ended: {one.end}"
-    return f"{log.item(one.item)} is offered to {one.offer.worker}"
+        return f"the offer of {log.format_item(one.item)} ended: {one.end}"
+    return f"{log.format_item(one.item)} is offered to {one.offer.worker}"
 
 
 FOLDS = (

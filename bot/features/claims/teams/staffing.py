@@ -68,7 +68,7 @@ class Staffing:
                         await self.follow()
             except (Outage, UserMistake, TimeoutError) as error:
                 why = str(error) or "no answer in time"
-                warn = self.roster.calls.replica.contact.warn
+                warn = self.roster.calls.replica.contact.warn_of_failure
                 warn(f"offers are not up to date: {why}; tried again in {PAUSE} s")
                 await asyncio.sleep(PAUSE)
 

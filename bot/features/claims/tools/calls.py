@@ -13,7 +13,7 @@ from bot.features.claims.messages import WorkRefused
 from bot.github.writes.marker import reply_marker
 from bot.github.writes.new_issue import IssueFiled
 from bot.messaging.group import BRIEFLY
-from bot.orchestrator.runtime.recovery import received
+from bot.orchestrator.runtime.recovery import load_inbound
 from bot.record import codec
 from bot.record.action import make_action_id
 from bot.record.fact import OperatorAnswered
@@ -81,7 +81,7 @@ class ClaimCalls:
                 if refused:
                     return refused
                 await self._calls.send(cause, call, texts)
-            first = received(history, cause)
+            first = load_inbound(history, cause)
             assert isinstance(first, WorkCalled)
             words = [history.text(one) for one in (first.text, first.title) if one]
             if words != [one.content for one in texts] or _place(first) != _place(call):

@@ -16,7 +16,7 @@ from bot.features.claims.tools.finished import how_finished
 from bot.features.claims.tools.holds import questions
 from bot.features.claims.tools.pull_report import add_to_context
 from bot.messaging.events.formats import timestamp
-from bot.orchestrator.say.audience import other_end
+from bot.orchestrator.say.audience import get_other_end
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import find_reachable
@@ -131,7 +131,7 @@ async def context(
     untrusted = asked.untrusted and caller.grant.only is None  # no person watches a runner's agent
     collect = _Collector(caller, untrusted)
     ends = (
-        (link, other_end(link, item))
+        (link, get_other_end(link, item))
         for link in state.list_links_in_effect(item)
         if state.links[link].is_confirmed
     )

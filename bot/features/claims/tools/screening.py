@@ -10,7 +10,7 @@ from bot.api.caller import Caller, claims_of
 from bot.errors import Outage
 from bot.features.claims.barriers import Barrier, Barriers, WorkBarred
 from bot.features.claims.texts import barred, skipped
-from bot.orchestrator.decide.writer_rights import Rights, rights_in
+from bot.orchestrator.decide.writer_rights import PermissionCache, fetch_permissions
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import get_configured_profiles
 from bot.state.feature_tables.approvals import (
@@ -36,7 +36,7 @@ class Screening:
     """Remembers the rights of authors, since a public backlog has too many to ask for at each call."""
 
     def __init__(self) -> None:
-        self._rights: dict[RepoId, tuple[Instant, Rights]] = {}
+        self._rights: dict[RepoId, tuple[Instant, PermissionCache]] = {}
         self._asking = defaultdict[RepoId, asyncio.Lock](asyncio.Lock)
         self._claiming = defaultdict[str, asyncio.Lock](asyncio.Lock)
 
@@ -73,7 +73,7 @@ class Screening:
             if writer.bot or not writer.login:
                 outsider = not (trust_agents and is_agent_account(writer, item.repo, state))
             else:
-                right = rights.of(writer.id) if rights else None
+                right = rights.get_permission(writer.id) if rights else None
                 outsider = right is not None and not right.covers(Permission.TRIAGE)
             if outsider:
                 return True
@@ -84,7 +84,7 @@ class Screening:
         rights = self._remembered(caller, repo)
         return rights is not None and rights.others is Permission.UNKNOWN
 
-    def _remembered(self, caller: Caller, repo: RepoId) -> Rights | None:
+    def _remembered(self, caller: Caller, repo: RepoId) -> PermissionCache | None:
         until, rights = self._rights.get(repo, (0, None))
         return rights if caller.ports.now() < until else None
 
@@ -107,9 +107,11 @@ class Screening:
         with suppress(Outage):
             async with self._asking[repo]:
                 if (rights := self._remembered(caller, repo)) is None:
-                    rights = await rights_in(home, author, caller.access.github.send, probe=True)
+                    rights = await fetch_permissions(
+                        home, author, caller.access.github.send, probe=True
+                    )
                     self._rights[repo] = Instant(caller.ports.now() + REMEMBERED), rights
-            if rights.of(author.id) is None:
+            if rights.get_permission(author.id) is None:
                 rights.known[author.id] = await caller.access.role(author, repo)
 
     async def refusal(self, caller: Caller, item: IssueId) -> Outcome | None:

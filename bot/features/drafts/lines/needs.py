@@ -7,7 +7,12 @@ from bot.features.drafts.lines.facts import DiffApplied, TicksDue, lines_at
 from bot.features.drafts.needs import approved_in
 from bot.features.drafts.table import OPEN
 from bot.orchestrator.inputs.command_answer import OPERATOR
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+)
 from bot.orchestrator.inputs.situation import TextRequest
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import Actor, Inbound
@@ -27,7 +32,7 @@ def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
         yield Actor(by.by, by.login)
 
 
-async def _ask(asked: Asked, asking: Asking) -> Answers:
+async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     details = []
     texts = []
     for name in approved_in(asked):
@@ -36,7 +41,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
             continue
         if (over := asked.state.items[draft.item].body) is None:
             continue
-        words = (await asking.look(TextRequest((draft.body, over), (), grammar()))).contents
+        words = (await asking.read_texts(TextRequest((draft.body, over), (), grammar()))).contents
         if edits := diff.edits_in(words.get(draft.body, ""), words.get(over, "")):
             place = Place(draft.item.repo, draft.item.number)
             texts.append(make_salted_text(diff.applied(words[over], edits), asked.salt(), place))
@@ -44,4 +49,4 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
     return tuple(details), tuple(texts)
 
 
-NEEDS = Needs(_keys, _people, _ask)
+NEEDS = DecisionNeeds(_keys, _people, _ask)

@@ -55,7 +55,9 @@ class Plan:
         where = self._audience.where
         if state.app is None:
             return ()
-        return outline(read(text), name_lookup.grammar_of(state, state.app, where), WORDS_LIMIT)
+        return outline(
+            read(text), name_lookup.get_thread_grammar(state, state.app, where), WORDS_LIMIT
+        )
 
     def is_done(self, items: Iterable[IssueId]) -> bool:
         work = self._audience.work
@@ -68,7 +70,7 @@ class Plan:
         state = self._audience.state
         where = self._audience.where
         named = self._named.get(entry.start, ())
-        resolved = all(name_lookup.look_up(one, where, state) for one in entry.stands)
+        resolved = all(name_lookup.look_up_mention(one, where, state) for one in entry.stands)
         work = self._work.get(entry.start, ())  # also what a split filed for it
         return resolved and {*named} <= {*work} and self.is_done(named) and self.is_done(work)
 
@@ -83,9 +85,11 @@ class Plan:
         )
         first = min(starts, default=len(self.text))
         found = [
-            name_lookup.look_up(one, where, state) for one in entry.mentions if one.start >= first
+            name_lookup.look_up_mention(one, where, state)
+            for one in entry.mentions
+            if one.start >= first
         ]
-        items = [one[1] for one in found if one and self._audience.readable(one[1])]
+        items = [one[1] for one in found if one and self._audience.can_see_item(one[1])]
         return items if len(items) == len(found) else []
 
     def edit(self, entry: Entry, *, tick: bool, add: Sequence[IssueId] = ()) -> LineEdit:
@@ -213,5 +217,5 @@ def _matched(
 
 def _described(item: IssueId, audience: Audience) -> str:
     """Without what looks like an HTML comment, for which an edited proposal is refused."""
-    title = plain(audience.title_words(item) or "", TITLE_LIMIT).replace("<", "‹")
-    return f"{audience.short(item)} {title}"
+    title = plain(audience.get_title_text(item) or "", TITLE_LIMIT).replace("<", "‹")
+    return f"{audience.render_short_name(item)} {title}"

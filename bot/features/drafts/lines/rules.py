@@ -21,12 +21,12 @@ from bot.features.drafts.lines.facts import (
 )
 from bot.features.drafts.table import OPEN
 from bot.frozen import replace
-from bot.orchestrator.inputs.changes import Changes
-from bot.orchestrator.inputs.command_answer import OPERATOR, Answer, Speaker
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.incoming_text import lane_of
+from bot.orchestrator.inputs.changes import DecisionChanges
+from bot.orchestrator.inputs.command_answer import OPERATOR, CommandAnswer, Speaker
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.inputs.situation import Situation
-from bot.orchestrator.say.reversal import Act, Reversal
+from bot.orchestrator.say.reversal import UndoableAct, UndoHandler
 from bot.record.action import Action, Reply
 from bot.record.fact import BodySeen, Fact
 from bot.record.inbound import Actor, Inbound, ItemWritten
@@ -38,10 +38,10 @@ from bot.state.model import State
 from bot.vocabulary import DraftId, IssueId, Permission, TextId
 
 
-def switch(item: IssueId, by: Provenance | None, state: State) -> Answer:
+def switch(item: IssueId, by: Provenance | None, state: State) -> CommandAnswer:
     """Start to tick boxes for ``by``, or stop."""
     facts = (TickingSet(item, by), *_newly_ticked(item, state)) if by else (TickingSet(item),)
-    return Answer(TickingChanged(item, by is not None), facts)
+    return CommandAnswer(TickingChanged(item, by is not None), facts)
 
 
 def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] | Message:
@@ -87,19 +87,19 @@ def _decided(edit: EditLines, state: State, draft: DraftId | None = None) -> tup
 
 def rule(inbound: Inbound, situation: Situation) -> Decision:
     if not (situation.heard or isinstance(inbound, TicksDue | ThreadLeft | ItemWritten)):
-        return NOTHING
-    item = lane_of(inbound)
+        return EMPTY_DECISION
+    item = get_ordering_item(inbound)
     state = situation.known
     if item is None or (lines := LINES.of(state).get(item)) is None:
-        return NOTHING
+        return EMPTY_DECISION
     if isinstance(inbound, TicksDue):
-        return _due(inbound, lines.ticking, situation) if lines.ticking else NOTHING
+        return _due(inbound, lines.ticking, situation) if lines.ticking else EMPTY_DECISION
     if isinstance(inbound, ThreadLeft):
-        return Decision((TickingSet(item),)) if lines.ticking else NOTHING
+        return Decision((TickingSet(item),)) if lines.ticking else EMPTY_DECISION
     facts = [*_newly_ticked(item, state)]
     if isinstance(inbound, ItemWritten) and inbound.relayed and inbound.item.body:
         facts.append(LinesRead(item, inbound.item.body))
-    return Decision(tuple(facts)) if facts else NOTHING
+    return Decision(tuple(facts)) if facts else EMPTY_DECISION
 
 
 def _newly_ticked(item: IssueId, state: State) -> Iterator[Fact]:
@@ -113,34 +113,36 @@ def _newly_ticked(item: IssueId, state: State) -> Iterator[Fact]:
 def _due(due: TicksDue, by: Provenance, situation: Situation) -> Decision:
     item = due.item
     state = situation.known
-    if by.by != OPERATOR and not situation.right(by.by, item.repo).covers(Permission.MAINTAIN):
+    if by.by != OPERATOR and not situation.get_permission(by.by, item.repo).covers(
+        Permission.MAINTAIN
+    ):
         ended = TickingChanged(item, on=False, lost=by.login)
         return Decision((TickingSet(item),), (Reply(item, (ended,)),))
     if state.items[item].body != due.over:
-        return NOTHING
+        return EMPTY_DECISION
     edit = replace(_edit(item, due.over, due.text, state), boxes=due.boxes)
     return Decision(_decided(edit, state))
 
 
-def writes(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
+def writes(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     for item in sorted(LINES.find_changed_keys(before.known, changes.after)):
         wanted = lines_at(item, changes.after).wanted
         if wanted is not None and wanted != lines_at(item, before.known).wanted:
             yield wanted
 
 
-def _acts(item: IssueId, state: State) -> Iterator[Act]:
+def _acts(item: IssueId, state: State) -> Iterator[UndoableAct]:
     lines = lines_at(item, state)
     if lines.written is not None and not lines.written.undoes:
-        yield Act(item, "lines", lines.at)
+        yield UndoableAct(item, "lines", lines.at)
 
 
-def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
+def _take_back(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     state = situation.known
     written = lines_at(act.item, state).written
     assert written is not None, "only what was written is an act"
     edit = replace(_edit(act.item, written.text, written.over, state), asked=True, undoes=True)
-    return Answer(LinesUndone(act.item), _decided(edit, state))
+    return CommandAnswer(LinesUndone(act.item), _decided(edit, state))
 
 
-REVERSAL = Reversal(_acts, _take_back, needed=Permission.WRITE)
+REVERSAL = UndoHandler(_acts, _take_back, needed=Permission.WRITE)

@@ -14,7 +14,7 @@ from bot.features.drafts.lines.facts import (
     lines_at,
 )
 from bot.orchestrator.say.audience import Audience, MessageRenderer
-from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.text.templates import Texts
 from bot.vocabulary import IssueId
 
@@ -23,7 +23,7 @@ TEXTS = Texts(__file__)
 
 def _ticking(message: TickingChanged, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    name = audience.name(message.item)
+    name = audience.render_item_link(message.item)
     return say.ticking(name=name) if message.on else say.stopped(name=name, lost=message.lost)
 
 
@@ -35,35 +35,38 @@ def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
 WORDINGS = (
     MessageRenderer(TickingChanged, _ticking),
     MessageRenderer(DiffRefused, lambda one, to: TEXTS[to.language].refused(draft=one.draft)),
-    MessageRenderer(LinesUndone, lambda one, to: TEXTS[to.language].undone(name=to.name(one.item))),
+    MessageRenderer(
+        LinesUndone, lambda one, to: TEXTS[to.language].undone(name=to.render_item_link(one.item))
+    ),
 )
 
 
-def _decided(fact: LinesDecided, say: LogText) -> str:
+def _decided(fact: LinesDecided, say: LogFormatter) -> str:
     if fact.draft:
         why = f"draft {fact.draft}"
     elif fact.edit.undoes:
         why = "an undo"
     else:
         why = "--tick"
-    return f"lines of {say.item(fact.edit.item)} are to be edited, because of {why}"
+    return f"lines of {say.format_item(fact.edit.item)} are to be edited, because of {why}"
 
 
-def _set(fact: TickingSet, say: LogText) -> str:
-    how = f"ticked for {who(fact.by)}" if fact.by else "not ticked any more"
-    return f"boxes of {say.item(fact.item)} are {how}"
+def _set(fact: TickingSet, say: LogFormatter) -> str:
+    how = f"ticked for {format_provenance(fact.by)}" if fact.by else "not ticked any more"
+    return f"boxes of {say.format_item(fact.item)} are {how}"
 
 
 SENTENCES = (
     LogDescription(LinesDecided, _decided),
     LogDescription(TickingSet, _set),
     LogDescription(
-        LinesRead, lambda one, say: f"the edited lines of {say.item(one.item)} were read"
+        LinesRead, lambda one, say: f"the edited lines of {say.format_item(one.item)} were read"
     ),
     LogDescription(
-        BoxesSeen, lambda one, say: f"more boxes of {say.item(one.item)} have been ticked once"
+        BoxesSeen,
+        lambda one, say: f"more boxes of {say.format_item(one.item)} have been ticked once",
     ),
     LogDescription(
-        TicksDue, lambda one, say: f"work of unticked boxes in {say.item(one.item)} is done"
+        TicksDue, lambda one, say: f"work of unticked boxes in {say.format_item(one.item)} is done"
     ),
 )

@@ -6,9 +6,9 @@ from bot.features.drafts.lines.facts import LINES, EditLines, TicksDue
 from bot.features.drafts.lines.proposal import ticks
 from bot.frozen import replace
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.texts_to_reread import AGAIN
+from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.inbound import Inbound, ItemChange, ItemWritten, Source
@@ -39,7 +39,7 @@ class LineWorker(FeatureWorker):
         context = self._context
         self._due = None
         self._looked = None
-        changed = context.watch(lambda state: state if LINES.of(state) else None)
+        changed = context.watch_state(lambda state: state if LINES.of(state) else None)
         while True:
             rows = sorted(LINES.of(context.state).items())
             for _, lines in rows:
@@ -52,7 +52,7 @@ class LineWorker(FeatureWorker):
                     try:
                         await self._tick(item)
                     except Exception as error:  # noqa: BLE001 whatever it is, the other plans go on
-                        park(context, error, "looking for boxes to tick", item)
+                        park_failed_work(context, error, "looking for boxes to tick", item)
                 self._due = None
             if self._due is None and ticking and self._looked is not context.state:
                 self._due = Instant(context.now + DELAY)
@@ -67,7 +67,7 @@ class LineWorker(FeatureWorker):
             return
         at = known.updated_at if known.body == edit.over else edit.since
         written = ItemWritten(
-            Source(AGAIN, home.installation, home.snapshot, edit.writer),
+            Source(REREAD_DELIVERY, home.installation, home.snapshot, edit.writer),
             replace(known, body=edit.text, updated_at=at),
             ItemChange.EDITED,
             imported=True,
@@ -95,7 +95,9 @@ class LineWorker(FeatureWorker):
         if any(one.action == lines.wanted for one in state.outbox.values()):
             return
         description, boxes = found
-        text = make_salted_text(description, self._around.salt(), Place(item.repo, item.number))
+        text = make_salted_text(
+            description, self._gather_dependencies.salt(), Place(item.repo, item.number)
+        )
         grounds = f"tick {known.body} {known.updated_at} {boxes} {context.now // DAY}"
         await self._say(TicksDue(item, known.body, text.id, boxes), item, grounds, text)
 

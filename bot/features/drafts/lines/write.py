@@ -11,7 +11,7 @@ from bot.github.writes.issue_body import BODY_LIMIT, read_body, write_body
 from bot.github.writes.repetition import slow_retry, too_soon
 from bot.github.writes.reply import reply, settle_reply
 from bot.github.writes.task import GivenUp, Performed, Result, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, Refresh
@@ -66,7 +66,7 @@ def _crosses(other: Action, action: Action) -> bool:
 
 
 def _worded(task: Task, action: EditLines, audience: Audience) -> Task:
-    told = action.asked and audience.silent_until(action.item) is None
+    told = action.asked and audience.get_mute_end(action.item) is None
     return replace(
         task,
         text=str(TEXTS[audience.language].not_written(undoes=action.undoes)) if told else None,
@@ -77,12 +77,12 @@ def _worded(task: Task, action: EditLines, audience: Audience) -> Task:
 
 WRITE = WriteKind(
     action=EditLines,
-    target=place("body"),
+    target=make_item_target("body"),
     urgency=Urgency.ONCE,
-    late_duplicate=Harm.TWIN,
+    late_duplicate=LateWriteHarm.TWIN,
     perform=edit_lines,
     settle=settle_reply,
-    describe=lambda action, log: f"edit lines in the description of {log.item(action.item)}",
+    describe=lambda action, log: f"edit lines in the description of {log.format_item(action.item)}",
     worded=_worded,
     rested=rested,
 )

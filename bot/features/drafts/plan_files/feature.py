@@ -4,9 +4,9 @@ from bot.features.drafts.plan_files import rules
 from bot.orchestrator.feature import Feature
 
 PLAN_FILES = Feature(
-    sentences=(rules.SENTENCE,),
-    writes=(rules.WRITE,),
-    receipts=(rules.RECEIPT,),
+    log_descriptions=(rules.SENTENCE,),
+    write_kinds=(rules.WRITE,),
+    receipt_handlers=(rules.RECEIPT,),
     rules=(rules.decide_issue,),
-    needs=(rules.NEEDS,),
+    decision_inputs=(rules.NEEDS,),
 )

@@ -10,9 +10,9 @@ from bot.github.objects import MarkedIssue, actor, parse
 from bot.github.writes.classify import Success, ask_all, failure
 from bot.github.writes.new_issue import IssueFiled, NewIssue, close_twins, file_issue
 from bot.github.writes.task import Performed, Result, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
@@ -58,7 +58,7 @@ class FilePlan(Action):
 def decide_issue(inbound: Inbound, situation: Situation) -> Decision:
     """The answer has a message only if it is refused."""
     if not isinstance(inbound, PlanFileRead):
-        return NOTHING
+        return EMPTY_DECISION
     accepted = OperatorAnswered(())
     state = situation.known
     if inbound.over is None:
@@ -111,20 +111,20 @@ def _track_issue(
 
 
 RECEIPT = ReceiptHandler(FilePlan, _track_issue)
-NEEDS = Needs(_list_keys)
+NEEDS = DecisionNeeds(_list_keys)
 SENTENCE = LogDescription(
     PlanFileRead,
-    lambda read, log: f"{read.by.login} had the file of the plan {log.text(read.title)} read",
+    lambda read, log: f"{read.by.login} had the file of the plan {log.quote_text(read.title)} read",
 )
 WRITE = WriteKind(
     action=FilePlan,
-    target=place("plan-file"),
+    target=make_item_target("plan-file"),
     urgency=Urgency.ONCE,
-    late_duplicate=Harm.TWIN,
+    late_duplicate=LateWriteHarm.TWIN,
     perform=_open_issue,
     settle=close_twins,
     describe=lambda action, log: (
-        f"open the plan {log.text(action.title)} in {log.repository(action.item.repo)}"
+        f"open the plan {log.quote_text(action.title)} in {log.format_repository(action.item.repo)}"
     ),
     worded=_add_text,
 )

@@ -6,7 +6,7 @@ from bot.features.drafts.research.matcher import Checked, Verdict
 from bot.features.drafts.research.references import Reference, references, unread
 from bot.features.drafts.research.survey import REFERENCE_LIMIT, Survey
 from bot.frozen import dataclass
-from bot.orchestrator.runtime.library import Library, Paper, Service
+from bot.orchestrator.runtime.library import Paper, PaperLibrary, PaperService
 from bot.text.escape import quoted
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Language
@@ -19,12 +19,12 @@ class Bibliography:
     """``empty``: it has no verdict and no suggestion; unread entries count if there is no reference."""
 
     text: str
-    away: Mapping[Service, str]
+    away: Mapping[PaperService, str]
     empty: bool
 
 
 async def bibliography(
-    text: str, domain: str, library: Library, language: Language
+    text: str, domain: str, library: PaperLibrary, language: Language
 ) -> Bibliography:
     """Check the references in ``text``, and suggest papers if there is a ``domain``."""
     survey = Survey(library.ask)
@@ -77,5 +77,5 @@ def _written(one: Reference) -> Markdown:
 
 def _paper(one: Paper) -> Markdown:
     cited = _cited(one.title, one.authors, next(iter(one.years), None))
-    link = f"[{quoted(one.id)}]({one.link})" if one.link else ""
+    link = f"[{quoted(one.id)}]({one.url})" if one.url else ""
     return Markdown(f"{cited} ({link})" if cited and link else cited or link)

@@ -17,14 +17,14 @@ from habanero import Crossref
 
 from bot.config.research import ResearchSettings
 from bot.orchestrator.runtime.library import (
-    PAGE,
+    RESULTS_PER_PAGE,
     IdRefused,
     Paper,
-    Query,
-    Service,
+    PaperQuery,
+    PaperService,
     ServiceUnavailable,
-    keywords,
-    words,
+    extract_keywords,
+    split_normalized_words,
 )
 from bot.system.network.clients import create_blocking_client
 from bot.system.network.libraries import explain_library_failure
@@ -37,17 +37,17 @@ _FACE = re.compile(r"</?(?:i|b|u|em|strong|sub|sup|scp|tt|mml:\w+)\b[^<>]*>")
 """Markup that Crossref allows in titles."""
 
 
-def fetch(query: Query, settings: ResearchSettings) -> tuple[Paper, ...]:
+def fetch(query: PaperQuery, settings: ResearchSettings) -> tuple[Paper, ...]:
     """Raises ServiceUnavailable or IdRefused."""
     try:
-        query_service = _arxiv if query.service is Service.ARXIV else _crossref
+        query_service = _arxiv if query.service is PaperService.ARXIV else _crossref
         return tuple(query_service(query, settings))
     except IdRefused:
         raise
     except Exception as error:  # noqa: BLE001 the clients raise errors of many types for odd answers
         response = _response(error)
         if response is None:
-            address = settings.arxiv if query.service is Service.ARXIV else settings.crossref
+            address = settings.arxiv if query.service is PaperService.ARXIV else settings.crossref
             raise ServiceUnavailable(
                 explain_library_failure(error, address)
                 or f"no usable answer ({type(error.__cause__ or error).__name__})"
@@ -90,20 +90,20 @@ class _Session:
         return response
 
 
-def _arxiv(query: Query, settings: ResearchSettings) -> Iterator[Paper]:
+def _arxiv(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:
     """Only letters and digits of people's words are sent, so none of them is an operator."""
-    terms = " OR ".join(f"ti:{word}" for word in keywords(query.title))
+    terms = " OR ".join(f"ti:{word}" for word in extract_keywords(query.title))
     if query.domain:
-        terms = f'all:"{" ".join(words(query.domain))}"'
+        terms = f'all:"{" ".join(split_normalized_words(query.domain))}"'
     elif terms:
-        names = words(query.authors[0]) if query.authors else []
+        names = split_normalized_words(query.authors[0]) if query.authors else []
         near = f"(au:{names[-1]} AND ({terms}))" if names else f"({terms})"
-        terms = f'ti:"{" ".join(words(query.title))}" OR {near}'
+        terms = f'ti:"{" ".join(split_normalized_words(query.title))}" OR {near}'
     elif not query.id:
         return
     ids = query.id.split(",") if query.id else []
-    start = query.page * PAGE
-    size = max(PAGE, len(ids))
+    start = query.page * RESULTS_PER_PAGE
+    size = max(RESULTS_PER_PAGE, len(ids))
     client = arxiv.Client(size, num_retries=0)
     client.query_url_format = settings.arxiv + "?{}"
     search = arxiv.Search(terms, ids, start + size)
@@ -118,7 +118,7 @@ def _arxiv(query: Query, settings: ResearchSettings) -> Iterator[Paper]:
         )
 
 
-def _crossref(query: Query, settings: ResearchSettings) -> Iterator[Paper]:
+def _crossref(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:
     client: Any = Crossref(settings.crossref, mailto=settings.mailto or None, ua_string="ecos")
     client.timeout = settings.timeout
     if query.agency:
@@ -128,11 +128,16 @@ def _crossref(query: Query, settings: ResearchSettings) -> Iterator[Paper]:
     if query.id:
         works = [client.works(ids=quote(query.id))["message"]]
     else:
-        terms = " ".join(words(" ".join((query.domain, query.title, *query.authors))))
+        terms = " ".join(
+            split_normalized_words(" ".join((query.domain, query.title, *query.authors)))
+        )
         works = client.works(
-            query_bibliographic=terms, limit=PAGE, offset=query.page * PAGE, select=_FIELDS
+            query_bibliographic=terms,
+            limit=RESULTS_PER_PAGE,
+            offset=query.page * RESULTS_PER_PAGE,
+            select=_FIELDS,
         )["message"]["items"]
-    for work in works[:PAGE]:
+    for work in works[:RESULTS_PER_PAGE]:
         title = ": ".join(part[0] for name in ("title", "subtitle") if (part := work.get(name)))
         names = (
             one.get("name") or f"{one.get('given', '')} {one.get('family', '')}"

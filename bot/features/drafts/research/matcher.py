@@ -6,7 +6,7 @@ from enum import StrEnum
 
 from bot.features.drafts.research.references import Reference
 from bot.frozen import dataclass
-from bot.orchestrator.runtime.library import Paper, keywords, words
+from bot.orchestrator.runtime.library import Paper, extract_keywords, split_normalized_words
 
 WITH_AUTHOR = 0.55
 ALONE = 0.8
@@ -57,7 +57,9 @@ def is_title(title: str, paper: Paper) -> bool:
 
 def spelling(title: str) -> str:
     """Normalize a title: case, accents, hyphens, a leading article, and British or American spelling."""
-    text = re.sub("^(?:the|an?) ", "", " ".join(words(title.replace("&", " and "))))
+    text = re.sub(
+        "^(?:the|an?) ", "", " ".join(split_normalized_words(title.replace("&", " and ")))
+    )
     return text.replace(" ", "").replace("z", "s").replace("our", "or").replace("ll", "l")
 
 
@@ -81,8 +83,14 @@ def _main(paper: Paper) -> str:
 
 
 def _stems(title: str) -> set[str]:
-    return {word.removesuffix("s")[:6] for word in keywords(re.sub("(?i)(?<=multi)-", "", title))}
+    return {
+        word.removesuffix("s")[:6]
+        for word in extract_keywords(re.sub("(?i)(?<=multi)-", "", title))
+    }
 
 
 def _wrote(name: str, paper: Paper) -> bool:
-    return any({*words(name)} <= {*words(author)} for author in paper.authors)
+    return any(
+        {*split_normalized_words(name)} <= {*split_normalized_words(author)}
+        for author in paper.authors
+    )

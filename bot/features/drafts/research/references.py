@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from bot.features.drafts.research.citation import citation
 from bot.frozen import dataclass
-from bot.orchestrator.runtime.library import ARXIV_ID, DOI, words
+from bot.orchestrator.runtime.library import ARXIV_ID, DOI, split_normalized_words
 from bot.text.address import visible
 from bot.text.markdown.blocks import with_plain_ends
 
@@ -78,7 +78,7 @@ def unread(text: str) -> list[str]:
         if listed and (bullet := _BULLET.match(entry)) and bullet[0].strip("|> "):
             if _read(entry, listed=True):
                 cited_at = indent
-            elif words(rest := entry[bullet.end() :]) and not _ISSUE.match(rest):
+            elif split_normalized_words(rest := entry[bullet.end() :]) and not _ISSUE.match(rest):
                 found.append(rest)
     return [*dict.fromkeys(found)]
 
@@ -89,7 +89,7 @@ def _placed(text: str) -> Iterator[tuple[str, bool]]:
     for entry in _entries(text):
         if heading := _HEADING.fullmatch(entry.strip()):
             level = len(heading[1] or "") or 7
-            name = " ".join(words(entry))
+            name = " ".join(split_normalized_words(entry))
             listed = {above: one for above, one in listed.items() if above < level}
             papers = listed[max(listed)] or bool(_PAPERS.search(name))
             listed[level] = papers and not _TOOLS.search(name)

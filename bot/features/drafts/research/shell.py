@@ -7,7 +7,13 @@ from concurrent.futures import Future
 from threading import Thread
 
 from bot.config.research import ResearchSettings
-from bot.orchestrator.runtime.library import INTERVALS, Paper, Query, Service, ServiceUnavailable
+from bot.orchestrator.runtime.library import (
+    REQUEST_INTERVAL_SECONDS,
+    Paper,
+    PaperQuery,
+    PaperService,
+    ServiceUnavailable,
+)
 from bot.system.tasks import wait_for
 
 CACHED = 500
@@ -28,11 +34,11 @@ class Services:
         self._settings = settings
         self._now = now
         self._sleep = sleep
-        self._cache: dict[Query, tuple[float, tuple[Paper, ...]]] = {}
-        self._turns = {service: asyncio.Lock() for service in Service}
-        self._next = dict.fromkeys(Service, 0.0)
+        self._cache: dict[PaperQuery, tuple[float, tuple[Paper, ...]]] = {}
+        self._turns = {service: asyncio.Lock() for service in PaperService}
+        self._next = dict.fromkeys(PaperService, 0.0)
 
-    async def ask(self, query: Query) -> tuple[Paper, ...]:
+    async def ask(self, query: PaperQuery) -> tuple[Paper, ...]:
         """Raises ServiceUnavailable or IdRefused. Failures are not cached."""
         async with self._turns[query.service]:
             now = self._now()
@@ -44,12 +50,12 @@ class Services:
                 self._cache[query] = (now + DAY, papers)
             return self._cache[query][1]
 
-    async def _tried(self, query: Query) -> tuple[Paper, ...]:
+    async def _tried(self, query: PaperQuery) -> tuple[Paper, ...]:
         service = query.service
         why = ""
         for attempt in range(TRIES):
             wait = self._next[service] - self._now()
-            pause = INTERVALS[service]
+            pause = REQUEST_INTERVAL_SECONDS[service]
             if wait > TIMEOUT:
                 raise ServiceUnavailable(f"it asks to wait {wait:.0f} s")
             await self._sleep(max(0, wait))
@@ -62,7 +68,7 @@ class Services:
                 self._next[service] = self._now() + pause
         raise ServiceUnavailable(why)
 
-    async def _fetched(self, query: Query) -> tuple[Paper, ...]:
+    async def _fetched(self, query: PaperQuery) -> tuple[Paper, ...]:
         """Fetch in a daemon thread: a pool's thread would delay the exit of the process."""
         answer: Future[tuple[Paper, ...]] = Future()
         answer.set_running_or_notify_cancel()

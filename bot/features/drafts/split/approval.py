@@ -24,9 +24,15 @@ from bot.features.drafts.stamps import stamp
 from bot.features.drafts.table import OPEN, Draft
 from bot.github import reader
 from bot.github.objects import Repository
-from bot.orchestrator.inputs.command_answer import KEY_HOLDER, OPERATOR
-from bot.orchestrator.inputs.incoming_text import source_of
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
+from bot.orchestrator.inputs.incoming_text import get_inbound_source
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+    ask_github,
+)
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.audience import Audience
 from bot.record.detail import Detail
@@ -109,7 +115,7 @@ def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] |
     return split, TrackingChanged(draft.item, tracked=True, provenance=approver)
 
 
-async def _ask(asked: Asked, asking: Asking) -> Answers:
+async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     found: list[Detail] = []
     for name in approved_in(asked):
         draft = OPEN.of(asked.state).get(name)
@@ -118,7 +124,7 @@ async def _ask(asked: Asked, asking: Asking) -> Answers:
         plan = asked.state.items[draft.item]
         entries = PLAN_ENTRIES.of(asked.state).get(draft.item)
         texts = filter(None, (draft.body, plan.title, plan.body, entries and entries.text))
-        words = (await asking.look(TextRequest(tuple(texts), (), grammar()))).contents
+        words = (await asking.read_texts(TextRequest(tuple(texts), (), grammar()))).contents
         if draft.body in words:
             parts, mistakes = _parts(draft.body, draft.item, asked.state, words)
             where = asked.state.repositories[draft.item.repo].snapshot
@@ -248,7 +254,7 @@ def _starts(plan: IssueId, state: State, words: Mapping[TextId, str]) -> dict[st
 
 
 async def _check_issues_are_on(
-    parts: tuple[Part, ...], asked: Asked, asking: Asking
+    parts: tuple[Part, ...], asked: GatherRequest, asking: GatherSources
 ) -> tuple[Mistake, ...]:
     """Return a mistake for each part whose repository has issues turned off now."""
     homes = (asked.state.repositories[repo] for repo in sorted({part.repo for part in parts}))
@@ -257,7 +263,7 @@ async def _check_issues_are_on(
         for home in homes
         if home.installation is not None
     }
-    outcomes = await ask(asking, tuple(calls.values()), asked.own)
+    outcomes = await ask_github(asking, tuple(calls.values()), asked.own)
     turned_off = set()
     for repo, outcome in zip(calls, outcomes, strict=True):
         repository = reader.if_present(outcome, Repository, "a repository")
@@ -267,14 +273,14 @@ async def _check_issues_are_on(
 
 
 async def _writable(
-    repos: list[RepoId], asked: Asked, asking: Asking
+    repos: list[RepoId], asked: GatherRequest, asking: GatherSources
 ) -> tuple[UserId, tuple[RepoId, ...]]:
     """The approver, and those of ``repos`` in which they may write."""
     inbound = asked.inbound
-    source = source_of(asked.inbound)
-    sender = source.sender if source else KEY_HOLDER
+    source = get_inbound_source(asked.inbound)
+    sender = source.sender if source else DASHBOARD_OPERATOR
     by = inbound.by if isinstance(inbound, DraftJudged | CommandSubmitted) else sender
-    if by == KEY_HOLDER:
+    if by == DASHBOARD_OPERATOR:
         return OPERATOR, tuple(repos)
     homes = (asked.state.repositories[one] for one in repos)
     calls = {
@@ -282,10 +288,10 @@ async def _writable(
         for home in homes
         if home.installation is not None
     }
-    outcomes = await ask(asking, tuple(calls.values()), asked.own)
+    outcomes = await ask_github(asking, tuple(calls.values()), asked.own)
     rights = (reader.read_permission(one, by.id, or_unknown=True) for one in outcomes)
     pairs = zip(calls, rights, strict=True)
     return by.id, tuple(repo for repo, right in pairs if right.covers(Permission.WRITE))
 
 
-NEEDS = Needs(lambda *_: (), ask=_ask)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_ask)

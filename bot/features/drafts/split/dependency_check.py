@@ -38,7 +38,7 @@ class DependencyCheck:
     def __init__(self, plan: IssueId, audience: Audience) -> None:
         self._audience = audience
         self._state = audience.state
-        self._work = Work(audience.state, audience.may_name)
+        self._work = Work(audience.state, audience.can_name_repo)
         # The approval makes the plan a master issue, and then more of its entries count.
         self._work.masters |= {plan}
         self._items = find_contained_work(plan, self._work)

@@ -3,8 +3,8 @@
 from collections.abc import Callable, Iterator
 
 from bot.frozen import dataclass, replace
-from bot.orchestrator.inputs.command_answer import KEY_HOLDER, OPERATOR
-from bot.orchestrator.say.log_text import LogDescription, LogText, who
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
 from bot.record.kind import Fact, kind
 from bot.record.link import Link, Provenance
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLine, FiledLines
@@ -71,7 +71,7 @@ class Split:
 
 def without_local_login(by: Provenance) -> Provenance:
     """Call the person at the terminal "operator", since issues name who approved them."""
-    return replace(by, login=KEY_HOLDER.login) if by.by == OPERATOR else by
+    return replace(by, login=DASHBOARD_OPERATOR.login) if by.by == OPERATOR else by
 
 
 def _moved(split: Split, item: IssueId, to: IssueId) -> Split:
@@ -197,10 +197,10 @@ def _end(branch: State, fact: SplitEnded, index: Index, now: Instant) -> None:
         FILED_LINES.put(branch, fact.item, replace(served, lines=filed), index)
 
 
-def _approved(fact: SplitApproved, log: LogText) -> str:
-    parts = ", ".join(f"{one.key} in {log.repository(one.repo)}" for one in fact.parts)
-    links = "".join(f"; {log.link(new.link)}" for new in fact.dependencies)
-    return f"draft {fact.draft} splits {log.item(fact.item)} into {parts or 'no new issue'}{links}"
+def _approved(fact: SplitApproved, log: LogFormatter) -> str:
+    parts = ", ".join(f"{one.key} in {log.format_repository(one.repo)}" for one in fact.parts)
+    links = "".join(f"; {log.format_link(new.link)}" for new in fact.dependencies)
+    return f"draft {fact.draft} splits {log.format_item(fact.item)} into {parts or 'no new issue'}{links}"
 
 
 FOLDS = (
@@ -215,19 +215,23 @@ SENTENCES = (
     LogDescription(
         PartLinked,
         lambda fact, log: (
-            f"{fact.key} of the split of {log.item(fact.item)} is {log.item(fact.new)}"
+            f"{fact.key} of the split of {log.format_item(fact.item)} is {log.format_item(fact.new)}"
         ),
     ),
     LogDescription(
         PartRecognised,
-        lambda fact, log: f"{log.item(fact.part)} comes from a split of {log.item(fact.item)}",
+        lambda fact, log: (
+            f"{log.format_item(fact.part)} comes from a split of {log.format_item(fact.item)}"
+        ),
     ),
     LogDescription(
         SplitUndone,
-        lambda fact, log: f"{who(fact.provenance)} undid the split of {log.item(fact.item)}",
+        lambda fact, log: (
+            f"{format_provenance(fact.provenance)} undid the split of {log.format_item(fact.item)}"
+        ),
     ),
     LogDescription(
         SplitEnded,
-        lambda fact, log: f"nothing is left to do for the split of {log.item(fact.item)}",
+        lambda fact, log: f"nothing is left to do for the split of {log.format_item(fact.item)}",
     ),
 )

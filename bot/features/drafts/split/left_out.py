@@ -8,7 +8,7 @@ from bot.crews.proposal import QUOTE_LIMIT, LeftOut, Verdict
 from bot.features.drafts.split.texts import TEXTS, problem
 from bot.features.drafts.split.verify import Flaw, Problem
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import cut
+from bot.orchestrator.say.wording import take_rows_that_fit
 from bot.text.escape import quoted
 from bot.text.templates import Markdown
 
@@ -34,7 +34,7 @@ def write_left_out(
         rows[Verdict.OTHER if is_unproven else entry.verdict].append(f"- {row}")
     for verdict, all_rows in rows.items():
         is_last = verdict is Verdict.OTHER
-        kept = cut(all_rows, SECTION_LIMIT)
+        kept = take_rows_that_fit(all_rows, SECTION_LIMIT)
         if more := len(all_rows) - len(kept) + (brief.omitted if is_last else 0):
             kept.append(f"- {say.more(count=more)}")
         if kept:

@@ -40,7 +40,7 @@ from bot.github.port import Call
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.item_terms import item_terms
+from bot.orchestrator.say.item_terms import list_item_terms
 from bot.record.draft import DraftPurpose
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
@@ -184,7 +184,7 @@ class Lookups(Passages):
             try:
                 return await self._ask_role(user, repo)
             except Outage:
-                pause = context.limits.pause(failures)
+                pause = context.limits.compute_backoff(failures)
                 await context.scheduler.sleep_until(Instant(context.now + pause))
                 failures += 1
 
@@ -237,7 +237,7 @@ class Lookups(Passages):
             quotes_code=self._code.make_guard(brief, knows_all=self._knows_all_read),
         )
         check = partial(verify.verify, findings=findings)
-        return await self._context.in_thread(partial(check, marked, brief, self._audience()))
+        return await self._context.run_in_thread(partial(check, marked, brief, self._audience()))
 
     def describe_unseen(self, brief: Brief) -> list[Markdown]:
         """Return the proposal's paragraphs on what the planner could not see."""
@@ -261,7 +261,7 @@ class Lookups(Passages):
             if repo is not None and (tree := await self._list_files(repo)):
                 trees[name] = tree
         mark = str(TEXTS[self._audience().language].new_path())
-        return await self._context.in_thread(partial(paths.check_paths, proposal, trees, mark))
+        return await self._context.run_in_thread(partial(paths.check_paths, proposal, trees, mark))
 
     async def _list_files(self, repo: RepoId) -> Tree | None:
         """Return the files of ``repo``; ``None`` if the plan's readers may not see them, or GitHub fails."""
@@ -308,7 +308,7 @@ class Lookups(Passages):
 
     async def _search(self, words: str) -> object:
         if self._index is None:
-            self._index = await self._context.in_thread(partial(_index, self._audience()))
+            self._index = await self._context.run_in_thread(partial(_index, self._audience()))
         found = [one for one, _ in self._index.search(terms(words)) if one != self._plan]
         rows: list[object] = []
         for item in found[: 3 * RESULTS]:
@@ -327,7 +327,10 @@ class Lookups(Passages):
             "part_of": audience.work.find_parents(item),
             "work": audience.work.find_work_items(item),
         }
-        named = {key: [*map(audience.short, sorted(its)[:LINKS])] for key, its in linked.items()}
+        named = {
+            key: [*map(audience.render_short_name, sorted(its)[:LINKS])]
+            for key, its in linked.items()
+        }
         return {**row, **named}
 
     async def _row(self, item: IssueId) -> dict[str, Any] | None:
@@ -336,11 +339,11 @@ class Lookups(Passages):
             return None
         title, body = await self.passages(item)
         audience = self._audience()
-        if not (body.readable and audience.readable(item) and item in audience.state.items):
+        if not (body.readable and audience.can_see_item(item) and item in audience.state.items):
             return None
         self._items.add(item)
         return {
-            "item": audience.short(item),
+            "item": audience.render_short_name(item),
             "kind": "pull request" if is_pull_request(item, audience.work) else "issue",
             "status": audience.work.get_status(item).value,
             "title": title.text(),
@@ -358,7 +361,9 @@ class Lookups(Passages):
         audience = self._audience()
         repos = self._destinations()
         rows = {
-            audience.repository(one): plain(self._descriptions.get(one, ""), DESCRIPTION_LIMIT)
+            audience.render_repo_name(one): plain(
+                self._descriptions.get(one, ""), DESCRIPTION_LIMIT
+            )
             for one in repos[:REPOSITORIES]
         }
         more = {"not_listed": len(repos) - len(rows)} if len(repos) > len(rows) else {}
@@ -400,9 +405,9 @@ class Lookups(Passages):
 
     def _advice(self, problem: Problem) -> dict[str, str]:
         audience = self._audience()
-        names = ", ".join(map(audience.repository, self._destinations()[:LINKS]))
+        names = ", ".join(map(audience.render_repo_name, self._destinations()[:LINKS]))
         advice = _ADVICE[problem.flaw].format(repositories=names)
-        item = f" The item: {audience.short(problem.item)}." if problem.item else ""
+        item = f" The item: {audience.render_short_name(problem.item)}." if problem.item else ""
         return {"key": problem.key, "text": advice + item}
 
     def _destinations(self) -> list[RepoId]:
@@ -425,9 +430,11 @@ class Lookups(Passages):
 
 
 def _name_repositories(repos: Iterable[RepoId], audience: Audience) -> Markdown:
-    names = sorted(audience.repository(repo) for repo in repos if audience.may_name(repo))
+    names = sorted(
+        audience.render_repo_name(repo) for repo in repos if audience.can_name_repo(repo)
+    )
     return Markdown(", ".join(map(code, names)))
 
 
 def _index(audience: Audience) -> Index[IssueId]:
-    return Index(item_terms(audience))
+    return Index(list_item_terms(audience))

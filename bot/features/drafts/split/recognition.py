@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 from bot.features.drafts.split.facts import PARTS, SPLITS, PartRecognised
 from bot.features.drafts.split.origin import SplitOrigin, digest_lines, find_plan, read_origin
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
 from bot.orchestrator.sync.own_issue_finder import OwnIssueFinder
@@ -49,13 +49,13 @@ class PartFinder(OwnIssueFinder[SplitOrigin]):
     def _read_mark(self, item: IssueId, body: str) -> SplitOrigin | None:
         return read_origin(body)
 
-    async def _link_due(self) -> None:
+    async def _link_ready_issues(self) -> None:
         context = self._context
         for part, plan in [*self._list_due()]:
             found = describe_part(part, plan, self._unlinked[part], context.state, context.words)
             cause = f"part:{part.repo}/{part.number}@{context.state.applied}"
             await context.propose(Received(found), cause)
-            await context.decided(cause)
+            await context.wait_for_decision(cause)
             if not _is_outdated(found, context.state):
                 self._unlinked.pop(part, None)
         for part in [*self._unlinked]:
@@ -65,7 +65,7 @@ class PartFinder(OwnIssueFinder[SplitOrigin]):
     def _list_due(self) -> Iterator[tuple[IssueId, IssueId]]:
         """List the issues to link now, each with its plan. One that is being filed may be seen before its receipt."""
         state = self._context.state
-        if self._context.upgrading:
+        if self._context.is_upgrading:
             return
         for part, origin in sorted(self._unlinked.items()):
             plan = find_plan(origin, state)
@@ -102,9 +102,9 @@ def _is_outdated(found: PartFound, state: State) -> bool:
 
 def link_found_part(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, PartFound):
-        return NOTHING
-    facts = list_part_facts(inbound, situation.known, situation.me, situation.now)
-    return Decision(facts) if facts else NOTHING
+        return EMPTY_DECISION
+    facts = list_part_facts(inbound, situation.known, situation.own_user, situation.now)
+    return Decision(facts) if facts else EMPTY_DECISION
 
 
 def list_part_facts(found: PartFound, state: State, me: UserId, now: Instant) -> tuple[Fact, ...]:
@@ -129,8 +129,10 @@ def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
         yield from map(make_item_key, (inbound.part, *inbound.needs))
 
 
-NEEDS = Needs(_list_keys)
+NEEDS = DecisionNeeds(_list_keys)
 SENTENCE = LogDescription(
     PartFound,
-    lambda found, log: f"{log.item(found.part)} says that ecos filed it for {log.item(found.item)}",
+    lambda found, log: (
+        f"{log.format_item(found.part)} says that ecos filed it for {log.format_item(found.item)}"
+    ),
 )

@@ -18,14 +18,14 @@ from bot.features.drafts.split.facts import (
 )
 from bot.features.drafts.split.texts import SplitReported, SplitUndoing
 from bot.features.drafts.split.writes import ClosePart, FilePart
-from bot.orchestrator.inputs.changes import Changes
-from bot.orchestrator.inputs.command_answer import Answer, Speaker
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.needs import Needs
-from bot.orchestrator.inputs.reply_limit import replying
+from bot.orchestrator.inputs.changes import DecisionChanges
+from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.needs import DecisionNeeds
+from bot.orchestrator.inputs.reply_limit import decide_reply
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
-from bot.orchestrator.say.reversal import Act, Reversal
+from bot.orchestrator.say.reversal import UndoableAct, UndoHandler
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.action import Action
 from bot.record.inbound import Actor, FeatureInbound, Inbound
@@ -49,7 +49,7 @@ class SplitAdvanced(FeatureInbound):
     undone: bool
 
 
-def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Action]:
+def due(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
     for plan in sorted(SPLITS.find_changed_keys(changes.before, changes.after)):
         was = SPLITS.of(changes.before).get(plan)
         split = SPLITS.of(changes.after).get(plan)
@@ -64,11 +64,11 @@ def due(inbound: Inbound, before: Situation, changes: Changes) -> Iterator[Actio
 
 def advanced(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, SplitAdvanced):
-        return NOTHING
+        return EMPTY_DECISION
     plan = inbound.item
     split = SPLITS.of(situation.known).get(inbound.item)
     if split is None or split.draft != inbound.draft or not split.underway:
-        return NOTHING
+        return EMPTY_DECISION
     facts = [fact for one in split.parts for fact in _linked(plan, split, one, situation)]
     if not inbound.idle or inbound.undone != bool(split.undone):
         return Decision(tuple(facts))
@@ -80,7 +80,7 @@ def advanced(inbound: Inbound, situation: Situation) -> Decision:
     untracked = plan not in find_master_issues(situation.known)
     links = tuple(fact.link for fact in settled)
     report = SplitReported(split.draft, split.parts, inbound.undone, untracked, links)
-    return Decision((*facts, SplitEnded(plan))) + replying(plan, report, situation)
+    return Decision((*facts, SplitEnded(plan))) + decide_reply(plan, report, situation)
 
 
 def _linked(plan: IssueId, split: Split, part: Part, situation: Situation) -> Iterator[Fact]:
@@ -116,8 +116,8 @@ class SplitWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(SPLITS.of)
-        context.watch(lambda state: state.applied if _underway(state) else None, changed)
+        changed = context.watch_state(SPLITS.of)
+        context.watch_state(lambda state: state.applied if _underway(state) else None, changed)
         while True:
             for one in self._due():
                 cause = f"split:{one.draft}@{context.state.applied}"
@@ -144,20 +144,21 @@ def _underway(state: State) -> list[IssueId]:
     return sorted(plan for plan, split in SPLITS.of(state).items() if split.underway)
 
 
-def _acts(item: IssueId, known: State) -> Iterator[Act]:
+def _acts(item: IssueId, known: State) -> Iterator[UndoableAct]:
     if (split := SPLITS.of(known).get(item)) is not None and not split.undone:
-        yield Act(item, "split", split.at)
+        yield UndoableAct(item, "split", split.at)
 
 
-def _take_back(act: Act, speaker: Speaker, situation: Situation) -> Answer:
+def _take_back(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     split = SPLITS.of(situation.known)[act.item]
     filed = tuple(one.item for one in split.parts if one.item)
     undone = SplitUndone(act.item, without_local_login(speaker.provenance))
-    return Answer(SplitUndoing(split.draft, act.item, filed, not split.parts), (undone,))
+    return CommandAnswer(SplitUndoing(split.draft, act.item, filed, not split.parts), (undone,))
 
 
-NEEDS = Needs(_keys)
-REVERSAL = Reversal(_acts, _take_back, needed=Permission.WRITE, enables=True)
+NEEDS = DecisionNeeds(_keys)
+REVERSAL = UndoHandler(_acts, _take_back, needed=Permission.WRITE, enables=True)
 SENTENCE = LogDescription(
-    SplitAdvanced, lambda one, log: f"a write for the split of {log.item(one.item)} has ended"
+    SplitAdvanced,
+    lambda one, log: f"a write for the split of {log.format_item(one.item)} has ended",
 )

@@ -20,7 +20,7 @@ from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
-from bot.orchestrator.sync.part_titles import log_matches
+from bot.orchestrator.sync.part_titles import log_part_matches
 from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
 from bot.vocabulary import DraftId
 
@@ -36,7 +36,7 @@ class CrewRunner(DraftRunner):
         return purpose is DraftPurpose.SPLIT or super()._writes(purpose)
 
     def _watch(self) -> Signal:
-        return self._context.watch(SPLITS.of, super()._watch())
+        return self._context.watch_state(SPLITS.of, super()._watch())
 
     def _may_begin(self, draft: Draft) -> bool:
         """While the last split is being filed or undone, it is not known which lines have work."""
@@ -70,11 +70,11 @@ class CrewRunner(DraftRunner):
         """The last step notes all items that the crew read or the proposal names, so that erasures reach them."""
         context = self._context
         item = draft.item
-        lookups = self._lookups[name] = Lookups(item, context, self._around)
+        lookups = self._lookups[name] = Lookups(item, context, self._gather_dependencies)
         if len(draft.steps) > 1:
             await lookups.resume(lookups.words(dict(draft.steps).get(LOOKUPS)))
         if not draft.steps:
-            await log_matches(item, context)  # The plan may have been edited a moment ago.
+            await log_part_matches(item, context)  # The plan may have been edited a moment ago.
             plan = stamped((item,), item, context.state)
             if (first := await lookups.brief(DraftPurpose.SPLIT)) is None:
                 raise NoDraft(CrewFault.EMPTY)

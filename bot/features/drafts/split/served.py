@@ -5,9 +5,14 @@ from difflib import SequenceMatcher
 
 from bot.crews.brief import WORDS_LIMIT
 from bot.frozen import replace
-from bot.orchestrator.inputs.decision import NOTHING, Decision
-from bot.orchestrator.inputs.incoming_text import incoming_texts
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
+from bot.orchestrator.inputs.incoming_text import list_incoming_texts
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+)
 from bot.orchestrator.inputs.situation import Situation, TextRequest
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.detail import Detail
@@ -49,16 +54,18 @@ class LinesMoved(Fact):
     moves: Moves
 
 
-async def _ask(asked: Asked, asking: Asking) -> Answers:
+async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     table = FILED_LINES.of(asked.state)
     found = list[Detail]()
     if not table:
         return (), ()
-    for one in incoming_texts(asked.inbound, asked.state, asked.app.user):
+    for one in list_incoming_texts(asked.inbound, asked.state, asked.app.user):
         served = None if one.origin.comment else table.get(one.origin.item)
         if served is None or one.text is None or one.text == served.text:
             continue
-        words = (await asking.look(TextRequest((served.text, one.text), (), grammar()))).contents
+        words = (
+            await asking.read_texts(TextRequest((served.text, one.text), (), grammar()))
+        ).contents
         starts = {line.start for line in served.lines}
         moved = moves(words.get(served.text, ""), words.get(one.text, ""), starts)
         found.append(LinesFound(one.origin.item, served.text, one.text, tuple(moved)))
@@ -107,7 +114,7 @@ def followed(inbound: Inbound, situation: Situation) -> Decision:
         entries = PLAN_ENTRIES.of(situation.known).get(found.item)
         if served and entries and (served.text, entries.text) == (found.before, found.text):
             facts.append(LinesMoved(found.item, found.text, found.moves))
-    return Decision(tuple(facts)) if facts else NOTHING
+    return Decision(tuple(facts)) if facts else EMPTY_DECISION
 
 
 def _move(branch: State, fact: LinesMoved, index: Index, now: Instant) -> None:
@@ -120,9 +127,9 @@ def _move(branch: State, fact: LinesMoved, index: Index, now: Instant) -> None:
         FILED_LINES.drop(branch, fact.item, index)
 
 
-NEEDS = Needs(lambda *_: (), ask=_ask)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_ask)
 FOLD = Fold(LinesMoved, _move)
 SENTENCE = LogDescription(
     LinesMoved,
-    lambda fact, log: f"{len(fact.moves)} lines of {log.item(fact.item)} keep their issues",
+    lambda fact, log: f"{len(fact.moves)} lines of {log.format_item(fact.item)} keep their issues",
 )

@@ -86,7 +86,7 @@ def problem(
     return TEXTS[audience.language].problem(
         key=key,
         what=what,
-        name=audience.name(item) if item else "",
+        name=audience.render_item_link(item) if item else "",
         said=Markdown(quoted(text[words.start : words.end])) if words and text else "",
         fields=field_names(audience.language),
         most=MOST_DEPENDENCIES if what == "too-many-dependencies" else MOST_ISSUES,
@@ -101,11 +101,11 @@ def _refused(message: SplitRefused, audience: Audience) -> str:
 
 
 def _undoing(message: SplitUndoing, audience: Audience) -> str:
-    names = Markdown(", ").join(map(audience.name, message.filed))
+    names = Markdown(", ").join(map(audience.render_item_link, message.filed))
     return TEXTS[audience.language].undoing(
         draft=message.draft,
         names=names,
-        name=audience.name(message.item),
+        name=audience.render_item_link(message.item),
         only_links=message.only_links,
     )
 
@@ -115,7 +115,7 @@ def _reported(message: SplitReported, audience: Audience) -> str:
     filed = {one.key for one in message.parts if one.item}
     rows: list[Markdown] = []
     for part in message.parts:
-        name = audience.name(part.item) if part.item else ""
+        name = audience.render_item_link(part.item) if part.item else ""
         if message.undone:
             if name:
                 rows.append(say.undone_part(name=name, closed=part.closed))
@@ -124,9 +124,9 @@ def _reported(message: SplitReported, audience: Audience) -> str:
         else:
             rows.append(say.unfiled_part(key=part.key, waits=not filed.issuperset(part.after)))
     for link in message.links:
-        if audience.readable(link.source) and audience.readable(link.target):
-            waiting = audience.name(link.source)
-            blocker = audience.name(link.target)
+        if audience.can_see_item(link.source) and audience.can_see_item(link.target):
+            waiting = audience.render_item_link(link.source)
+            blocker = audience.render_item_link(link.target)
             rows.append(say.linked(waiting=waiting, blocker=blocker, undone=message.undone))
     return say.reported(
         draft=message.draft,
@@ -151,7 +151,9 @@ def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
     for plan in sorted(one for one in audience.work.find_parents(item) if one in splits):
         if any(part.item == item for part in splits[plan].parts):
             split = splits[plan]
-            yield say.from_split(name=audience.name(plan), draft=split.draft, login=split.by.login)
+            yield say.from_split(
+                name=audience.render_item_link(plan), draft=split.draft, login=split.by.login
+            )
 
 
 WORDINGS = (

@@ -200,7 +200,9 @@ def drop_issue(key: str, issues: Sequence[Checked], audience: Audience) -> list[
                 if may_readers_know(audience.state, it.repo, heir.repo)
             )
             items = tuple(dict.fromkeys((*heir.waits_for, *known)))
-            issue = replace(heir.issue, needs=(*after, *map(str, map(audience.short, items))))
+            issue = replace(
+                heir.issue, needs=(*after, *map(str, map(audience.render_short_name, items)))
+            )
             rest.append(replace(heir, issue=issue, after=after, waits_for=items))
         elif heir is not dropped:
             rest.append(heir)
@@ -215,7 +217,7 @@ def destinations(plan: IssueId, audience: Audience) -> list[RepoId]:
         for repo, one in state.repositories.items()
         if one.installation is not None
         and not (one.snapshot.archived or state.is_inaccessible(one))
-        and audience.may_name(repo)
+        and audience.can_name_repo(repo)
         and may_readers_know(state, plan.repo, repo)
     ]
 
@@ -240,10 +242,10 @@ def known_skills(audience: Audience) -> list[str]:
 def repository_named(words: str, audience: Audience) -> RepoId | None:
     """``None`` also if the readers may not see it."""
     owner, _, name = words.strip().rpartition("/")
-    names = name_lookup.names_in(audience.where, audience.state)
-    meant = RepoName(owner, name) if owner else names.meant(name.casefold())
+    names = name_lookup.build_name_resolver(audience.where, audience.state)
+    meant = RepoName(owner, name) if owner else names.resolve_name(name.casefold())
     known = audience.state.resolve_repository_name(meant) if meant else None
-    return known.snapshot.id if known and audience.may_name(known.snapshot.id) else None
+    return known.snapshot.id if known and audience.can_name_repo(known.snapshot.id) else None
 
 
 def item_named(words: str, audience: Audience) -> IssueId | None:
@@ -253,14 +255,16 @@ def item_named(words: str, audience: Audience) -> IssueId | None:
 
 
 def _item(mention: Mention, audience: Audience) -> IssueId | None:
-    found = name_lookup.look_up(mention, audience.where, audience.state)
-    known = found is not None and found[1] in audience.state.items and audience.readable(found[1])
+    found = name_lookup.look_up_mention(mention, audience.where, audience.state)
+    known = (
+        found is not None and found[1] in audience.state.items and audience.can_see_item(found[1])
+    )
     return found[1] if found and known else None
 
 
 def _grammar(audience: Audience) -> Grammar:
     assert audience.state.app is not None, "no draft is made before ecos knows its account"
-    return name_lookup.grammar_of(audience.state, audience.state.app, audience.where)
+    return name_lookup.get_thread_grammar(audience.state, audience.state.app, audience.where)
 
 
 class _Verifier:
@@ -317,8 +321,8 @@ class _Verifier:
         dropped = {issue.key: issue for issue in proposed if issue.key not in kept}
         absent = {key: issue.needs[:MOST_NEEDS] for key, issue in dropped.items()}
         for problem in problems:
-            if problem.flaw is Flaw.DUPLICATE and problem.item and audience.open(problem.item):
-                absent[problem.key] += (str(audience.short(problem.item)),)
+            if problem.flaw is Flaw.DUPLICATE and problem.item and audience.is_open(problem.item):
+                absent[problem.key] += (str(audience.render_short_name(problem.item)),)
         inherited = inherit_needs({key: heir.issue.needs for key, heir in kept.items()}, absent)
         heirs: dict[str, Checked] = {}
         for key, heir in kept.items():
@@ -342,11 +346,11 @@ class _Verifier:
         known = known_skills(audience)
         cleaned = replace(
             issue,
-            repository=str(audience.repository(repo)),
+            repository=str(audience.render_repo_name(repo)),
             title=" ".join(issue.title.split()),
             body=issue.body.strip(),
             skills=tuple(one for one in skills if one in known or not (known and self._by_model)),
-            needs=(*after, *(str(audience.short(one)) for one in items)),
+            needs=(*after, *(str(audience.render_short_name(one)) for one in items)),
             quote=borrowed(issue.quote),
             lines=tuple(one for one in dict.fromkeys(issue.lines) if one in lines),
         )
@@ -482,7 +486,7 @@ class _Verifier:
 
     def _hidden(self, there: Audience) -> Iterator[RepositorySnapshot]:
         for repo, one in self._state.repositories.items():
-            if not (self._audience.may_name(repo) and there.may_name(repo)):
+            if not (self._audience.can_name_repo(repo) and there.can_name_repo(repo)):
                 yield one.snapshot
 
     def _names(self, text: str, hidden: RepositorySnapshot) -> bool:

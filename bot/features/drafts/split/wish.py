@@ -37,7 +37,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
     text = audience.words(earlier.body) if earlier and earlier.body else None
     if earlier is None or text is None:
         raise NoDraft(CrewFault.UNGROUNDED)
-    if not all(audience.may_name(cited.item.repo) for cited in earlier.cites):
+    if not all(audience.can_name_repo(cited.item.repo) for cited in earlier.cites):
         return Wish(words, None, ())
     shown = comment.read(text)
     answer = _read_last_answer(earlier, brief, audience)

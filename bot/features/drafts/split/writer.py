@@ -160,7 +160,9 @@ class _Writer:
         listed = read_listing(self._brief.target, audience.work, as_master=True).entries
         entries = (entry for entry in listed if entry.start in starts)
         more = sorted({item for entry in entries for item in entry.requires} - {*one.waits_for})
-        issue = replace(one.issue, needs=(*one.issue.needs, *map(str, map(audience.short, more))))
+        issue = replace(
+            one.issue, needs=(*one.issue.needs, *map(str, map(audience.render_short_name, more)))
+        )
         return replace(one, issue=issue, waits_for=(*one.waits_for, *more))
 
     def text(
@@ -240,9 +242,11 @@ class _Writer:
         yield "\n".join(comment.row(one, ticked=one.key not in unticked) for one in written)
         labels = {one.key: f"{one.key} {one.repository}: {one.title}" for one in written}
         for item in (item for one in issues for item in one.waits_for):
-            name = str(audience.short(item))
-            labels[name] = f"{name} {audience.title_words(item) or ''}"
-        yield mermaid.sketch(labels, [(need, one.key) for one in written for need in one.needs])
+            name = str(audience.render_short_name(item))
+            labels[name] = f"{name} {audience.get_title_text(item) or ''}"
+        yield mermaid.render_label_flowchart(
+            labels, [(need, one.key) for one in written for need in one.needs]
+        )
         yield f"<sub>{self._say.graph_caption()}</sub>"
         yield comment.how_to_edit(self._say, audience.language)
         yield from (self._block(one, doubts) for one in issues)
@@ -250,7 +254,7 @@ class _Writer:
     def _block(self, one: Checked, doubts: Mapping[str, IssueId]) -> str:
         remarks = [self._say.serves(words=show_words(one.issue.quote))] if one.issue.quote else []
         if (item := doubts.get(one.issue.key)) is not None:
-            remarks.append(self._say.may_exist(name=self._audience.name(item)))
+            remarks.append(self._say.may_exist(name=self._audience.render_item_link(item)))
         return comment.block(self._written(one), remarks, self._audience.language)
 
     def _written(self, one: Checked) -> comment.Written:

@@ -27,7 +27,7 @@ from bot.github.writes.new_issue import NOT_PLANNED, IssueFiled, NewIssue, close
 from bot.github.writes.own_comments import repository_path
 from bot.github.writes.planned import unplanned
 from bot.github.writes.task import Performed, Result, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.action import Action
@@ -294,21 +294,21 @@ SENTENCES = (
 WRITES = (
     WriteKind(
         action=FilePart,
-        target=place("split"),
+        target=make_item_target("split"),
         urgency=Urgency.ONCE,
-        late_duplicate=Harm.TWIN,
+        late_duplicate=LateWriteHarm.TWIN,
         perform=_file,
         settle=close_twins,
         describe=lambda action, log: (
-            f"file {action.key} of draft {action.draft} in {log.repository(action.repo)}"
+            f"file {action.key} of draft {action.draft} in {log.format_repository(action.repo)}"
         ),
         worded=_to_file,
     ),
     WriteKind(
         action=ClosePart,
-        target=place("split"),
+        target=make_item_target("split"),
         urgency=Urgency.ONCE,
-        late_duplicate=Harm.NONE,
+        late_duplicate=LateWriteHarm.NONE,
         perform=_close,
         describe=lambda action, log: (
             f"close {action.key} of draft {action.draft}, unless somebody has touched it"

@@ -14,7 +14,7 @@ from bot.features.drafts.writers import masters
 from bot.features.drafts.writers.draft_writer import readers_of
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.failures import park
+from bot.orchestrator.runtime.failures import park_failed_work
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -51,9 +51,9 @@ class MasterWatcher(FeatureWorker):
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(lambda state: state.versions)
-        context.watch(lambda state: state.imports, changed)
-        context.watch(lambda state: state.imports, imports := Signal(context.scheduler))
+        changed = context.watch_state(lambda state: state.versions)
+        context.watch_state(lambda state: state.imports, changed)
+        context.watch_state(lambda state: state.imports, imports := Signal(context.scheduler))
         due: Instant | None = context.now
         while True:
             await self._note_links()
@@ -114,7 +114,7 @@ class MasterWatcher(FeatureWorker):
         try:
             return self._difference(item)
         except Exception as error:  # noqa: BLE001 whatever it is, the other master issues go on
-            park(self._context, error, "comparing master issues", item)
+            park_failed_work(self._context, error, "comparing master issues", item)
             return None
 
     def _difference(self, item: IssueId) -> Report | None:
@@ -146,4 +146,4 @@ def _is_outdated(draft: Draft, now: tuple[Mark, ...], readers: Audience) -> bool
         return True
     _, since = masters.differences(masters.applied(seen_at(item, state), draft.news), now)
     more = {one.item for one in since}.intersection(stamps.work_of(item, state))
-    return draft.is_update and (bool(more) or not readers.open(item))
+    return draft.is_update and (bool(more) or not readers.is_open(item))

@@ -16,7 +16,7 @@ from bot.github.reader import next_page
 from bot.github.thumbs import read_thumbs, thumbs_call
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.runtime.failures import restarted
+from bot.orchestrator.runtime.failures import run_with_restarts
 from bot.orchestrator.runtime.scheduler import Signal
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.link import Origin
@@ -38,14 +38,16 @@ class ProposalWatcher(FeatureWorker):
         self._said: set[str] = set()
 
     async def run(self) -> None:
-        changed = self._context.watch(OPEN.of)
+        changed = self._context.watch_state(OPEN.of)
         inherited = set(OPEN.of(self._context.state))
         while True:
             for name, draft in sorted(OPEN.of(self._context.state).items(), key=itemgetter(0)):
                 if draft.body is not None and name not in self._looks:
                     self._looks[name] = Signal(self._context.scheduler)
                     wait = partial(self._wait, name, name in inherited)
-                    self._context.scheduler.start(restarted(self._context, "ProposalWatcher", wait))
+                    self._context.scheduler.start(
+                        run_with_restarts(self._context, "ProposalWatcher", wait)
+                    )
             await changed.wait()
             for signal in self._looks.values():
                 signal.set()
@@ -66,10 +68,12 @@ class ProposalWatcher(FeatureWorker):
             lapses = Instant(max(draft.at, self._shown_at(draft)) + context.limits.expiry)
             call = self._thumbs(draft)
             if lapses <= context.now:
-                if not context.has_read(lapses, draft.item.repo):
-                    await self._looks[name].wait(context.next_poll())
+                if not context.has_polled_until(lapses, draft.item.repo):
+                    await self._looks[name].wait(context.compute_next_poll_time())
                     continue
-                if call is not None and context.contact.polls:  # ecos may have been away for days
+                if (
+                    call is not None and context.contact.is_polling_only
+                ):  # ecos may have been away for days
                     await self._look(name, call)
                 await self._say(f"crew:{name}:lapsed", DraftLapsed(name, draft.item))
                 return
@@ -97,7 +101,7 @@ class ProposalWatcher(FeatureWorker):
         if says_closed(name, body or ""):
             cause = f"crew:{name}:closed"
             await self._say(cause, ProposalFoundClosed(name, draft.item))
-            await context.decided(cause)
+            await context.wait_for_decision(cause)
         return True
 
     async def _look(self, name: DraftId, first: Call) -> None:

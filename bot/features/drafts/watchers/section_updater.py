@@ -28,8 +28,8 @@ class SectionUpdater(FeatureWorker):
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._changed = context.watch(THEORIES.of)
-        context.watch(lambda state: state.own, self._changed)
+        self._changed = context.watch_state(THEORIES.of)
+        context.watch_state(lambda state: state.own, self._changed)
         self._known: Table[IssueId, Section] | None = None
         self._resting: dict[IssueId, set[IssueId]] = {}
         self._versions: dict[IssueId, Index] = {}
@@ -57,7 +57,7 @@ class SectionUpdater(FeatureWorker):
             else:
                 await self._propose(due)
 
-    def decided(self, decided: Decided) -> None:
+    def on_decision(self, decided: Decided) -> None:
         """A decision may have changed something that a section depends on, or the issue that contains it."""
         for fact in decided.facts:
             for item in self._touched(fact):

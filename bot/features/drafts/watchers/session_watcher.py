@@ -21,8 +21,8 @@ Due = dict[str, DraftOutdated | FindingsDue]
 class SessionWatcher(FeatureWorker):
     async def run(self) -> None:
         context = self._context
-        changed = context.watch(lambda state: state.tables)
-        context.watch(lambda _: context.words.forgotten, changed)
+        changed = context.watch_state(lambda state: state.tables)
+        context.watch_state(lambda _: context.words.eviction_count, changed)
         announced: Due = {}
         while True:
             due, unmuted = self._closed()

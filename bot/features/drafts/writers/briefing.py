@@ -51,7 +51,7 @@ def brief(
     words = audience.words(known.body) if known is not None and known.body is not None else None
     if known is None or where is None:
         return None
-    grammar = name_lookup.grammar_of(audience.state, app, where)
+    grammar = name_lookup.get_thread_grammar(audience.state, app, where)
     entries = outline(
         read(without_sections(words or "")),
         grammar,
@@ -74,8 +74,8 @@ def brief(
     return Brief(
         purpose=purpose,
         target=item,
-        ref=audience.short(item),
-        title=plain(audience.title_words(item) or "", WORDS_LIMIT),
+        ref=audience.render_short_name(item),
+        title=plain(audience.get_title_text(item) or "", WORDS_LIMIT),
         visibility=where.visibility,
         language=audience.language,
         theory=tuple(theory),
@@ -119,7 +119,7 @@ def _theory(place: int, entry: Entry, ids: Known, items: Sequence[IssueId]) -> T
 def _named(entry: Entry, audience: Audience) -> list[IssueId]:
     state = audience.state
     where = audience.where
-    found = (name_lookup.look_up(mention, where, state) for mention in entry.mentions)
+    found = (name_lookup.look_up_mention(mention, where, state) for mention in entry.mentions)
     return [one[1] for one in found if one is not None]
 
 
@@ -130,8 +130,8 @@ def _work(id_: FactId, one: IssueId, item: IssueId, audience: Audience) -> WorkF
     return WorkFact(
         id=id_,
         item=one,
-        ref=audience.short(one),
-        title=plain(audience.title_words(one) or "", WORDS_LIMIT),
+        ref=audience.render_short_name(one),
+        title=plain(audience.get_title_text(one) or "", WORDS_LIMIT),
         state=known.state if known is not None else ItemState.OPEN,
         relation=link.relation,
         inverse=link.source == item,

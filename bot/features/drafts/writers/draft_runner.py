@@ -26,10 +26,10 @@ from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
 from bot.features.drafts.writers.reports import REPORTS
 from bot.frozen import replace
 from bot.orchestrator.decide.gather import GatherDependencies
-from bot.orchestrator.inputs.decision import NOTHING, Decision
+from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import Context
-from bot.orchestrator.say.log_text import LogDescription, LogText
+from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
 from bot.record.fact import Fact
 from bot.record.inbound import FeatureInbound, Inbound
@@ -64,7 +64,7 @@ class CostBooked(Fact):
 def book(inbound: Inbound, situation: Situation) -> Decision:
     """Book the cost. It counts for the day even if the draft has ended meanwhile."""
     if not isinstance(inbound, CrewBooked):
-        return NOTHING
+        return EMPTY_DECISION
     return Decision((CostBooked(inbound.draft, inbound.spent, inbound.booked),))
 
 
@@ -76,7 +76,7 @@ def _charge(branch: State, fact: CostBooked, index: Index, now: Instant) -> None
     record_model_usage(branch, fact.spent, fact.booked, now)
 
 
-def _booked(booking: CrewBooked | CostBooked, log: LogText) -> str:
+def _booked(booking: CrewBooked | CostBooked, log: LogFormatter) -> str:
     cost = f"{booking.spent.calls} calls and at most {booking.spent.tokens} tokens"
     return f"draft {booking.draft}: {cost} are booked for its next step"
 
@@ -151,7 +151,9 @@ class DraftRunner(DraftWriter):
         found = findings(made, finished.pairs, guessed=finished.engine is DraftEngine.TEMPLATE)
         if not found:
             raise NoDraft(CrewFault.NO_PLAN)
-        return theory.section(made, found, finished, audience.name), theory.cited(made, found)
+        return theory.section(made, found, finished, audience.render_item_link), theory.cited(
+            made, found
+        )
 
     async def _take_news(self, name: DraftId, item: IssueId) -> None:
         """An update that a person asked for includes the waiting news, so that it is not proposed a second time."""
@@ -160,7 +162,7 @@ class DraftRunner(DraftWriter):
         now = masters.marks(item, self._audience(item))
         _, news = masters.differences(seen_at(item, context.state), now)
         await context.propose(Received(MastersSeen(item, news, draft=name)), cause)
-        await context.decided(cause)
+        await context.wait_for_decision(cause)
 
     async def _brief(self, name: DraftId, draft: Draft) -> None:
         """Write the brief for the crew to the log."""
@@ -169,7 +171,7 @@ class DraftRunner(DraftWriter):
         if draft.purpose is DraftPurpose.UPDATES and not draft.unasked:
             await self._take_news(name, item)
             draft = self._open(name) or draft
-        app = self._around.app or context.state.app
+        app = self._gather_dependencies.app or context.state.app
         audience = self._audience(item)
         subjects = None
         if report := REPORTS.get(draft.purpose):
@@ -193,7 +195,7 @@ class DraftRunner(DraftWriter):
         cause = f"crew:{name}:{step}"
         taken = CrewStepped(name, item, step, text.id, stands=stands)
         await self._context.propose(Received(taken), cause, (text,))
-        await self._context.decided(cause)
+        await self._context.wait_for_decision(cause)
 
     async def _found(
         self, name: DraftId, ask: Callable[[Question], Awaitable[str]] | None = None
@@ -253,9 +255,9 @@ class DraftRunner(DraftWriter):
         return before if day == today else ModelUsage()
 
     async def _book(self, booking: CrewBooked) -> None:
-        cause = f"crew:{booking.draft}:cost-{self._around.salt().hex()}"
+        cause = f"crew:{booking.draft}:cost-{self._gather_dependencies.salt().hex()}"
         await self._context.propose(Received(booking), cause)
-        await self._context.decided(cause)
+        await self._context.wait_for_decision(cause)
 
     async def _step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
         """Log an agent's answer before it is used. Its cost is logged even if the answer cannot be used."""
@@ -283,7 +285,7 @@ class DraftRunner(DraftWriter):
             return None
         audience = self._audience(draft.item)
         stands = all(
-            audience.readable(one.item) and (one.item in audience.state.items or not one.stamp)
+            audience.can_see_item(one.item) and (one.item in audience.state.items or not one.stamp)
             for one in draft.stands
         )
         return made if stands else None
@@ -303,4 +305,6 @@ class DraftRunner(DraftWriter):
         return run.subtract(draft.spent).cap_at(left)
 
     def _text(self, words: str, item: IssueId, comment: CommentId = CommentId(0)) -> Text:
-        return make_salted_text(words, self._around.salt(), Place(item.repo, item.number, comment))
+        return make_salted_text(
+            words, self._gather_dependencies.salt(), Place(item.repo, item.number, comment)
+        )

@@ -55,7 +55,7 @@ class DraftWriter(FeatureWorker):
 
     def _watch(self) -> Signal:
         """It is set whenever a draft may be able to begin."""
-        return self._context.watch(OPEN.of)
+        return self._context.watch_state(OPEN.of)
 
     def _may_begin(self, draft: Draft) -> bool:
         return True
@@ -92,7 +92,7 @@ class DraftWriter(FeatureWorker):
     ) -> None:
         cause = report_cause(report.draft)
         await self._context.propose(Received(report), cause, texts)
-        await self._context.decided(cause)
+        await self._context.wait_for_decision(cause)
 
     def _open(self, name: DraftId) -> Draft | None:
         draft = OPEN.of(self._context.state).get(name)

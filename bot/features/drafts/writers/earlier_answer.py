@@ -12,7 +12,13 @@ from bot.github import listing, reader
 from bot.github.own.attribution import ANOTHER
 from bot.github.port import Call, Outcome
 from bot.github.writes.marker import marker_of, reply_marker
-from bot.orchestrator.inputs.needs import Answers, Asked, Asking, Needs, ask
+from bot.orchestrator.inputs.needs import (
+    DecisionNeeds,
+    GatheredDetails,
+    GatherRequest,
+    GatherSources,
+    ask_github,
+)
 from bot.record.action import make_action_id
 from bot.record.detail import Detail
 from bot.record.kind import kind
@@ -28,7 +34,7 @@ class AnsweredBefore(Detail):
     edited: bool
 
 
-async def _find_earlier_answer(asked: Asked, asking: Asking) -> Answers:
+async def _find_earlier_answer(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     report = asked.inbound
     if not isinstance(report, DraftReport):
         return (), ()
@@ -53,9 +59,9 @@ async def _find_earlier_answer(asked: Asked, asking: Asking) -> Answers:
     return (), ()
 
 
-async def _send(asking: Asking, call: Call) -> Outcome:
-    (outcome,) = await ask(asking, (call,))
+async def _send(asking: GatherSources, call: Call) -> Outcome:
+    (outcome,) = await ask_github(asking, (call,))
     return outcome
 
 
-NEEDS = Needs(lambda *_: (), ask=_find_earlier_answer)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_find_earlier_answer)

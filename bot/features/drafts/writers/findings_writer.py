@@ -103,7 +103,9 @@ class FindingsWriter(DraftWriter):
             try:
                 report, texts = await self._read(name, draft)
             except Outage as outage:
-                await context.rest(context.put_off(f"draft {name}", str(outage), next(failures)))
+                await context.wait_for_retry(
+                    context.postpone_work(f"draft {name}", str(outage), next(failures))
+                )
             else:
                 await self._report(report, texts)
                 return
@@ -124,7 +126,7 @@ class FindingsWriter(DraftWriter):
             quotes.append(Quoted(id_, session.closed is not None, len(session.erasures), texts))
         if words == earlier:
             return NotesRead(name, item, None, unheard=unheard), ()
-        body = make_salted_text(words, self._around.salt(), place_of(name, item))
+        body = make_salted_text(words, self._gather_dependencies.salt(), place_of(name, item))
         extends = section.draft if section else None
         return NotesRead(
             draft=name,

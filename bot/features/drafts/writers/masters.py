@@ -6,7 +6,7 @@ from bot.features.drafts.facts import Mark, Status
 from bot.features.drafts.table import seen_at
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import adoption
-from bot.orchestrator.say.audience import Audience, other_end
+from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.record.link import Link
 from bot.state import repo_settings
 from bot.state.imports import find_repos_in_first_import
@@ -41,16 +41,16 @@ def progress(item: IssueId, audience: Audience) -> Progress:
     work = found.items
     done = found.done
     total = found.total
-    left = tuple(sorted(filter(audience.open, work)))
-    tasks = tuple(audience.tasks(item, [one for one in found.tasks if not one.ticked]))
+    left = tuple(sorted(filter(audience.is_open, work)))
+    tasks = tuple(audience.get_entry_texts(item, [one for one in found.tasks if not one.ticked]))
     blockers = tuple(one.item for one in audience.work.find_blockers(item))
-    if not audience.open(item):
+    if not audience.is_open(item):
         status = Status.CLOSED
     elif audience.work.is_blocked(item):
         status = Status.BLOCKED
     else:
         status = Status.DONE if plan.can_be_closed(item, audience.work) else Status.OPEN
-    newest = sorted(work, key=lambda one: (-audience.since(one), one))
+    newest = sorted(work, key=lambda one: (-audience.get_state_change_time(one), one))
     finished = tuple(one for one in newest if is_done(one, state))
     dropped = tuple(one for one in newest if get_end_reason(one, state) is ReasonKind.NOT_PLANNED)
     needed = (
@@ -74,9 +74,11 @@ def progress(item: IssueId, audience: Audience) -> Progress:
 def linked_masters(item: IssueId, audience: Audience) -> dict[IssueId, Link]:
     """The master issues linked to ``item``, each with one of its links; a link from ``item`` is preferred."""
     masters = repo_settings.find_master_issues(audience.state)
-    links = sorted(audience.shown(item), key=lambda link: link.source == item)
-    found = {other_end(link, item): link for link in links}
-    return {one: found[one] for one in sorted(masters & found.keys()) if audience.state_of(one)}
+    links = sorted(audience.list_visible_links(item), key=lambda link: link.source == item)
+    found = {get_other_end(link, item): link for link in links}
+    return {
+        one: found[one] for one in sorted(masters & found.keys()) if audience.get_item_state(one)
+    }
 
 
 def marks(item: IssueId, audience: Audience) -> Iterator[Mark]:
@@ -93,7 +95,7 @@ def _marks_of(master: IssueId, audience: Audience) -> Iterator[Mark]:
 
 def importing(audience: Audience) -> bool:
     """Whether a repository that the readers know is being read for the first time."""
-    return any(map(audience.may_name, find_repos_in_first_import(audience.state)))
+    return any(map(audience.can_name_repo, find_repos_in_first_import(audience.state)))
 
 
 def watched(item: IssueId, audience: Audience) -> Iterable[IssueId]:
@@ -104,10 +106,10 @@ def watched(item: IssueId, audience: Audience) -> Iterable[IssueId]:
     state = audience.state
     home = state.repositories[item.repo]
     proposes = (
-        audience.open(item)
+        audience.is_open(item)
         and home.installation is not None
         and item in repo_settings.find_master_issues(state)
-        and adoption.adopted(item.repo, state)
+        and adoption.is_adopted(item.repo, state)
         and repo_settings.should_propose_updates(state, home.snapshot)
     )
     linked = linked_masters(item, audience) if proposes else ()

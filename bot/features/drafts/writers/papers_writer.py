@@ -9,7 +9,12 @@ from bot.features.drafts.research.bibliography import Bibliography, bibliography
 from bot.features.drafts.stamps import cites_changed, stamp
 from bot.features.drafts.table import OPEN, SECTIONS, Draft, open_at
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
-from bot.orchestrator.runtime.library import Paper, Query, ServiceUnavailable, words
+from bot.orchestrator.runtime.library import (
+    Paper,
+    PaperQuery,
+    ServiceUnavailable,
+    split_normalized_words,
+)
 from bot.record.draft import CrewFault, DraftPurpose, PapersChecked, SyncOutcome
 from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.silence import get_silence_end
@@ -28,7 +33,7 @@ class PapersWriter(DraftWriter):
         item = draft.item
         read = stamp(draft.item, draft.item, context.state)
 
-        async def ask(query: Query) -> tuple[Paper, ...]:
+        async def ask(query: PaperQuery) -> tuple[Paper, ...]:
             if not self._may_send(item):
                 raise ServiceUnavailable("the issue is not public")
             return await context.library.ask(query)
@@ -43,7 +48,9 @@ class PapersWriter(DraftWriter):
         for service, why in made.away.items():
             context.warn(f"draft {name}: {service} is away: {why}")
         outcome = await self._outcome(item, made)
-        body = make_salted_text(made.text, self._around.salt(), Place(item.repo, item.number))
+        body = make_salted_text(
+            made.text, self._gather_dependencies.salt(), Place(item.repo, item.number)
+        )
         report = PapersChecked(
             draft=name, item=item, outcome=outcome, body=body.id, stamp=read, complete=not made.away
         )
@@ -57,7 +64,7 @@ class PapersWriter(DraftWriter):
         typed = draft.domain
         if isinstance(typed, Span):
             typed = (self._context.words(typed.text) or "")[typed.start : typed.end]
-        return "-".join(words(typed))[:60]
+        return "-".join(split_normalized_words(typed))[:60]
 
     async def _outcome(self, item: IssueId, made: Bibliography) -> SyncOutcome:
         """An incomplete result replaces no earlier one."""

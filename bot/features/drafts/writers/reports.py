@@ -15,7 +15,7 @@ from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers.masters import Progress, linked_masters, progress
 from bot.features.drafts.writers.theory import signature
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import cut, day, sentence
+from bot.orchestrator.say.wording import format_day, render_link_sentence, take_rows_that_fit
 from bot.record.draft import DraftEngine, DraftPurpose
 from bot.text.escape import inert
 from bot.text.plain import borrowed
@@ -66,11 +66,11 @@ class Report:
             self._statements[work.item] = named + found
             self._matched.update((work.item, one) for one in found)
         lines = [*self._lines()]
-        kept = cut(lines, LIMIT)
+        kept = take_rows_that_fit(lines, LIMIT)
         more = self._more(
             self._left_out + sum(line.lstrip(" ").startswith("- ") for line in lines[len(kept) :])
         )
-        date = f"\n{self._say.as_of(day=day(now))}"
+        date = f"\n{self._say.as_of(day=format_day(now))}"
         if self._marked:
             more = [*more, f"\n<sub>{signature(self._say, finished)}</sub>"]
         return "\n".join((*kept[:1], date, *kept[1:], *more)) if lines else None
@@ -80,8 +80,8 @@ class Report:
 
     def _named(self, item: IssueId) -> Markdown:
         self.cited.add(item)
-        title = _quoted(self._audience.title_words(item) or "")
-        return Markdown(f"{self._audience.name(item)} {title}")
+        title = _quoted(self._audience.get_title_text(item) or "")
+        return Markdown(f"{self._audience.render_item_link(item)} {title}")
 
     def _blockers(self, items: Sequence[IssueId]) -> Markdown:
         names = [self._named(one) for one in self._briefed(items[:FEW])]
@@ -192,7 +192,7 @@ class Updates(Report):
         for master, quoted_items in shown.items():
             yield f"\n{self._head(master)}\n"
             if master not in quoted_items:
-                yield f"- {sentence(self._links[master], self._audience)}."
+                yield f"- {render_link_sentence(self._links[master], self._audience)}."
             for item in quoted_items:
                 yield from (self._row(item, one) for one in self._statements[item][:FEW])
 
@@ -203,7 +203,7 @@ class Updates(Report):
         approved = (audience.words(section.body) if section else None) or ""
         found = self._progress[master]
         finished = self._news.intersection(found.ended)
-        named = (one for one in finished if audience.name(one) in approved)
+        named = (one for one in finished if audience.render_item_link(one) in approved)
         return not self._news.isdisjoint((master, *quoted_items, *named))
 
     def _head(self, master: IssueId) -> str:
@@ -280,21 +280,25 @@ class Changelog(Report):
 
     def subjects(self) -> list[IssueId]:
         finished = progress(self._draft.item, self._audience).finished
-        return [one for one in finished if self._audience.since(one) >= self._draft.since]
+        return [
+            one
+            for one in finished
+            if self._audience.get_state_change_time(one) >= self._draft.since
+        ]
 
     def _lines(self) -> Iterator[str]:
         finished = self.subjects()
         since = self._draft.since
         if shown := self._briefed(finished):
-            yield f"## {self._say.changelog_title(since=day(since) if since else '')}"
+            yield f"## {self._say.changelog_title(since=format_day(since) if since else '')}"
             for date, items in groupby(shown, self._day):
                 yield f"\n**{date}**\n"
                 yield from self._work(items)
             self._left_out = len(finished) - len(shown)
 
     def _day(self, item: IssueId) -> str:
-        at = self._audience.since(item)
-        return day(at) if at else self._say.undated()
+        at = self._audience.get_state_change_time(item)
+        return format_day(at) if at else self._say.undated()
 
 
 def _quoted(words: str) -> Markdown:

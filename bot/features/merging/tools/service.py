@@ -10,7 +10,7 @@ from bot.features.merging.rules import list_cancellations
 from bot.features.merging.texts import PLAN_COMMAND, TEXTS, explain_omission
 from bot.features.merging.write import is_under_way
 from bot.github.pulls import Send
-from bot.orchestrator.inputs.command_answer import KEY_HOLDER
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.plan_order import is_pull
 from bot.record.snapshots import Actor
@@ -58,7 +58,7 @@ async def request_for_terminal(calls: Calls, caller: Caller, asked: RequestMerge
     audience = _make_audience(caller)
     if asked.cancel:
         return await cancel_merge(calls, item, audience)
-    await request_merge(calls, KEY_HOLDER, item, audience, asked)
+    await request_merge(calls, DASHBOARD_OPERATOR, item, audience, asked)
     return True
 
 
@@ -81,7 +81,7 @@ def describe_merge(
             _explain_stage(pinned, audience, language, command),
         )
         for pinned in (request.pulls if request else ())
-        if audience.readable(pinned.pull)
+        if audience.can_see_item(pinned.pull)
     ]
     left_out = [
         _make_row(
@@ -94,7 +94,7 @@ def describe_merge(
     warnings = [
         _make_row(PinnedPull(caveat.item, "", ""), audience, note=say.concern(why=caveat.why.value))
         for caveat in listing.caveats
-        if audience.readable(caveat.item)
+        if audience.can_see_item(caveat.item)
     ]
     return MergeList(
         item=str(get_issue_ref(state, item)),
@@ -157,7 +157,7 @@ def _make_audience(caller: Caller) -> Audience:
 def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str = "") -> Row:
     repository = audience.state.repositories[pinned.pull.repo].snapshot.name
     ref = IssueRef(repository, pinned.pull.number)
-    title = audience.title_words(pinned.pull) or ""
+    title = audience.get_title_text(pinned.pull) or ""
     section = "pull" if is_pull(pinned.pull, audience) else "issues"
     url = f"{audience.pages}/{ref.repo}/{section}/{ref.number}"
     return Row(

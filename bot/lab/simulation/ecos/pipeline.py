@@ -270,7 +270,7 @@ class Pipeline(EngineProcess):
 
     def _folded(self, before: State, after: State, payload: Payload | None) -> None:
         self.member.folded(before, after, payload)
-        census, acts = self._shared.census, self.replica.shell.leading
+        census, acts = self._shared.census, self.replica.shell.is_leading
         if acts and self.leads is None:
             raise Violated("P4", f"{self.name} acts at {after.applied}, and does not lead")
         if acts and self.release > census.release:

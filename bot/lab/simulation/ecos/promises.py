@@ -15,7 +15,7 @@ from bot.lab.simulation.ecos import drafts
 from bot.lab.simulation.ecos.github import APP_ID
 from bot.lab.simulation.ecos.watch import Watch
 from bot.lab.simulation.verdict import Violation
-from bot.orchestrator.decide.replay import Outcome, replay
+from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.record import codec
 from bot.record.action import Reply, Restore, Withdraw, make_action_id
 from bot.record.entry import CommittedEntry
@@ -35,8 +35,8 @@ def broken(
     for guid in watch.accepted:
         if make_webhook_cause(APP_ID, guid) not in received:
             yield Violation("P1", f"{guid} was answered 202 and is not in the log")
-    outcomes = list(replay(agreed, words))
-    held = {one.index for one in outcomes if one.outcome is not Outcome.VOID}
+    outcomes = list(replay_decisions(agreed, words))
+    held = {one.index for one in outcomes if one.outcome is not ReplayOutcome.VOID}
     at = dict(_decisions(agreed, held))
     decisions = list(at.values())
     for cause, count in Counter(decided.cause for decided in decisions).items():
@@ -49,7 +49,7 @@ def broken(
     for late in watch.late:
         yield Violation("P4", late)
     for one in outcomes:
-        if one.outcome is Outcome.DIFFERS:
+        if one.outcome is ReplayOutcome.DIFFERS:
             yield Violation("P5", f"decision {one.index} is made otherwise when it is made again")
 
 

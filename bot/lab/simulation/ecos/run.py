@@ -182,7 +182,7 @@ class EcosSimulation(Simulation):
 
     def _owed(self) -> str | None:
         """The leader's pending work; None if there is none."""
-        leader = next((one for one in self._fleet.running if one.replica.shell.leading), None)
+        leader = next((one for one in self._fleet.running if one.replica.shell.is_leading), None)
         if leader is None or leader.state.applied < self._world.checks.committed:
             return "nobody acts on the whole log"
         state = leader.state

@@ -7,7 +7,7 @@ import pytest
 from bot.features.claims.tools.arguments import Claim, Done
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.shapes.pull import branch_of
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.state.feature_tables.branches import BRANCHES
 from bot.vocabulary import Instant, Permission
 from tests.features.claims.harness import MINUTE
@@ -35,7 +35,7 @@ def backwards(shift: Shift, *steps: acts.Act, pause: int = 0) -> None:
 
 
 def polled() -> Shift:
-    shift = PolledShift(course=Course(limits=Limits(polling=Polling())))
+    shift = PolledShift(course=Course(limits=Limits(polling=PollingSettings())))
     shift.deliver()
     return shift
 

@@ -9,7 +9,7 @@ from bot.errors import UserMistake
 from bot.features.claims.tools.arguments import Context, Done, Inbox
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.journal import Requested
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.vocabulary import HOUR
 from tests.features.claims.harness import MINUTE
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
@@ -28,7 +28,7 @@ def shift(request: pytest.FixtureRequest) -> Shift:
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     store = replace(store, user_tokens=store.user_tokens.update(tokens))
     shift = PolledShift(
-        course=Course(limits=Limits(polling=Polling()), token=request.param), store=store
+        course=Course(limits=Limits(polling=PollingSettings()), token=request.param), store=store
     )
     shift.deliver()
     return shift

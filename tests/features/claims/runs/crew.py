@@ -6,7 +6,7 @@ from typing import Any
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.record.clients import AttemptEnding
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.harness import place, seeded_store
@@ -88,5 +88,5 @@ def start_polling(parts: int = 1, token: str | None = "ghp_anna", **more: Any) -
     store = seeded_store()
     tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
     store = replace(store, user_tokens=store.user_tokens.update(tokens))
-    course = Course(limits=Limits(polling=Polling()), token=token)
+    course = Course(limits=Limits(polling=PollingSettings()), token=token)
     return _PollingHarness(parts, course=course, store=store, **more)

@@ -7,7 +7,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import PREVIEW
 from bot.lab.sandbox import acts
 from bot.messaging.tokens import OPERATOR
-from bot.orchestrator.runtime.limits import Limits, Polling
+from bot.orchestrator.runtime.limits import Limits, PollingSettings
 from bot.record.clients import AttemptEnding
 from bot.work.order import find_open_items, group_by_status
 from bot.work.status import Work, build_work_for_readers
@@ -33,7 +33,7 @@ class JointHarness(RunHarness):
             store = seeded_store()
             tokens = {f"ghp_{account.login}": account.id for account in store.users.values()}
             more["store"] = replace(store, user_tokens=store.user_tokens.update(tokens))
-            more["course"] = Course(limits=Limits(polling=Polling()), token="ghp_anna")
+            more["course"] = Course(limits=Limits(polling=PollingSettings()), token="ghp_anna")
         super().__init__(**more)
         self.ask(runs.Together(self.plan))
 

@@ -10,14 +10,14 @@ from bot.lab.sandbox import shell
 from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.papers.stand_ins import StandIns
 from bot.lab.sandbox.world import World
-from bot.orchestrator.runtime.library import Library
+from bot.orchestrator.runtime.library import PaperLibrary
 from bot.vocabulary import Instant
 from tests.replica.harness import seeded_store
 
 
 class Served:
     now = 0.0
-    library: Library
+    library: PaperLibrary
     stand_ins: StandIns
 
     async def sleep(self, seconds: float) -> None:
@@ -29,6 +29,6 @@ async def served(catalogue: Sequence[Work] | None = None) -> AsyncIterator[Serve
     it, world = Served(), World(seeded_store())
     async with shell.running(world, None, None, lambda: Instant(int(it.now * 1000))) as box:
         settings = replace(stand_ins_at(box.url), mailto="ops@example.org", timeout=DAY)
-        it.library = Library(Services(settings, lambda: it.now, it.sleep).ask, settings)
+        it.library = PaperLibrary(Services(settings, lambda: it.now, it.sleep).ask, settings)
         it.stand_ins, box.papers.catalogue = box.papers, catalogue
         yield it

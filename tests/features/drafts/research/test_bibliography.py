@@ -6,7 +6,7 @@ import pytest
 
 from bot.config.research import ResearchSettings
 from bot.features.drafts.research.bibliography import bibliography
-from bot.orchestrator.runtime.library import Library, Paper, Query, ServiceUnavailable
+from bot.orchestrator.runtime.library import Paper, PaperLibrary, PaperQuery, ServiceUnavailable
 from bot.text.section import section_in
 from bot.vocabulary import Language
 from tests.cli.living import STORY, lived_in, sandbox, settled
@@ -22,15 +22,15 @@ SYNC = "/ecos research --papers-sync --domain swarms"
 
 class Citing(ReplicaHarness):
     def __init__(self, *, private: bool = False) -> None:
-        self.queries: list[Query] = []
+        self.queries: list[PaperQuery] = []
         self.unreachable = False
         super().__init__(
-            Course(library=Library(self.papers, ResearchSettings("", "", "", private)))
+            Course(library=PaperLibrary(self.papers, ResearchSettings("", "", "", private)))
         )
         self.rewrite("anna", HERE, CITING)
         self.flow()
 
-    async def papers(self, query: Query) -> tuple[Paper, ...]:
+    async def papers(self, query: PaperQuery) -> tuple[Paper, ...]:
         self.queries.append(query)
         if self.unreachable:
             raise ServiceUnavailable("HTTP 503")
@@ -107,10 +107,10 @@ async def test_the_terminal_shows_the_result(tmp_path: Path) -> None:
     ("language", "said"), [(Language.ENGLISH, "**Not read**:"), (Language.FRENCH, "**Non lu** :")]
 )
 async def test_each_entry_is_named_once(language: Language, said: str) -> None:
-    async def ask(_: Query) -> tuple[Paper, ...]:
+    async def ask(_: PaperQuery) -> tuple[Paper, ...]:
         return (Paper("10.5555/1", "Swarms", ("Ann Lee",), (2020,)),)
 
-    library = Library(ask, ResearchSettings("", "", "", private=False))
+    library = PaperLibrary(ask, ResearchSettings("", "", "", private=False))
     odd = ["Paxos Made Simple (Lamport)", "[Raft paper](https://raft.test/raft.pdf)"]
     text = "\n- ".join(["## References", *odd, "WAZAA#31"])
     assert not (await bibliography(text, "", library, language)).empty

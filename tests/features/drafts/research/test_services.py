@@ -20,7 +20,7 @@ from bot.features.drafts.research.survey import Survey
 from bot.lab.sandbox.papers import arxiv
 from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.wire import Response
-from bot.orchestrator.runtime.library import Query, Service, ServiceUnavailable
+from bot.orchestrator.runtime.library import PaperQuery, PaperService, ServiceUnavailable
 from bot.vocabulary import Language
 from tests.features.drafts.research.served import Served, served
 from tests.features.drafts.research.test_references import CITING
@@ -46,7 +46,7 @@ async def test_the_cache_is_bounded_and_expires(monkeypatch: pytest.MonkeyPatch)
     monkeypatch.setattr(shell, "CACHED", 1)
     async with served() as it:
         for title, later in (("x", 0), ("y", 0), ("x", shell.DAY), ("x", 0), ("x", 0)):
-            await it.library.ask(Query(Service.ARXIV, title=title))
+            await it.library.ask(PaperQuery(PaperService.ARXIV, title=title))
             it.now += later
         assert len(it.stand_ins.seen) == 4
 
@@ -77,18 +77,18 @@ async def test_a_second_client_is_told_to_wait_and_waits() -> None:
         other = shell.Services(it.library.settings, lambda: it.now, it.sleep)
         it.stand_ins.faults["arxiv"] = iter([Response(503, {"retry-after": "17"}, b"")])
         for ask in (it.library.ask, other.ask):
-            assert await ask(Query(Service.ARXIV, id="2004.05074"))
+            assert await ask(PaperQuery(PaperService.ARXIV, id="2004.05074"))
         seen = [(at // 1000, status) for _, at, status in it.stand_ins.seen]
         assert seen == [(0, 503), (17, 200), (17, 429), (20, 200)]
 
 
-@pytest.mark.parametrize("service", Service)
-async def test_silence_ends(service: Service) -> None:
+@pytest.mark.parametrize("service", PaperService)
+async def test_silence_ends(service: PaperService) -> None:
     with socket.create_server(("127.0.0.1", 0)) as deaf:
         settings, it = stand_ins_at(f"http://127.0.0.1:{deaf.getsockname()[1]}"), Served()
         services = shell.Services(replace(settings, timeout=0.05), lambda: it.now, it.sleep)
         with pytest.raises(ServiceUnavailable):
-            await services.ask(Query(service, title="x"))
+            await services.ask(PaperQuery(service, title="x"))
 
 
 async def test_arxiv_ids_share_a_request_and_a_malformed_one_spoils_no_other() -> None:
@@ -150,7 +150,7 @@ async def test_words_stay_text_in_both_directions() -> None:
     )
     works = [Work(title, ["@anna `x"], 2020, "10.5555/a(1)"), Work("Swarms", ["B"], 2020, "x) y")]
     async with served(works) as it:
-        await it.library.ask(Query(Service.ARXIV, title='x" OR au:y&start=9'))
+        await it.library.ask(PaperQuery(PaperService.ARXIV, title='x" OR au:y&start=9'))
         sent = it.stand_ins.seen[0][0].query["search_query"]
         assert sent.startswith('ti:"x or au y start 9" OR (ti:x OR ti:au')
         text = (await bibliography("", "swarms", it.library, Language.ENGLISH)).text

@@ -10,14 +10,14 @@ from bot.github.limits import MINUTE
 from bot.github.writes.kept_comment import keep_comment, settle_comment
 from bot.github.writes.marker import digest
 from bot.github.writes.task import Performed, Task
-from bot.orchestrator.act.write_kind import Harm, Urgency, WriteKind, place
+from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
-from bot.orchestrator.inputs.adoption import adopted
-from bot.orchestrator.inputs.changes import Changes
+from bot.orchestrator.inputs.adoption import is_adopted
+from bot.orchestrator.inputs.changes import DecisionChanges
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
-from bot.orchestrator.say.wording import minute
+from bot.orchestrator.say.wording import format_minute
 from bot.record.action import Action, Aspect, Refresh
 from bot.record.clients import AttemptEnding
 from bot.record.inbound import Inbound
@@ -37,7 +37,7 @@ SHORT = MINUTE
 
 def comment(item: IssueId, audience: Audience) -> str | None:
     run = AGENT_RUNS.of(audience.state).get(item)
-    if run is None or not run.attempts or not adopted(item.repo, audience.state):
+    if run is None or not run.attempts or not is_adopted(item.repo, audience.state):
         return None
     pull = run.pull if run.pull and run.pull.repo == item.repo else None
     return str(
@@ -45,7 +45,7 @@ def comment(item: IssueId, audience: Audience) -> str | None:
             rows=[_row(attempt, audience) for attempt in run.attempts],
             earlier=run.attempts[0].number - 1,
             running=run.is_running,
-            pull=audience.name(pull) if pull else "",
+            pull=audience.render_item_link(pull) if pull else "",
             need=run.need or "",
         )
     )
@@ -57,20 +57,20 @@ def _row(attempt: AgentAttempt, audience: Audience) -> Markdown:
         number=attempt.number,
         turn=bool(attempt.repairs),
         profile=attempt.profile,
-        began=minute(attempt.began),
+        began=format_minute(attempt.began),
         time=f"{minutes} min" if minutes else f"{seconds} s",
         ending=attempt.ending or "",
         broke_off=attempt.broke_off,
     )
 
 
-def _due(inbound: Inbound, situation: Situation, changes: Changes) -> Iterator[Action]:
+def _due(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
     """A sweep leaves the comments of closed issues as they are, unless they must go: there may be thousands."""
     state = changes.after
     runs = AGENT_RUNS.of(state)
     items = {*AGENT_RUNS.find_changed_keys(changes.before, state)}
     for item in changes.again:
-        goes = (item, RUN_COMMENT) in state.own and not adopted(item.repo, state)
+        goes = (item, RUN_COMMENT) in state.own and not is_adopted(item.repo, state)
         if goes or (item in runs and get_item_state(state, item) is ItemState.OPEN):
             items.add(item)
     yield from (Refresh(item, RUN_COMMENT) for item in sorted(items) if item in state.items)
@@ -88,7 +88,7 @@ def _rested(action: Refresh, context: Context) -> Instant:
     run = AGENT_RUNS.of(state).get(action.item)
     own = state.own.get((action.item, RUN_COMMENT))
     waits: list[tuple[Instant, int]] = [(own.at, gap)] if own else []
-    if run and run.attempts and adopted(action.item.repo, state):
+    if run and run.attempts and is_adopted(action.item.repo, state):
         last = run.attempts[-1]
         if last.ended is None:
             waits.append((last.began, SHORT))
@@ -111,17 +111,17 @@ def _unchanged(task: Task, state: State) -> Performed | None:
 
 
 RUN_COMMENTS = Feature(
-    writes=(
+    write_kinds=(
         WriteKind(
             action=Refresh,
             aspect=RUN_COMMENT,
-            target=place("links"),  # after a transfer, the old comment is deleted first
+            target=make_item_target("links"),  # after a transfer, the old comment is deleted first
             urgency=Urgency.KEPT,
-            late_duplicate=Harm.TWIN,
+            late_duplicate=LateWriteHarm.TWIN,
             perform=keep_comment,
             settle=settle_comment,
             describe=lambda action, log: (
-                f"update the comment on the run of {log.item(action.item)}"
+                f"update the comment on the run of {log.format_item(action.item)}"
             ),
             worded=_worded,
             shown=lambda action, audience: comment(action.item, audience),
@@ -129,6 +129,8 @@ RUN_COMMENTS = Feature(
             idle=_unchanged,
         ),
     ),
-    kept=(MaintainedAspect(RUN_COMMENT, lambda done: done.comment is not None, comment=True),),
-    last_rules=(_due,),
+    maintained_aspects=(
+        MaintainedAspect(RUN_COMMENT, lambda done: done.comment is not None, comment=True),
+    ),
+    final_rules=(_due,),
 )

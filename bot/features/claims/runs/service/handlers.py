@@ -30,7 +30,7 @@ from bot.features.claims.tools.service import ClaimTools
 from bot.frozen import replace
 from bot.messaging.group import Group
 from bot.messaging.tokens import OPERATOR, Grants
-from bot.orchestrator.inputs.command_answer import KEY_HOLDER
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.runtime.freshness import Staleness
 from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding, Grant
 from bot.record.policy import AGENT_NAME_PATTERN, Agent
@@ -106,14 +106,16 @@ class RunService:
     async def request(self, caller: Caller, asked: types.Request) -> str:
         """Only the terminal has this right. Returns the issue's name."""
         item = caller.item(asked.item)
-        request = RunRequest(KEY_HOLDER, asked.profile and _known(caller, asked.profile))
+        request = RunRequest(DASHBOARD_OPERATOR, asked.profile and _known(caller, asked.profile))
         await requesting.request_run(self._calls, caller, item, request, asked.approved)
         return str(caller.name(item))
 
     async def choose_together(self, caller: Caller, asked: types.Together) -> str:
         """Only the terminal has this right. Returns the plan's name."""
         plan = caller.item(asked.plan)
-        await requesting.choose_together(self._calls, caller, plan, KEY_HOLDER, asked.together)
+        await requesting.choose_together(
+            self._calls, caller, plan, DASHBOARD_OPERATOR, asked.together
+        )
         return str(caller.name(plan))
 
     async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:

@@ -7,7 +7,7 @@ from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.branches import name_joint_branch
 from bot.features.claims.runs.joining import Wait, find_wait
 from bot.features.claims.runs.joint_facts import TogetherChosen
-from bot.orchestrator.inputs.command_answer import KEY_HOLDER
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
 from bot.state.fold.facts import apply_fact
 from bot.state.model import State
@@ -63,7 +63,7 @@ def suppose_choice(caller: Caller, asked: types.Next) -> State:
     """Return a copy of the state for a preview, with the choice that the real run would store."""
     state = caller.state.create_branch()
     if asked.plan and asked.together is not None:
-        chosen = TogetherChosen(caller.item(asked.plan), KEY_HOLDER, asked.together)
+        chosen = TogetherChosen(caller.item(asked.plan), DASHBOARD_OPERATOR, asked.together)
         apply_fact(state, chosen, state.applied, caller.ports.now())
     return state
 

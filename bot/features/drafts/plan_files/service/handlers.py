@@ -7,7 +7,7 @@ from bot.features.drafts.plan_files.master_issue import PlanFile, find_master_is
 from bot.features.drafts.plan_files.refusal import FileRefused, Reason
 from bot.features.drafts.plan_files.service.reading import read_plan_file
 from bot.features.drafts.plan_files.service.writing import check_open, write_master_issue
-from bot.orchestrator.inputs.command_answer import KEY_HOLDER
+from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.state.feature_tables.standing_back import require_not_standing_back
 from bot.state.model import State
 from bot.state.visibility import may_show_code
@@ -26,7 +26,7 @@ async def write_confirmed(calls: Calls, caller: Caller, confirmed: FileConfirmed
         raise FileRefused(
             file.path, Reason.CHANGED, "the file or its issue has changed meanwhile. Ask again"
         )
-    return str(caller.name(await write_master_issue(calls, KEY_HOLDER, file)))
+    return str(caller.name(await write_master_issue(calls, DASHBOARD_OPERATOR, file)))
 
 
 async def _read(caller: Caller, named: FileNamed) -> PlanFile:

@@ -17,7 +17,7 @@ from bot.github import reader
 from bot.github.writes.issue_body import BODY_LIMIT
 from bot.github.writes.new_issue import IssueFiled
 from bot.messaging.group import commit
-from bot.orchestrator.inputs.texts_to_reread import AGAIN
+from bot.orchestrator.inputs.texts_to_reread import REREAD_DELIVERY
 from bot.record import codec
 from bot.record.inbound import Actor, CommandSubmitted, ItemChange, ItemWritten, Source
 from bot.record.payload import Done, Received
@@ -128,7 +128,7 @@ async def _open_issue(calls: Calls, by: Actor, file: PlanFile) -> None:
     title = calls.text(found.title, item)
     body = calls.text(found.body or "", item)
     written = ItemWritten(
-        Source(AGAIN, home.installation, home.snapshot, found.author),
+        Source(REREAD_DELIVERY, home.installation, home.snapshot, found.author),
         found.snapshot(item.repo, title.id, body.id),
         ItemChange.OPENED,  # Any other change by ecos is ignored as an echo.
         imported=True,

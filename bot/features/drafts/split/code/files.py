@@ -59,7 +59,7 @@ class CodeFiles:
             listed = Tree({})
             if commit is not None:
                 listed = tree.read_tree(await send(tree.tree_call(installation, name, commit)))
-            shown = await self._context.in_thread(lambda: _drop_credential_files(listed))
+            shown = await self._context.run_in_thread(lambda: _drop_credential_files(listed))
             checkout = Checkout(installation, name, commit or "", listed, shown)
             self._checkouts.setdefault(repo, checkout)
         return self._checkouts[repo]

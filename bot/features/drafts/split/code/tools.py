@@ -85,7 +85,7 @@ class CodeTools:
         texts = _list_texts(lookup, answer)
         self.seen[repo] += texts
         self.readings.append(Reading(repo, checkout.commit, lookup, asked, digest(repr(texts))))
-        return {"repository": self._audience().repository(repo), **self._warn(repo), **answer}
+        return {"repository": self._audience().render_repo_name(repo), **self._warn(repo), **answer}
 
     async def read_again(self, readings: Iterable[Reading]) -> bool:
         """Add to ``seen`` what the crew got before a restart. Return whether GitHub gave all of it again."""
@@ -160,13 +160,13 @@ class CodeTools:
         audience = self._audience()
         destinations = verify.destinations(self._plan, audience)
         wider = [where for where in destinations if not may_show_code(audience.state, repo, where)]
-        names = sorted(map(audience.repository, wider))[:MOST_NAMED]
+        names = sorted(map(audience.render_repo_name, wider))[:MOST_NAMED]
         return {"private_so_never_quote_or_describe_in": names} if names else {}
 
     async def _read_readme(self, checkout: Checkout, _: FileQuestion) -> Answer:
         path = next((name for name in _READMES if name in checkout.tree.sizes), None)
         text = await self._files.fetch_text(checkout, path) if path else None
-        screened = await self._context.in_thread(partial(screen_file, text)) if text else None
+        screened = await self._context.run_in_thread(partial(screen_file, text)) if text else None
         if screened is None:
             return {"readme": None}
         visible = without_hidden(screened[: 10 * README_LIMIT])
@@ -177,7 +177,7 @@ class CodeTools:
         paths = views.select_folder(checkout.tree.sizes, folder)
         if not paths:
             return {**_NO_PATH} if folder else {"files": 0}
-        listed = await self._context.in_thread(partial(views.list_paths, paths, folder))
+        listed = await self._context.run_in_thread(partial(views.list_paths, paths, folder))
         return {**listed, **_note_gaps(checkout, ())}
 
     async def _search_code(self, checkout: Checkout, asked: FileQuestion) -> Answer:
@@ -189,10 +189,10 @@ class CodeTools:
         if folder and not paths:
             return {**_NO_PATH}
         ordering = partial(views.order_for_search, paths, checkout.tree.sizes, query)
-        paths = await self._context.in_thread(ordering)
+        paths = await self._context.run_in_thread(ordering)
         await self._files.fetch_texts(checkout, paths)
         searching = partial(views.search_texts, paths, dict(checkout.texts), query)
-        found = await self._context.in_thread(searching)
+        found = await self._context.run_in_thread(searching)
         return {"words": asked.words, "in": folder, **found, **_note_gaps(checkout, paths)}
 
     async def _read_file(self, checkout: Checkout, asked: FileQuestion) -> Answer:
@@ -206,7 +206,7 @@ class CodeTools:
         text = await self._files.fetch_text(checkout, path)
         if text is None:
             return {**_WITHHELD}
-        shown = await self._context.in_thread(partial(views.show_text, text, first))
+        shown = await self._context.run_in_thread(partial(views.show_text, text, first))
         return {"path": path, **shown} if shown else {**_WITHHELD}
 
 

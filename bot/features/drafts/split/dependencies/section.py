@@ -98,19 +98,19 @@ def _list_rows_for_new(
     say = TEXTS[audience.language]
     for item, issue in accept_waiting(proposal, plan, check, audience):
         details = say.in_order(earlier=show_words(issue.title), later=_show_title(item, audience))
-        yield _Row(str(audience.short(item)), issue.key, details, (item,))
+        yield _Row(str(audience.render_short_name(item)), issue.key, details, (item,))
 
 
 def _describe_link(link: Link, reason: str, audience: Audience) -> _Row:
     ends = link.source, link.target
-    waiting, blocker = (str(audience.short(end)) for end in ends)
+    waiting, blocker = (str(audience.render_short_name(end)) for end in ends)
     later, earlier = (_show_title(end, audience) for end in ends)
     in_order = TEXTS[audience.language].in_order(earlier=earlier, later=later)
     return _Row(waiting, blocker, f"{in_order} {reason}", ends)
 
 
 def _show_title(item: IssueId, audience: Audience) -> Markdown:
-    return show_words(audience.title_words(item) or "…")
+    return show_words(audience.get_title_text(item) or "…")
 
 
 def _find_unticked(draft: Draft, audience: Audience) -> set[tuple[str, ...]]:
@@ -120,7 +120,7 @@ def _find_unticked(draft: Draft, audience: Audience) -> set[tuple[str, ...]]:
 
     def write_name(words: str) -> str:
         item = item_named(words, audience)
-        return str(audience.short(item)) if item else words
+        return str(audience.render_short_name(item)) if item else words
 
     rows = (row for row in comment.read_dependencies(text or "") if not row.ticked)
     return {tuple(map(write_name, row.items)) for row in rows}

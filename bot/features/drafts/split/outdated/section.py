@@ -81,8 +81,8 @@ class _Comparison:
             if change is None:
                 continue
             what, new_words = change
-            name = str(audience.short(item))
-            title = show_words(audience.title_words(item) or "…")
+            name = str(audience.render_short_name(item))
+            title = show_words(audience.get_title_text(item) or "…")
             row = say.outdated_issue(name=name, title=title, what=what, words=show_words(new_words))
             if flaw_of(row) is not None:  # It would make each edit of the proposal invalid.
                 row = say.outdated_issue(name=name, title="", what=what, words="…")
@@ -91,7 +91,7 @@ class _Comparison:
     def _read_origin(self, item: IssueId) -> SplitOrigin | None:
         """Read what ``item`` was filed for, if it is an open issue from a split of this plan."""
         state = self._audience.state
-        if item not in PARTS.of(state) or not self._audience.open(item):
+        if item not in PARTS.of(state) or not self._audience.is_open(item):
             return None
         body = state.items[item].body
         origin = read_origin(self._audience.words(body) or "") if body else None

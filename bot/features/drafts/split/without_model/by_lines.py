@@ -86,7 +86,9 @@ class LineSplitter:
         for group in chosen:
             needs = [keys[other] for other in order.list_groups_before(group) if other in keys]
             items = [*order.list_items_before(group), *self._find_named_items(group).values()]
-            needs += (str(self._audience.short(item)) for item in dict.fromkeys(items) if item)
+            needs += (
+                str(self._audience.render_short_name(item)) for item in dict.fromkeys(items) if item
+            )
             issues.append(self._make_issue(keys[group], group, needs))
         waiting = [keys[group] for group in order.list_waiting(held) if group in keys]
         unticked = {*waiting, *(keys[group] for group in held if group in keys)}
@@ -192,7 +194,7 @@ class LineSplitter:
         repo, _ = self._read_home(entries[0])
         return ProposedIssue(
             key=key,
-            repository=str(self._audience.repository(repo)),
+            repository=str(self._audience.render_repo_name(repo)),
             title=self._write_title(entries),
             body=self._write_body(entries),
             skills=(),
