@@ -26,7 +26,7 @@ from bot.log.reader import LedgerReader
 from bot.record import codec
 from bot.record.entry import CommittedEntry, Entry, EntryRow, Proposal
 from bot.record.payload import Payload
-from bot.replica import ONCE_KINDS
+from bot.replica import DEDUPLICATED_KINDS
 from bot.state.fold import evolve, facts
 from bot.state.model import State
 from bot.system.garbage_collector import resting_collector
@@ -78,7 +78,7 @@ def write(path: Path, events: int, story: Story = history.payloads) -> None:
     """Write a ledger of ``events`` entries. This is not measured, so it does not sync."""
     now, clockwork = history.START, history.Clockwork()
     source = story(clockwork)
-    ledger = Ledger(path, ONCE_KINDS, synchronous="OFF")
+    ledger = Ledger(path, DEDUPLICATED_KINDS, synchronous="OFF")
     vote: Vote | None = Vote(Term(1), ReplicaId("a"))
     index = 0
     while index < events:

@@ -7,7 +7,10 @@ from bot.system.garbage_collector import calm_collector
 
 
 def main() -> int:
-    """With the default thresholds, collecting garbage took a fifth of the time that imports need."""
+    """Tune the garbage collector, run the command line, and return its exit code.
+
+    With the collector's default thresholds, collecting garbage takes a fifth of the time that imports need.
+    """
     calm_collector()
     return run()
 

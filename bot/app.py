@@ -1,6 +1,6 @@
 """The composition root: the only file that builds the production objects and connects them. It makes no decisions.
 
-``running.py`` starts and stops them.
+``replica_lifecycle.py`` starts and stops these objects.
 """
 
 import os
@@ -71,7 +71,7 @@ from bot.messaging.jobs.pages import QueuedPages
 from bot.messaging.jobs.worker import Perform
 from bot.messaging.service import Basis, Messaging
 from bot.messaging.tokens import tokens_to_import
-from bot.operations import ACTS, MESSAGING, OPERATIONS, TOOLS
+from bot.operations import MESSAGING_OPERATIONS, OPERATIONS, OPERATOR_OPERATIONS, TOOLS
 from bot.orchestrator.inputs.name_lookup import list_ecosystem_owners
 from bot.orchestrator.runtime.library import PaperLibrary
 from bot.orchestrator.runtime.limits import SLOW_POLLING, PollingSettings
@@ -80,7 +80,7 @@ from bot.orchestrator.runtime.ports import Ports
 from bot.orchestrator.runtime.recovery import build_snapshot, refuse_newer_ledger
 from bot.record import codec
 from bot.record.payload import Payload
-from bot.replica import ONCE_KINDS, App, Duty, Replica
+from bot.replica import DEDUPLICATED_KINDS, App, LeaderDuty, Replica
 from bot.state.model import State
 from bot.system.checked_clock import TOLERANCE, CheckedClock
 from bot.system.clock import steady_clock, wall_clock
@@ -98,13 +98,14 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Timeouts:
-    """Time limits and rates of a replica. The defaults suit GitHub; a demo and its sandbox share a faster clock.
+    """The time limits and rates of a replica.
 
-    ``hook`` makes the settings of the webhook endpoint, its time limits among them.
+    The defaults suit GitHub. A demo needs others, since it shares a faster clock with its sandbox.
     """
 
     client_timeout: float = 10.0
     hook: Callable[[int, tuple[bytes, ...]], WebhookSettings] = WebhookSettings
+    """Builds the settings of the webhook endpoint, which include its time limits."""
     github: GitHubLimits = field(default_factory=GitHubLimits)
     loop: LoopLimits = field(default_factory=LoopLimits)
     polling: PollingSettings = PollingSettings()
@@ -115,50 +116,61 @@ class Timeouts:
 
 
 def open_ledger(path: Path, vfs: str | None = None) -> Ledger:
-    """``vfs``: the name of another SQLite VFS, to simulate a disk in tests."""
-    return Ledger(path, ONCE_KINDS, vfs, erases=codec.list_erased_texts)
+    """Open the ledger file at ``path``.
+
+    ``vfs`` is the name of another SQLite VFS, with which tests simulate a disk.
+    """
+    return Ledger(path, DEDUPLICATED_KINDS, vfs, erases=codec.list_erased_texts)
 
 
 @dataclass(frozen=True, slots=True)
 class Adapters:
-    """The clock and the ledger of a replica, and wrappers around the log and GitHub, for tests."""
+    """The parts of a replica that tests can replace: the clock, the ledger, and wrappers around the log and GitHub."""
 
     now: Callable[[], Instant] = wall_clock
     ledger: Callable[[Path], Ledger] = open_ledger
     agreement: Callable[[Agreement], Agreement] = lambda real: real
     github: Callable[[GitHub], GitHub] = lambda real: real
     dashboard: socket | None = None
-    """Listens already, for all members on this machine."""
+    """A dashboard socket that is already listening, shared by all group members on this machine."""
     steady: Callable[[], int] | None = steady_clock
-    """None if GitHub runs on ``now`` too, as in the demo: that clock jumps by intention, and is not checked."""
+    """The monotonic clock against which ``now`` is checked.
 
-    def checked(self, ledger: Ledger) -> CheckedClock | None:
+    It is None if GitHub runs on ``now`` too, as in the demo. That clock jumps on purpose, and is not checked.
+    """
+
+    def build_checked_clock(self, ledger: Ledger) -> CheckedClock | None:
+        """Return a clock that checks ``now`` against the monotonic clock and the ledger, or None if it is not
+        checked.
+        """
         if self.steady is None:
             return None
         return CheckedClock(self.now, self.steady, lambda: ledger.head().recorded_at)
 
 
 @dataclass(frozen=True, slots=True)
-class Opened:
-    """What is made before the other parts of a replica."""
+class OpenedResources:
+    """The ledger, the bus and the clock, which are created before the other parts of a replica."""
 
     ledger: Ledger
     bus: Bus
     clock: CheckedClock | None
 
 
-def _auth(
-    settings: Settings, pbft: "PbftService | None", machine: Callable[[], Instant]
+def _build_github_auth(
+    settings: Settings, pbft: "PbftService | None", machine_clock: Callable[[], Instant]
 ) -> AppAuth | UserAuth:
     if settings.user is not None:
         return settings.user
     key = (pbft and pbft.relay) or load_key(settings.private_key, settings.key_variable)
     # AppAuth gets the uncorrected clock, since it learns GitHub's time by itself.
-    return AppAuth(str(settings.app_id), key, machine)
+    return AppAuth(str(settings.app_id), key, machine_clock)
 
 
-def _bounded(timeouts: Timeouts, settings: Settings, clock: CheckedClock | None) -> LoopLimits:
-    """The limits with the way to poll, and the budgets for language models from the settings."""
+def _build_loop_limits(
+    timeouts: Timeouts, settings: Settings, clock: CheckedClock | None
+) -> LoopLimits:
+    """Return the loop's limits, with the polling mode and the budgets for language models taken from ``settings``."""
     polling = timeouts.polling if settings.poll else timeouts.slow_polling
     limits = replace(timeouts.loop, polling=polling, asleep=TOLERANCE if clock else None)
     if settings.pbft is not None:
@@ -179,10 +191,10 @@ def _bounded(timeouts: Timeouts, settings: Settings, clock: CheckedClock | None)
     )
 
 
-def _agreement(
+def _build_agreement(
     settings: Settings, ledger: Ledger, timeouts: Timeouts, adapters: Adapters
 ) -> "tuple[GroupService | None, PbftService | None, Agreement]":
-    """Return the service of a Raft or etcd group, that of a PBFT group, and the log on which the replicas agree."""
+    """Return the group service (None for a single replica) and the engine through which log entries are agreed on."""
     if settings.pbft is not None:
         from bot.cluster.untrusted.service import PbftService
         from bot.cluster.untrusted.times import Times
@@ -199,34 +211,39 @@ def _agreement(
 
 
 class Bot:
-    """The parts of one replica, connected. In a group it has a ``member`` (Raft, etcd) or ``pbft``."""
+    """Builds all parts of one replica and connects them.
+
+    In a group, the bot has a ``member`` (for Raft or etcd) or a ``pbft`` service.
+    """
 
     def __init__(
-        self, settings: Settings, opened: Opened, timeouts: Timeouts, adapters: Adapters
+        self, settings: Settings, opened: OpenedResources, timeouts: Timeouts, adapters: Adapters
     ) -> None:
         ledger = opened.ledger
-        machine = adapters.now
+        machine_clock = adapters.now
         self.clock = opened.clock
-        adapters = replace(adapters, now=self.clock or machine)
+        adapters = replace(adapters, now=self.clock or machine_clock)
         self.settings = settings
         self.ledger = ledger
-        self._hook = timeouts.hook
+        self._build_webhook_settings = timeouts.hook
         self.supervisor = Supervisor()
-        trusted_group, pbft, self.agreement = _agreement(settings, ledger, timeouts, adapters)
+        trusted_group, pbft, self.agreement = _build_agreement(settings, ledger, timeouts, adapters)
         self.group = trusted_group or pbft
         self.member = trusted_group.member if trusted_group else None
         self.pbft = pbft
-        self.duty = pbft.duty if pbft else Duty.ALL
+        self.duty = pbft.duty if pbft else LeaderDuty.ALL
         self.github = HttpGitHub(
-            settings.github_api_url, _auth(settings, pbft, machine), timeout=timeouts.client_timeout
+            settings.github_api_url,
+            _build_github_auth(settings, pbft, machine_clock),
+            timeout=timeouts.client_timeout,
         )
-        client = self._client(adapters.now)
-        self._user = client if isinstance(client, AsUser) else None
+        client = self._build_github_client(adapters.now)
+        self._user_client = client if isinstance(client, AsUser) else None
         log: Log = self.member.log if self.member else self.agreement
         if pbft is not None:
             log = pbft.log(log)
         basis = Basis(ledger, log, self.clock or wall_clock, self.supervisor)
-        access = Access(lambda: self.state, self._attributed(client), basis.now)
+        access = Access(lambda: self.state, self._wrap_with_attribution(client), basis.now)
         self.messaging = Messaging(settings.data_dir, opened.bus, basis, access, timeouts.jobs)
         self.relay = FreshnessRelay(lambda: self.replica, self.messaging.group)
         self.messaging.join(self.member)
@@ -234,19 +251,25 @@ class Bot:
         pages = QueuedPages(client, settings.github_api_url, queues[IMPORTS], adapters.now)
         self.performers: dict[str, Perform] = {IMPORTS: pages.perform}
         self.crews: Crews = WordMatcher()
-        queued: Crews = self.crews
+        queued_crews: Crews = self.crews
         if settings.crews is not None:
             self.crews = CrewPool(settings.crews)
-            queued = QueuedCrews(queues[CREWS], access.state)
+            queued_crews = QueuedCrews(queues[CREWS], access.state)
             self.performers[CREWS] = performer(self.crews, settings.crews.model)
         # GitHub cannot derive a narrower token from a user's, so with such a token no worker can read pages.
-        github = adapters.github(self._attributed(self._user or pages))
-        folded = self._folded
-        self.sessions = self._sessions(adapters)
+        github = adapters.github(self._wrap_with_attribution(self._user_client or pages))
+        on_folded = self._notify_parts_of_fold
+        self.sessions = self._build_sessions(adapters)
         self._ports = Ports(
-            adapters.now, ledger, log, github, queued, folded=folded, session=self.sessions.contents
+            adapters.now,
+            ledger,
+            log,
+            github,
+            queued_crews,
+            folded=on_folded,
+            session=self.sessions.contents,
         )
-        self._ports = replace(self._ports, machine=machine, as_user=settings.user is not None)
+        self._ports = replace(self._ports, machine=machine_clock, as_user=settings.user is not None)
         self._ports = replace(self._ports, pages=settings.pages, lookout=self._attribution.lookout)
         self._ports = replace(self._ports, copied_upto=ledger.note_copy())
         if pbft is None:
@@ -261,15 +284,18 @@ class Bot:
             self._ports,
             salt,
             Pacer(replace(timeouts.github, shared=settings.user is not None)),
-            _bounded(timeouts, settings, self.clock),
+            _build_loop_limits(timeouts, settings, self.clock),
         )
         self.shell = self.replica.shell
         self._connect_operations(access)
-        self._measure()
+        self._register_metrics()
         self._connect_clock()
 
-    def _client(self, now: Callable[[], Instant]) -> GitHub:
-        """An App reads the journal too, if a token wrote from this folder before."""
+    def _build_github_client(self, now: Callable[[], Instant]) -> GitHub:
+        """Set up the attribution of ecos's own writes, and return the GitHub client for the App or the user's token.
+
+        An App also reads the journal of own writes, if a token wrote from this data folder before.
+        """
         path = own_writes_in(self.settings.data_dir)
         as_user = self.settings.user is not None
         self._own_writes = Database(path, SCHEMA, ADVICE)
@@ -282,8 +308,11 @@ class Bot:
         sealing = Sealing(self.github, self._attribution, journal, now)
         return AsUser(sealing, list_ecosystem_owners, lambda: self.state)
 
-    def _attributed(self, github: GitHub) -> GitHub:
-        """The replicas of a PBFT group accept only what GitHub sent."""
+    def _wrap_with_attribution(self, github: GitHub) -> GitHub:
+        """Wrap ``github`` so that its answers attribute ecos's own writes to ecos.
+
+        In a PBFT group it is returned unwrapped, since the replicas accept only what GitHub sent.
+        """
         return github if self.pbft else Attributed(github, self._attribution)
 
     def _connect_operations(self, access: Access) -> None:
@@ -294,7 +323,7 @@ class Bot:
         )
         self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group)
         self.staffing = Staffing(Roster(calls, access, self.claims.released), self.planner)
-        self._editors = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
+        self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = Parts(
             calls,
             self.claims,
@@ -303,7 +332,7 @@ class Bot:
             AgentRegistry(calls, access, messaging.tokens),
             SessionTools(calls, self.sessions, messaging.group),
             MessagingHandlers(messaging),
-            OperatorActs(self.replica, self._ports, self.settings.pages, self._report),
+            OperatorActs(self.replica, self._ports, self.settings.pages, self._build_status_report),
         )
         self.operations = OperationRunner(
             parts, access, self._ports, self.claims.renew, self.runs.reports.get_fingerprints
@@ -316,11 +345,11 @@ class Bot:
             clock.corrected = self.shell.handle_clock_correction
             clock.ticked = self.shell.run_due_timers
 
-    def _measure(self) -> None:
+    def _register_metrics(self) -> None:
         self.registry = CollectorRegistry()
         self.meters = RequestMetrics(self.registry)
         self.meters.track_missing_deliveries(lambda: len(self.state.missed))
-        self.registry.register(self.replica.meters())
+        self.registry.register(self.replica.build_metrics_collector())
         self.registry.register(self.messaging)
         if self.group is not None:
             from bot.cluster.group.status import GroupMeters
@@ -335,7 +364,7 @@ class Bot:
     def state(self) -> State:
         return self.replica.state
 
-    def _sessions(self, adapters: Adapters) -> Sessions:
+    def _build_sessions(self, adapters: Adapters) -> Sessions:
         store = Store(sessions_in(self.settings.data_dir))
         origin = os.urandom(8).hex()
         sessions = Sessions(store, lambda: self.state, self.ledger.text, adapters.now, origin)
@@ -343,7 +372,8 @@ class Bot:
             sessions.join(member.peers, lambda: member.roster.seats)
         return sessions
 
-    def _folded(self, before: State, after: State, payload: Payload | None) -> None:
+    def _notify_parts_of_fold(self, before: State, after: State, payload: Payload | None) -> None:
+        """Tell the parts that follow the state that a log entry was folded."""
         if self.member is not None:
             self.member.folded(before, after, payload)
         if self.pbft is not None:
@@ -354,7 +384,7 @@ class Bot:
         self.sessions.folded(before, after, payload)
 
     def close_files(self) -> None:
-        """Those beside the ledger that it opened itself."""
+        """Close the files that the bot opened itself beside the ledger: the sessions and the journal of own writes."""
         self.sessions.documents.store.close()
         self._own_writes.close()
 
@@ -368,88 +398,118 @@ class Bot:
         except apsw.Error as error:
             raise Misconfigured(f"{self.ledger.path}: {damage(error)}") from error
 
-    async def claim(self) -> None:
-        """Lead alone, or as the executor. Raises Outage."""
+    async def take_leadership(self) -> None:
+        """Become the leader, as a single replica or as the executor of a PBFT group. Raises Outage."""
         fence = await self.agreement.claim()
         if self.pbft is not None:
             await self.pbft.catch_up()
-        await self.prepare()
+        await self.apply_policy_and_upgrade()
         await self.agreement.append(tokens_to_import(self.settings.data_dir, self.ledger))
         self.messaging.tokens.read()
         self.shell.lead(fence, await self.agreement.barrier())
 
-    async def prepare(self) -> None:
-        """Append what a new policy or a new version of ecos needs."""
+    async def apply_policy_and_upgrade(self) -> None:
+        """Append the log entries that a new policy or a new version of ecos needs."""
         if self.member is None:
-            await self.replica.adopt(self.settings.policy)
+            await self.replica.adopt_policy(self.settings.policy)
         else:
             from bot.cluster.group import policy
 
             await policy.prepare(self.member, self.replica, self.settings.policy)
-        await self.replica.upgrade()
+        await self.replica.reimport_if_outdated()
 
-    def snapshot(self, state: State) -> Snapshot | None:
-        """None until the group has agreed on this version, so that the older ecos can still open the ledger."""
-        ahead = self.member is not None and self.member.roster.version != self.member.version
-        return None if ahead else build_snapshot(state)
+    def build_snapshot(self, state: State) -> Snapshot | None:
+        """Return a snapshot of ``state``, or None until the group has agreed on this version of ecos.
 
-    def web(self, token: str) -> tuple[Router, Callable[[], None]]:
-        """All routes, and a function that ends the requests that wait for news."""
+        Without a newer snapshot, the older ecos can still open the ledger.
+        """
+        is_ahead_of_group = (
+            self.member is not None and self.member.roster.version != self.member.version
+        )
+        return None if is_ahead_of_group else build_snapshot(state)
+
+    def build_router(self, token: str) -> tuple[Router, Callable[[], None]]:
+        """Return the router with all HTTP routes, and a callback that ends the open long-polling requests."""
         secrets = tuple(secret.encode() for secret in self.settings.webhook_secrets)
-        hook = self._hook(self.settings.app_id, secrets)
+        webhook_settings = self._build_webhook_settings(self.settings.app_id, secrets)
         group = self.group
-        endpoint = self.replica.endpoint(hook, self.meters.count_webhook, self.pbft or self.member)
+        endpoint = self.replica.build_webhook_endpoint(
+            webhook_settings, self.meters.count_webhook, self.pbft or self.member
+        )
         if self.pbft is not None:
             endpoint = self.pbft.connect(self.replica, self.agreement, self._ports.github, endpoint)
-        leader = group.check if group else self._leader_check
-        checks = {"log": self._log_check, "leader": leader, "tasks": self._tasks_check}
+        leader_check = group.check if group else self._check_leadership
+        checks = {
+            "log": self._check_log_health,
+            "leader": leader_check,
+            "tasks": self._check_task_health,
+        }
         health = Health(checks, self.registry)
-        speak = partial(carry_out, ACTS, self.operations.run)
-        operator = Operator(token, group.speaking(self.replica, speak) if group else speak)
-        executes = self.duty is not Duty.DECIDE  # agents and sessions are the executor's
-        operations = OPERATIONS.values() if executes else MESSAGING
-        further, close = messaging_routes(self.messaging, operator, operations, self.operations.run)
-        if executes:
+        run_operator_act = partial(carry_out, OPERATOR_OPERATIONS, self.operations.run)
+        operator = Operator(
+            token, group.speaking(self.replica, run_operator_act) if group else run_operator_act
+        )
+        is_executor = self.duty is not LeaderDuty.DECIDE  # agents and sessions are the executor's
+        operations = OPERATIONS.values() if is_executor else MESSAGING_OPERATIONS
+        extra_routes, close_messaging = messaging_routes(
+            self.messaging, operator, operations, self.operations.run
+        )
+        if is_executor:
             mcp = McpEndpoint(
                 TOOLS, self.operations.run, self.messaging.tokens, operator, self.settings.mcp
             )
-            editors = WebSocketRoute("/sessions/{session}", self._editors.answer)
-            further += (Route("/mcp", mcp), editors)
+            session_route = WebSocketRoute("/sessions/{session}", self._session_endpoint.answer)
+            extra_routes += (Route("/mcp", mcp), session_route)
 
         def end_requests() -> None:
-            close()
+            close_messaging()
             self.claims.stop_waiting()
 
-        return Router(endpoint, Starlette(routes=routes(health, operator) + further)), end_requests
+        return Router(
+            endpoint, Starlette(routes=routes(health, operator) + extra_routes)
+        ), end_requests
 
-    def polling(self) -> Mapping[str, Any]:
-        """As JSON. ``token``: where the user's comes from. ``writer``: the login, once GitHub has said it."""
-        polling = {**self.replica.polling()}
+    def build_polling_report(self) -> Mapping[str, Any]:
+        """Return the status of polling as JSON.
+
+        The key ``token`` says where the user's token comes from. The key ``writer`` is the login under which
+        ecos writes, once GitHub has reported it.
+        """
+        polling = {**self.replica.build_polling_report()}
         user = self.settings.user
         app = polling.pop("app")
-        writer = self._user.login if self._user else app and f"{app}[bot]"
+        writer = self._user_client.login if self._user_client else app and f"{app}[bot]"
         return {"token": user and user.source, "writer": writer, **polling}
 
-    def _report(self) -> Mapping[str, Any]:
-        more = {"signatures": asdict(self.meters.signatures), "messaging": self.messaging.report()}
-        more["background"] = self.supervisor.report()
+    def _build_status_report(self) -> Mapping[str, Any]:
+        sections = {
+            "signatures": asdict(self.meters.signatures),
+            "messaging": self.messaging.report(),
+        }
+        sections["background"] = self.supervisor.report()
         if self.clock is not None:
-            more["clock"] = self.clock.report()
+            sections["clock"] = self.clock.report()
         if self.settings.poll:
-            more["polling"] = {**self.polling()}
-        return {"running": True, **more, **self.replica.report()}
+            sections["polling"] = {**self.build_polling_report()}
+        return {"running": True, **sections, **self.replica.build_status_report()}
 
-    def _log_check(self) -> Check:
+    def _check_log_health(self) -> Check:
         status = self.agreement.status()
         return Check(status.role is not Role.STOPPED, status.fault or f"index {status.committed}")
 
-    def _tasks_check(self) -> Check:
-        """A part that is being restarted does not hold up webhooks. After a colon, its name has that of a token."""
+    def _check_task_health(self) -> Check:
+        """Return the health check of the background tasks, which fails only if one has ended for good.
+
+        A part that is being restarted does not hold up webhooks. Its name is cut at the colon, since the name
+        of a token follows there.
+        """
         if ended := self.supervisor.ended:
             return Check(ok=False, detail=f"ended: {', '.join(ended)}")
-        failing = ", ".join(dict.fromkeys(one.partition(":")[0] for one in self.supervisor.faults))
+        failing = ", ".join(
+            dict.fromkeys(part_name.partition(":")[0] for part_name in self.supervisor.faults)
+        )
         detail = f"those for webhooks run; being restarted: {failing}" if failing else "all run"
         return Check(ok=True, detail=detail)
 
-    def _leader_check(self) -> Check:
+    def _check_leadership(self) -> Check:
         return Check(self.shell.is_leading, f"term {self.agreement.status().term}")

@@ -33,10 +33,10 @@ class BrokenInvariant(EcosError):
 
 
 class NewerLedger(Misconfigured, BrokenInvariant):
-    """The log contains what only a newer ecos can read: its operator chose the wrong version."""
+    """The log contains data that only a newer ecos can read, so the operator has started the wrong version."""
 
-    def __init__(self, what: str, versions: str = "") -> None:
+    def __init__(self, subject: str, versions: str = "") -> None:
         details = f" ({versions})" if versions else ""
         super().__init__(
-            f"{what} written by a newer ecos{details}: start that version, or restore the backup from before it"
+            f"{subject} written by a newer ecos{details}: start that version, or restore the backup from before it"
         )

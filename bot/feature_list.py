@@ -1,4 +1,4 @@
-"""The list of all features. The core names none of them."""
+"""Lists all features. The core itself names none of them."""
 
 from functools import cache
 
@@ -72,5 +72,8 @@ FEATURES: tuple[Feature, ...] = (
 
 @cache
 def register_features() -> None:
-    """A program calls this before it reads a log, a state or a command. Further calls do nothing."""
+    """Fill the registries with the rows of all features. Further calls do nothing.
+
+    A program must call this before it reads a log, a state or a command.
+    """
     register_feature_rows(FEATURES)

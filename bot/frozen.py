@@ -1,15 +1,15 @@
-"""``dataclass`` for types of which each webhook makes many objects.
+"""Provides a fast ``dataclass`` for types of which each webhook creates many objects.
 
-mypy sees the standard ``dataclass``. When ecos runs, the types are structs of msgspec, which are made, compared and
-hashed in C; the functions of ``dataclasses`` accept them. A type that inherits from one must use this ``dataclass``
-too. One with ``field(compare=False)`` or its own ``__init__`` needs the standard one. With ``OMITS_DEFAULTS = True``,
-a field is left out of the type's JSON while it has its default.
+mypy sees the standard ``dataclass``. When ecos runs, the types are structs of msgspec, which are created,
+compared and hashed in C; the functions of ``dataclasses`` accept them. A type that inherits from such a type
+must use this ``dataclass`` too. A type with ``field(compare=False)`` or its own ``__init__`` needs the
+standard one. With ``OMITS_DEFAULTS = True``, a field is left out of the type's JSON while it has its default.
 """
 
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-VALUES = ("bot.vocabulary", "bot.record.", "bot.state.")
+ACYCLIC_MODULE_PREFIXES = ("bot.vocabulary", "bot.record.", "bot.state.")
 """The frozen types of these modules are never part of a reference cycle, so the garbage collector skips them."""
 
 if TYPE_CHECKING:
@@ -27,23 +27,27 @@ else:
     else:
 
         def dataclass(*, slots: bool, **options: bool) -> Callable[[type], type]:
-            return lambda cls: _described(_struct(cls, options))
+            return lambda cls: _add_dataclass_metadata(_convert_to_struct(cls, options))
 
-        def _struct(cls: type, options: dict[str, bool]) -> type:
+        def _convert_to_struct(cls: type, options: dict[str, bool]) -> type:
             if isinstance(cls, StructMeta):
                 return cls  # it inherits from a struct, with its options
             bases = (base for base in cls.__bases__ if base is not object)
-            body = {k: v for k, v in vars(cls).items() if k not in ("__dict__", "__weakref__")}
-            if options.get("frozen") and cls.__module__.startswith(VALUES):
+            body = {
+                name: value
+                for name, value in vars(cls).items()
+                if name not in ("__dict__", "__weakref__")
+            }
+            if options.get("frozen") and cls.__module__.startswith(ACYCLIC_MODULE_PREFIXES):
                 options = options | {"gc": False}
             if body.get("OMITS_DEFAULTS"):
                 options = options | {"omit_defaults": True}
             return StructMeta(cls.__name__, (Struct, *bases), body, **options)
 
-        def _described(struct: Any) -> type:
-            """Add what the functions of ``dataclasses`` read."""
+        def _add_dataclass_metadata(struct: Any) -> type:
+            """Add the attributes that the functions of ``dataclasses`` read to ``struct``, and return it."""
             struct.__dataclass_fields__ = _FieldsOnDemand()
-            struct.__dataclass_params__ = _Inherited()
+            struct.__dataclass_params__ = _InheritanceGuard()
             return struct
 
         class _FieldsOnDemand:
@@ -58,8 +62,12 @@ else:
                 struct.__dataclass_fields__ = plain.__dataclass_fields__
                 return plain.__dataclass_fields__
 
-        class _Inherited:
-            """Read by the standard ``dataclass`` for a type that inherits from a struct."""
+        class _InheritanceGuard:
+            """Raises TypeError when the standard ``dataclass`` is applied to a type that inherits from a struct.
+
+            It stands in for ``__dataclass_params__``, which the standard ``dataclass`` reads from each base
+            class.
+            """
 
             @property
             def frozen(self) -> bool:

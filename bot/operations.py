@@ -16,19 +16,19 @@ if TYPE_CHECKING:
     from bot.api.handlers import MessagingHandlers, OperatorActs
 
 
-def _messaging(parts: Parts) -> "MessagingHandlers":
+def _get_messaging_handlers(parts: Parts) -> "MessagingHandlers":
     from bot.api.handlers import MessagingHandlers
 
     return parts[MessagingHandlers]
 
 
-def _acts(parts: Parts) -> "OperatorActs":
+def _get_operator_acts(parts: Parts) -> "OperatorActs":
     from bot.api.handlers import OperatorActs
 
     return parts[OperatorActs]
 
 
-def _status(_: Parts) -> Handler[types.Status, types.StatusReport]:
+def _get_status_handler(_: Parts) -> Handler[types.Status, types.StatusReport]:
     from bot.api.handlers import status
 
     return status
@@ -38,22 +38,30 @@ READS = Effect.READS
 IDEMPOTENT = Effect.IDEMPOTENT
 CHANGES = Effect.CHANGES
 
-STATUS = Tool("work.status", types.Status, types.StatusReport, _status, READS, title="Show status")
-
-ADD_TOKEN = Operation("tokens.add", TokenRow, str, lambda bot: _messaging(bot).add_token)
-LIST_TOKENS = Operation(
-    "tokens.list", Nothing, list[TokenRow], lambda bot: _messaging(bot).tokens, READS
+STATUS = Tool(
+    "work.status", types.Status, types.StatusReport, _get_status_handler, READS, title="Show status"
 )
-REVOKE_TOKEN = Operation("tokens.revoke", Named, Nothing, lambda bot: _messaging(bot).revoke)
-LIST_JOBS = Operation("jobs.list", Nothing, list[JobRow], lambda bot: _messaging(bot).jobs, READS)
-RETRY_JOB = Operation("jobs.retry", JobId, Nothing, lambda bot: _messaging(bot).retry)
-DROP_JOB = Operation("jobs.drop", JobId, Nothing, lambda bot: _messaging(bot).drop)
 
-QUEUES = Operation(
+ADD_TOKEN = Operation(
+    "tokens.add", TokenRow, str, lambda bot: _get_messaging_handlers(bot).add_token
+)
+LIST_TOKENS = Operation(
+    "tokens.list", Nothing, list[TokenRow], lambda bot: _get_messaging_handlers(bot).tokens, READS
+)
+REVOKE_TOKEN = Operation(
+    "tokens.revoke", Named, Nothing, lambda bot: _get_messaging_handlers(bot).revoke
+)
+LIST_JOBS = Operation(
+    "jobs.list", Nothing, list[JobRow], lambda bot: _get_messaging_handlers(bot).jobs, READS
+)
+RETRY_JOB = Operation("jobs.retry", JobId, Nothing, lambda bot: _get_messaging_handlers(bot).retry)
+DROP_JOB = Operation("jobs.drop", JobId, Nothing, lambda bot: _get_messaging_handlers(bot).drop)
+
+LIST_QUEUES = Operation(
     name="worker.queues",
     params=Nothing,
     result=list[str],
-    handler=lambda bot: _messaging(bot).queues,
+    handler=lambda bot: _get_messaging_handlers(bot).queues,
     effect=READS,
     right=Right.WORKER,
 )
@@ -61,7 +69,7 @@ TAKE_JOB = Operation(
     name="worker.claim",
     params=types.TakeJob,
     result=Claimed,
-    handler=lambda bot: _messaging(bot).take,
+    handler=lambda bot: _get_messaging_handlers(bot).take,
     effect=CHANGES,
     right=Right.WORKER,
 )
@@ -69,39 +77,63 @@ REPORT_JOB = Operation(
     name="worker.report",
     params=Reported,
     result=GO_ON,
-    handler=lambda bot: _messaging(bot).report,
+    handler=lambda bot: _get_messaging_handlers(bot).report,
     effect=IDEMPOTENT,
     right=Right.WORKER,
 )
 
-ACTS: dict[str, Operation[Any, Any]] = {
+OPERATOR_OPERATIONS: dict[str, Operation[Any, Any]] = {
     "words": Operation(
-        "operator.command", types.CommandLine, ActResult, lambda bot: _acts(bot).run
+        "operator.command", types.CommandLine, ActResult, lambda bot: _get_operator_acts(bot).run
     ),
-    "ask": Operation("operator.ask", types.AskGitHub, JsonObject, lambda bot: _acts(bot).ask),
-    "report": Operation("operator.report", Nothing, JsonObject, lambda bot: _acts(bot).report),
-    "unpark": Operation("operator.unpark", types.Unpark, ActResult, lambda bot: _acts(bot).unpark),
-    "erase": Operation("operator.erase", types.EraseTexts, ActResult, lambda bot: _acts(bot).erase),
+    "ask": Operation(
+        "operator.ask", types.AskGitHub, JsonObject, lambda bot: _get_operator_acts(bot).ask
+    ),
+    "report": Operation(
+        "operator.report", Nothing, JsonObject, lambda bot: _get_operator_acts(bot).report
+    ),
+    "unpark": Operation(
+        "operator.unpark", types.Unpark, ActResult, lambda bot: _get_operator_acts(bot).unpark
+    ),
+    "erase": Operation(
+        "operator.erase", types.EraseTexts, ActResult, lambda bot: _get_operator_acts(bot).erase
+    ),
     "leave": Operation(
-        "operator.leave", types.LeaveThread, ActResult, lambda bot: _acts(bot).leave
+        "operator.leave", types.LeaveThread, ActResult, lambda bot: _get_operator_acts(bot).leave
     ),
 }
-"""What ``/operator`` does, by the key that a request has."""
+"""The operations of the ``/operator`` endpoint, by the key that selects them in a request."""
 
-MESSAGING: tuple[Operation[Any, Any], ...] = (
+MESSAGING_OPERATIONS: tuple[Operation[Any, Any], ...] = (
     *(ADD_TOKEN, LIST_TOKENS, REVOKE_TOKEN, LIST_JOBS, RETRY_JOB, DROP_JOB),
-    *(QUEUES, TAKE_JOB, REPORT_JOB),
+    *(LIST_QUEUES, TAKE_JOB, REPORT_JOB),
 )
-"""Also a replica of a PBFT group answers these."""
+"""The operations on tokens, jobs and queues. Even a replica of a PBFT group answers these."""
 
 
-def _of_features() -> Iterator[Operation[Any, Any]]:
-    """Found by the name of their file, since importing the list of features takes longer than most commands."""
+def _discover_feature_operations() -> Iterator[Operation[Any, Any]]:
+    """Yield the operations that are defined in each ``operations.py`` below ``bot/features``.
+
+    They are found by the name of their file, since importing the list of features takes longer than most
+    commands.
+    """
     root = Path(__file__).parent
     for file in sorted((root / "features").rglob("operations.py")):
         module = import_module(".".join(("bot", *file.relative_to(root).with_suffix("").parts)))
         yield from (value for value in vars(module).values() if isinstance(value, Operation))
 
 
-OPERATIONS = {each.name: each for each in (*_of_features(), STATUS, *MESSAGING, *ACTS.values())}
-TOOLS = {each.tool_name: each for each in OPERATIONS.values() if isinstance(each, Tool)}
+OPERATIONS = {
+    operation.name: operation
+    for operation in (
+        *_discover_feature_operations(),
+        STATUS,
+        *MESSAGING_OPERATIONS,
+        *OPERATOR_OPERATIONS.values(),
+    )
+}
+TOOLS = {
+    operation.tool_name: operation
+    for operation in OPERATIONS.values()
+    if isinstance(operation, Tool)
+}

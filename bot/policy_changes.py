@@ -17,29 +17,34 @@ log = structlog.get_logger()
 
 
 @dataclass(slots=True)
-class PolicyChanges:
-    """A part that the supervisor keeps running. After an outage it starts again, and reads the file anew."""
+class PolicyFileWatcher:
+    """Watches the policy file, and adopts each valid change.
+
+    The supervisor keeps it running. After an outage it starts again, and reads the file anew.
+    """
 
     replica: Replica
     file: Path
     was_refused: bool = False
+    """Whether the last version of the file was refused as invalid."""
     fault: str | None = None
 
     async def run(self) -> None:
         async for _ in follow_changes(lambda: [self.file]):
             try:
-                await self._adopt()
+                await self._reload_policy()
             except Misconfigured as error:
                 self.was_refused = True
                 log.warning("the last good policy stays in force", error=str(error))
             self.fault = None
 
-    async def _adopt(self) -> None:
+    async def _reload_policy(self) -> None:
+        """Read the policy file, adopt it if it has changed, and warn about the guards that it loosens."""
         policy = await asyncio.to_thread(read_policy, self.file)
         if policy_hash(policy) == self.replica.state.policy_hash and not self.was_refused:
             return
         loosened = [*describe_loosened_guards(self.replica.state.policy, policy)]
-        await self.replica.adopt(policy)
+        await self.replica.adopt_policy(policy)
         self.was_refused = False
         # A warning, since `ecos up` shows nothing less.
         log.warning("the changed policy is in force", file=str(self.file))
@@ -48,7 +53,10 @@ class PolicyChanges:
 
 
 def describe_loosened_guards(before: Policy, after: Policy) -> Iterator[str]:
-    """Say what ``after`` newly allows. Nobody restarts ecos for it, and a `git pull` may have changed the file."""
+    """Yield a warning for each thing that the policy ``after`` allows and the policy ``before`` did not.
+
+    Nobody restarts ecos for such a change, and a ``git pull`` may have changed the file.
+    """
     for rule in fields(before.agent_rules):
         if getattr(before.agent_rules, rule.name) and not getattr(after.agent_rules, rule.name):
             yield f"`agent_rules` has no `{rule.name}` any more: agents are not bound by it now"

@@ -1,4 +1,4 @@
-"""One replica: connects the log, the orchestrator and the endpoint for webhooks.
+"""Defines one replica, which connects the log, the orchestrator and the endpoint for webhooks.
 
 Production, the simulation and tests use the same code; they differ in the ports that they pass in.
 """
@@ -42,17 +42,17 @@ from bot.webhooks.metrics import BacklogSize, WorkMetricsCollector
 from bot.webhooks.translate import Texts, Translated
 from bot.webhooks.translate.table import has_translator
 
-NOTICEABLE = Duration(5_000)
-"""Shorter pauses between calls are usual."""
-COMPLETE_SINCE = 8
-"""The version of the rules from which on an import reads assignees, labels and GitHub's own relations."""
-ONCE_KINDS = frozenset({codec.get_kind_name(Received)})
+MIN_REPORTED_HOLD_MS = Duration(5_000)
+"""Calls to GitHub are reported as held back only if they wait longer than this. Shorter pauses are usual."""
+FULL_IMPORT_RULES_VERSION = 8
+"""The first version of the rules in which an import reads assignees, labels and GitHub's own relations."""
+DEDUPLICATED_KINDS = frozenset({codec.get_kind_name(Received)})
 """The kinds of entries that have no effect if their key is in the log already."""
-_FINAL_KINDS = ONCE_KINDS | {codec.get_kind_name(Reconciled)}
-"""After one of these under its key, a delivery is not looked for any more."""
+_FINAL_KINDS = DEDUPLICATED_KINDS | {codec.get_kind_name(Reconciled)}
+"""The kinds of log entries that settle a delivery: once one has its key, the delivery is not looked for any more."""
 
 
-class Duty(Enum):
+class LeaderDuty(Enum):
     """What a process does while it leads. In a PBFT group the primary decides, and the executor does the rest."""
 
     ALL = auto()
@@ -62,18 +62,19 @@ class Duty(Enum):
 
 @dataclass(frozen=True, slots=True)
 class App:
-    """The GitHub App that a replica acts as, and its GitHub server: ``pages`` is the address of the web pages."""
+    """The GitHub App that a replica acts as, and the GitHub server that it uses."""
 
     id: int
     pages: str = "https://github.com"
+    """The address of GitHub's web pages."""
     host: str = "github.com"
-    duty: Duty = Duty.ALL
+    duty: LeaderDuty = LeaderDuty.ALL
 
 
 class Replica:
-    """``salt`` returns the salt of a text. Erased texts stay secret only if it is random.
+    """One copy of the bot: it follows the log, keeps the state and accepts webhooks, and it decides while it leads.
 
-    ``fetched`` is called with each missed delivery that was read from GitHub, before it is proposed.
+    ``salt`` returns the salt for a text. Erased texts stay secret only if the salt is random.
     """
 
     def __init__(
@@ -84,7 +85,7 @@ class Replica:
         self._pacer = pacer
         self.app_id = app.id
         self._context = context = Context(ports, pacer, app.pages, limits)
-        self._around = around = GatherDependencies(
+        self._gather_dependencies = dependencies = GatherDependencies(
             lambda: context.state,
             salt,
             app.host,
@@ -94,14 +95,17 @@ class Replica:
         )
         self.contact = context.contact
         self.freshness = context.freshness
-        self.freshness.is_exempt = app.duty is Duty.DECIDE
-        self.fetched: Callable[[Attempt, bytes], None] = lambda *_: None
-        self._own_endpoint = self._endpoint(WebhookSettings(app.id, ()), lambda *_: None)
-        inbox = WebhookInbox(app.id, has_translator, self.accounted_for, self._take)
+        self.freshness.is_exempt = app.duty is LeaderDuty.DECIDE
+        self.on_delivery_fetched: Callable[[Attempt, bytes], None] = lambda *_: None
+        """A callback that gets each missed delivery that was read from GitHub, before the delivery is proposed."""
+        self._own_endpoint = self._create_endpoint(WebhookSettings(app.id, ()), lambda *_: None)
+        inbox = WebhookInbox(
+            app.id, has_translator, self.is_accounted_for, self._receive_fetched_delivery
+        )
         self.leader = (
-            Primary(context, around)
-            if app.duty is Duty.DECIDE
-            else Leader(context, around, inbox, decides=app.duty is Duty.ALL)
+            Primary(context, dependencies)
+            if app.duty is LeaderDuty.DECIDE
+            else Leader(context, dependencies, inbox, decides=app.duty is LeaderDuty.ALL)
         )
         self.shell = Shell(context, self.leader)
 
@@ -111,79 +115,100 @@ class Replica:
 
     @property
     def inbounds(self) -> Mapping[str, Inbound]:
-        """What each waiting cause received, oldest first."""
+        """The inbound of each waiting cause, oldest first."""
         return self._context.inbounds
 
     async def wait_until(self, condition: Callable[[], object]) -> None:
-        """Return when ``condition`` holds. It may depend only on the state and the log. The caller limits the time."""
+        """Return once ``condition`` holds.
+
+        The condition may depend only on the state and the log. The caller must limit the waiting time.
+        """
         advanced = self._context.advanced
         while not condition():
             await advanced.wait(advanced.rung)
 
-    def shut_out(self, installation: InstallationId) -> None:
-        """GitHub gives no token for it, so it may be suspended or gone."""
+    def note_token_refused(self, installation: InstallationId) -> None:
+        """Note that GitHub gives no token for ``installation``, which may therefore be suspended or gone."""
         self._context.on_token_refused(installation)
 
-    def recheck(self, send: SendCalls) -> DecisionVerifier:
-        return DecisionVerifier(self._context, self._around, send)
+    def build_recheck(self, send: SendCalls) -> DecisionVerifier:
+        return DecisionVerifier(self._context, self._gather_dependencies, send)
 
-    def received(self, cause: str) -> bool:
-        """Whether the log contains the webhook or command of this ``cause``."""
-        return any(one.entry.kind in ONCE_KINDS for one in self._ports.history.by_key(cause))
+    def has_received(self, cause: str) -> bool:
+        """Return whether the log contains the webhook or command of this ``cause``."""
+        return any(
+            committed.entry.kind in DEDUPLICATED_KINDS
+            for committed in self._ports.history.by_key(cause)
+        )
 
-    def accounted_for(self, cause: str) -> bool:
-        """Whether the log contains the webhook of this ``cause``, or says that it was read and is ignored."""
-        return any(one.entry.kind in _FINAL_KINDS for one in self._ports.history.by_key(cause))
+    def is_accounted_for(self, cause: str) -> bool:
+        """Return whether the log contains the webhook of this ``cause``, or says that it was read and is ignored."""
+        return any(
+            committed.entry.kind in _FINAL_KINDS for committed in self._ports.history.by_key(cause)
+        )
 
-    def meters(self) -> WorkMetricsCollector:
-        """What waits in this replica, and what GitHub refused it, for ``/metrics``."""
-        return WorkMetricsCollector(self._waiting, lambda: self._context.notices.refused)
+    def build_metrics_collector(self) -> WorkMetricsCollector:
+        """Return the collector for ``/metrics`` of the work that waits in this replica and the calls that
+        GitHub refused.
+        """
+        return WorkMetricsCollector(
+            self._measure_pending_work, lambda: self._context.notices.refused
+        )
 
-    def _waiting(self) -> Iterator[BacklogSize]:
-        """Without what waits by intention: for a suspended installation, or for a list that GitHub does not show."""
+    def _measure_pending_work(self) -> Iterator[BacklogSize]:
+        """Yield, for each kind of pending work, how much of it waits and the age of the oldest in seconds.
+
+        Work that waits on purpose is left out: that for a suspended installation, or for a list that GitHub
+        does not show.
+        """
         state = self.state
         now = self._context.now
         planned = [
-            work for work, one in self._context.delays.list_active(now).items() if one.planned
+            work for work, delay in self._context.delays.list_active(now).items() if delay.planned
         ]
         groups = [
-            one
-            for one in list_backlogs(state, partial(get_entry_time, self._ports.history), planned)
-            if one.what is BacklogKind.PARKED or not state.is_suspended(one.home)
+            group
+            for group in list_backlogs(state, partial(get_entry_time, self._ports.history), planned)
+            if group.what is BacklogKind.PARKED or not state.is_suspended(group.home)
         ]
-        for what in BacklogKind:
-            mine = [one for one in groups if one.what is what]
-            age = max(0, now - min((one.since for one in mine), default=now))
-            yield BacklogSize(what, sum(len(one.works) for one in mine), age / 1000)
+        for kind in BacklogKind:
+            groups_of_kind = [group for group in groups if group.what is kind]
+            age = max(0, now - min((group.since for group in groups_of_kind), default=now))
+            yield BacklogSize(kind, sum(len(group.works) for group in groups_of_kind), age / 1000)
 
-    def report(self) -> Mapping[str, Any]:
-        """What only this process knows of work that waits, as JSON."""
+    def build_status_report(self) -> Mapping[str, Any]:
+        """Return as JSON what only this process knows about pending work, such as delays and rate limits."""
         context = self._context
         now = self._context.now
         staleness = self.freshness.find_staleness(self.state.repositories)
-        held = {
-            f"{'write' if writes else 'read'} {home}": until
-            for (home, writes), until in context.call_queue.held_until.items()
-            if until > now + NOTICEABLE
+        held_until = {
+            f"{'write' if writes else 'read'} {installation}": until
+            for (installation, writes), until in context.call_queue.held_until.items()
+            if until > now + MIN_REPORTED_HOLD_MS
         }
         return {
             "surveyed": context.has_surveyed,
             "stale": staleness.message if staleness else None,
-            "delays": {work: asdict(one) for work, one in context.delays.list_active(now).items()},
-            "held": held,
+            "delays": {
+                work: asdict(delay) for work, delay in context.delays.list_active(now).items()
+            },
+            "held": held_until,
             "missing": context.notices.missing,
             "ending": context.notices.ending,
-            "refused": [[*what, count] for what, count in sorted(context.notices.refused.items())],
-            "allowances": [asdict(one) for one in self._pacer.allowances(now)],
+            "refused": [
+                [*refusal_key, count]
+                for refusal_key, count in sorted(context.notices.refused.items())
+            ],
+            "allowances": [asdict(allowance) for allowance in self._pacer.allowances(now)],
         }
 
-    def polling(self) -> Mapping[str, Any]:
-        """How far polling is, as JSON. ``app``: the App's name, once GitHub has said it."""
+    def build_polling_report(self) -> Mapping[str, Any]:
+        """Return the progress of polling as JSON. The key ``app`` is the App's name, once GitHub has reported it."""
         contact = self.contact
-        known = self.state.repositories
+        repositories = self.state.repositories
         polled = contact.get_poll_times()
-        app = self._around.app or self.state.app
-        served = {repo for repo, home in known.items() if home.installation}
+        app = self._gather_dependencies.app or self.state.app
+        served = {repo for repo, repository in repositories.items() if repository.installation}
         failing = () if contact.is_offline else sorted(served & contact.poll_failures.keys())
         return {
             "app": app.slug
@@ -194,7 +219,8 @@ class Replica:
             "unreachable": contact.outage_reason,
             "unreachable_since": contact.lost_at if contact.is_offline else None,
             "failing": {
-                str(known[repo].snapshot.name): contact.poll_failures[repo] for repo in failing
+                str(repositories[repo].snapshot.name): contact.poll_failures[repo]
+                for repo in failing
             },
         }
 
@@ -209,8 +235,10 @@ class Replica:
             )
         self._context.resume(state, load_waiting_inbounds(history, state))
 
-    async def adopt(self, policy: Policy | None) -> None:
-        """Append ``policy`` to the log if it differs from the current one. Raises Misconfigured if it was emptied."""
+    async def adopt_policy(self, policy: Policy | None) -> None:
+        """Append ``policy`` to the log if it differs from the current one. Raises Misconfigured if the policy
+        was emptied.
+        """
         if policy is None or policy_hash(policy) == self.state.policy_hash:
             return
         check_change(self.state.policy, policy)
@@ -219,60 +247,65 @@ class Replica:
         adopted = PolicyAdopted(policy_hash(policy), policy)
         await self._ports.log.append([codec.encode(adopted, adopted.hash)])
 
-    async def upgrade(self) -> None:
-        """List all issues again, once, if the log began before an import read all about them."""
+    async def reimport_if_outdated(self) -> None:
+        """Have all issues listed again, once, if the log began before imports read assignees, labels and relations."""
         history = self._ports.history
-        key = f"upgrade:{COMPLETE_SINCE}"
-        if is_log_older_than_rules(COMPLETE_SINCE, history) and not history.by_key(key):
-            again = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
-            await self._ports.log.append([codec.encode(again, key)])
+        key = f"upgrade:{FULL_IMPORT_RULES_VERSION}"
+        if is_log_older_than_rules(FULL_IMPORT_RULES_VERSION, history) and not history.by_key(key):
+            reimport_request = Reconciled(self.state.reconciled, lost=self.state.recorded_at)
+            await self._ports.log.append([codec.encode(reimport_request, key)])
 
-    def endpoint(
+    def build_webhook_endpoint(
         self,
-        hook: WebhookSettings,
+        settings: WebhookSettings,
         count: Callable[[str, str], None] = lambda *_: None,
         lag: LaggingMember | None = None,
     ) -> WebhookEndpoint:
-        """``count`` is called with the event and the outcome of each delivery.
+        """Return the endpoint that receives GitHub's webhooks for this replica.
 
-        A member of a group stores each text anew: it cannot tell which are about to be erased.
+        ``count`` is called with the event and the outcome of each delivery. A member of a group stores each
+        text anew, since it cannot tell which texts are about to be erased.
         """
-        endpoint = self._endpoint(
-            hook, self._context.find_existing_text if lag is None else lambda *_: None
+        endpoint = self._create_endpoint(
+            settings, self._context.find_existing_text if lag is None else lambda *_: None
         )
         return replace(endpoint, count=count, lag=lag)
 
-    async def _take(self, attempt: Attempt, payload: bytes) -> int:
-        """Handle a delivery that was read from GitHub as the endpoint does; returns the status. Raises Outage.
+    async def _receive_fetched_delivery(self, attempt: Attempt, payload: bytes) -> int:
+        """Handle a delivery that was read from GitHub as the endpoint does, and return the HTTP status. Raises Outage.
 
-        It has no signature, and needs none: GitHub showed it to the App's key.
+        Such a delivery has no signature and needs none, since GitHub showed it in answer to the App's key.
         """
-        self.fetched(attempt, payload)
+        self.on_delivery_fetched(attempt, payload)
         return (
             await self._own_endpoint.receive_delivery(attempt.event, attempt.delivery, payload)
         ).status
 
-    def _endpoint(
-        self, hook: WebhookSettings, standing: Callable[[Place, str], TextId | None]
+    def _create_endpoint(
+        self, settings: WebhookSettings, find_stored_text: Callable[[Place, str], TextId | None]
     ) -> WebhookEndpoint:
         def admits(webhook: Translated) -> bool:
             inbound = webhook.inbound
             if isinstance(inbound, ERASING_INBOUNDS):
                 self._context.erasing_causes.add(
-                    make_webhook_cause(hook.app_id, inbound.source.delivery)
+                    make_webhook_cause(settings.app_id, inbound.source.delivery)
                 )
             return is_admitted(inbound, self.state, webhook.repository)
 
         return WebhookEndpoint(
-            hook,
-            self._propose,
+            settings,
+            self._append_proposal,
             admits,
-            Texts(self._salt, standing, lambda bot, repo: is_registered_bot(bot, repo, self.state)),
+            Texts(
+                self._salt,
+                find_stored_text,
+                lambda bot, repo: is_registered_bot(bot, repo, self.state),
+            ),
             lambda *_: None,
             encode=self._context.payload_cache.encode,
             attributed=self._ports.attributed,
         )
 
-    async def _propose(self, proposal: Proposal) -> None:
+    async def _append_proposal(self, proposal: Proposal) -> None:
         self._context.words.add_texts(proposal.texts)
         await self._ports.log.append([proposal])

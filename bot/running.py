@@ -9,7 +9,7 @@ from pathlib import Path
 
 from bot.api.server import Server, listen, url_of
 from bot.api.shared_socket import Shared
-from bot.app import Adapters, Bot, Opened, Timeouts
+from bot.app import Adapters, Bot, OpenedResources, Timeouts
 from bot.config.dashboard import key_for
 from bot.config.folder import (
     address_in,
@@ -22,48 +22,48 @@ from bot.config.settings import Settings
 from bot.feature_list import register_features
 from bot.log.snapshots import Snapshots
 from bot.messaging.bus.choice import open_bus
-from bot.policy_changes import PolicyChanges
-from bot.replica import Duty
+from bot.policy_changes import PolicyFileWatcher
+from bot.replica import LeaderDuty
 from bot.system.clock import wall_clock
 from bot.system.files import remove_file
 from bot.system.private_files import write_private
 from bot.system.supervisor import Task, attempt
 
-LEDGER_INTERVAL = 1.0
-"""Seconds between two checks of the ledger. Each commit checks it, too."""
+LEDGER_CHECK_INTERVAL_SECONDS = 1.0
+"""The time between two checks of the ledger. Each commit checks the ledger too."""
 
 
 @dataclass(frozen=True, slots=True)
 class Running:
-    """A running replica. :meth:`broken` waits until it ends by itself, and raises the error that ended it.
-
-    ``kill`` ends it as SIGKILL would: work in progress stays undone. Leaving the context then only cleans up.
-    """
+    """A handle on a running replica, with its addresses and the means to watch or kill it."""
 
     bot: Bot
     url: str
     kill: Callable[[], None]
+    """Ends the replica as SIGKILL would, so work in progress stays undone. Leaving the context then only cleans up."""
     dashboard: str | None = None
     dashboard_key: str = field(default="", repr=False)
 
     @property
-    def ended(self) -> bool:
+    def has_ended(self) -> bool:
+        """Whether one of the replica's essential tasks has ended."""
         return bool(self.bot.supervisor.ended)
 
-    async def broken(self) -> None:
+    async def wait_for_failure(self) -> None:
+        """Wait until the replica ends by itself, and raise the error that ended it."""
         await self.bot.supervisor.broken()
 
 
 @asynccontextmanager
-async def running(
+async def run_replica(
     settings: Settings,
     timeouts: Timeouts | None = None,
     adapters: Adapters | None = None,
     shared: Shared | None = None,
 ) -> AsyncIterator[Running]:
-    """Run one replica. On exit, writes that are under way finish first, then the log closes.
+    """Run one replica for the duration of the block. On exit, writes that are under way finish, then the log closes.
 
-    Raises Misconfigured if this machine refuses the folder or the address.
+    Raises Misconfigured if the data folder or the address cannot be used on this machine.
     """
     register_features()
     make_folder(settings.data_dir)
@@ -72,18 +72,18 @@ async def running(
     async with AsyncExitStack() as stack:
         ledger = adapters.ledger(settings.ledger)
         stack.callback(ledger.close)
-        listening = stack.enter_context(listen(settings.host, settings.port))
-        clock = adapters.checked(ledger)
+        listening_socket = stack.enter_context(listen(settings.host, settings.port))
+        clock = adapters.build_checked_clock(ledger)
         bus = await open_bus(settings.redis_url, settings.data_dir, clock or wall_clock)
         stack.push_async_callback(bus.close)
-        bot = Bot(settings, Opened(ledger, bus, clock), timeouts or Timeouts(), adapters)
+        bot = Bot(settings, OpenedResources(ledger, bus, clock), timeouts or Timeouts(), adapters)
         stack.callback(bot.close_files)
         group = bot.group
         supervisor = bot.supervisor
         tasks = list[Task]()
         if group is not None:
             mesh = group.mesh.run(stack.enter_context(group.listening))
-            tasks.append(_started(stack, bot, "mesh", mesh))
+            tasks.append(_start_task(stack, bot, "mesh", mesh))
         stack.push_async_callback(bot.agreement.close)
         bot.recover()
         await stack.enter_async_context(bot.github)
@@ -94,47 +94,50 @@ async def running(
         stack.push_async_callback(bot.crews.close)
         stack.push_async_callback(bot.planner.close)
         if group is None:
-            await bot.claim()
+            await bot.take_leadership()
         bot.messaging.start(bot.performers, settings.local_queues, sessions=bot.sessions)
         stack.push_async_callback(bot.messaging.close)
-        killed = _follow(stack, bot)
-        _follow_policy(stack, bot)
+        killed = _start_following_log(stack, bot)
+        _start_watching_policy_file(stack, bot)
         token = operator_token(settings.data_dir, shared.token if shared else None)
-        front, end_requests = bot.web(token)
-        tasks += (_started(stack, bot, name, work) for name, work in _essential(bot))
-        server = Server(front, bot.meters.count_refused_connection)
-        serving = supervisor.start("server", server.serve(sockets=[listening]))
-        stack.push_async_callback(_stopped, server, serving)
+        router, end_requests = bot.build_router(token)
+        tasks += (
+            _start_task(stack, bot, name, coroutine)
+            for name, coroutine in _list_essential_tasks(bot)
+        )
+        server = Server(router, bot.meters.count_refused_connection)
+        server_task = supervisor.start("server", server.serve(sockets=[listening_socket]))
+        stack.push_async_callback(_stop_server, server, server_task)
         if shared is not None and group is not None:
-            second = Server(front, bot.meters.count_refused_connection)
-            sharing = supervisor.start(
-                "shared server", shared.serve(second, bot.pbft or bot.member)
+            shared_server = Server(router, bot.meters.count_refused_connection)
+            shared_server_task = supervisor.start(
+                "shared server", shared.serve(shared_server, bot.pbft or bot.member)
             )
-            stack.push_async_callback(_stopped, second, sharing)
+            stack.push_async_callback(_stop_server, shared_server, shared_server_task)
         stack.callback(end_requests)
-        dashboard, key = await _dashboard(stack, bot, adapters, token)
-        url = url_of(listening)
+        dashboard, key = await _start_dashboard(stack, bot, adapters, token)
+        url = url_of(listening_socket)
         _publish_address(stack, settings.data_dir, url)
-        yield Running(bot, url, partial(_kill, bot, server, killed, *tasks), dashboard, key)
+        yield Running(bot, url, partial(_kill_replica, bot, server, killed, *tasks), dashboard, key)
 
 
 def _publish_address(stack: AsyncExitStack, folder: Path, url: str) -> None:
-    """Tell the terminal where the bot listens, until it ends."""
+    """Write the bot's address to a file in ``folder`` for the command line, and remove that file when the bot ends."""
     remove_file(dashboard_address_in(folder))  # A killed `ecos up` leaves it.
     write_private(address_in(folder), f"{url}\n")
     stack.callback(remove_file, address_in(folder))
 
 
-async def _dashboard(
+async def _start_dashboard(
     stack: AsyncExitStack, bot: Bot, adapters: Adapters, token: str
 ) -> tuple[str | None, str]:
-    """Its address and its key."""
-    if (own := bot.settings.dashboard) is None:
+    """Start the dashboard if one is configured, and return its address and its access key."""
+    if (dashboard_settings := bot.settings.dashboard) is None:
         return None, ""
     from bot.dashboard import page, service  # noqa: PLC0415 only a bot that has one loads it
 
-    own = replace(own, key=key_for(own, token))
-    settings = replace(bot.settings, dashboard=own)
+    dashboard_settings = replace(dashboard_settings, key=key_for(dashboard_settings, token))
+    settings = replace(bot.settings, dashboard=dashboard_settings)
     messaging = bot.messaging
     parts = page.Parts(
         bot.calls,
@@ -150,69 +153,79 @@ async def _dashboard(
     serving = service.serving(
         settings, parts, bot.meters.count_refused_connection, bot.supervisor, adapters.dashboard
     )
-    return await stack.enter_async_context(serving), own.key
+    return await stack.enter_async_context(serving), dashboard_settings.key
 
 
-def _follow(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:
-    """Follow the log and keep snapshots. The last one is saved at the end, unless the returned event is set."""
+def _start_following_log(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:
+    """Start the tasks that follow the log and save snapshots.
 
-    async def end() -> None:
+    A last snapshot is saved on exit, unless the returned event is set.
+    """
+
+    async def stop_following() -> None:
         await bot.shell.stop()
-        await asyncio.wait({following})
+        await asyncio.wait({follow_task})
         await bot.supervisor.stop("snapshots")
         if not killed.is_set():
             await attempt("snapshots", snapshots, snapshots.save)
 
-    following = bot.supervisor.start("log", bot.shell.run(bot.state.applied))
-    snapshots = Snapshots(bot.ledger, lambda: bot.state, bot.snapshot)
+    follow_task = bot.supervisor.start("log", bot.shell.run(bot.state.applied))
+    snapshots = Snapshots(bot.ledger, lambda: bot.state, bot.build_snapshot)
     killed = asyncio.Event()
     bot.supervisor.keep("snapshots", snapshots)
-    stack.push_async_callback(end)
+    stack.push_async_callback(stop_following)
     return killed
 
 
-def _follow_policy(stack: AsyncExitStack, bot: Bot) -> None:
-    """Adopt the changes of the policy file, unless it is a pipe or that of a group's member."""
+def _start_watching_policy_file(stack: AsyncExitStack, bot: Bot) -> None:
+    """Start adopting the changes of the policy file, unless the file is a pipe or the replica is a member of
+    a group.
+    """
     file = bot.settings.policy_file
     if bot.group is None and file is not None and file.is_file():
-        bot.supervisor.keep("policy file", PolicyChanges(bot.replica, file))
+        bot.supervisor.keep("policy file", PolicyFileWatcher(bot.replica, file))
         stack.push_async_callback(bot.supervisor.stop, "policy file")
 
 
-def _essential(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None, None]]]:
+def _list_essential_tasks(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None, None]]]:
+    """Yield the name and the coroutine of each background task without which the replica cannot run."""
     yield "ledger", _watch_ledger(bot)
     if bot.pbft is not None:
-        yield "member", bot.pbft.run(bot.claim)
+        yield "member", bot.pbft.run(bot.take_leadership)
     if bot.member is not None:
         from bot.cluster.group import policy  # noqa: PLC0415 only a group loads it
 
-        yield "member", bot.member.run(bot.replica, bot.prepare)
+        yield "member", bot.member.run(bot.replica, bot.apply_policy_and_upgrade)
         yield "policy", policy.keep(bot.member, bot.replica, bot.settings.policy)
         yield "freshness", bot.relay.run()
     if bot.sessions.gossip is not None:
         yield "gossip", bot.sessions.gossip.run()
-    acts = bot.duty is not Duty.DECIDE
-    yield "offers", bot.staffing.run(lambda: acts and bot.shell.is_leading)
+    is_executor = bot.duty is not LeaderDuty.DECIDE
+    yield "offers", bot.staffing.run(lambda: is_executor and bot.shell.is_leading)
 
 
 async def _watch_ledger(bot: Bot) -> None:
-    """Raises Stopped, also while nothing is written."""
+    """Check the ledger regularly, so that Stopped is raised even while nothing is being written."""
     while True:
-        await asyncio.sleep(LEDGER_INTERVAL)
+        await asyncio.sleep(LEDGER_CHECK_INTERVAL_SECONDS)
         await asyncio.to_thread(bot.ledger.check)
 
 
-def _started(stack: AsyncExitStack, bot: Bot, name: str, work: Coroutine[None, None, None]) -> Task:
-    async def end() -> None:
+def _start_task(
+    stack: AsyncExitStack, bot: Bot, name: str, coroutine: Coroutine[None, None, None]
+) -> Task:
+    """Start ``coroutine`` as a supervised task, which is cancelled when ``stack`` closes."""
+
+    async def cancel_task() -> None:
         task.cancel()
         await asyncio.gather(task, return_exceptions=True)
 
-    task = bot.supervisor.start(name, work)
-    stack.push_async_callback(end)
+    task = bot.supervisor.start(name, coroutine)
+    stack.push_async_callback(cancel_task)
     return task
 
 
-def _kill(bot: Bot, server: Server, killed: asyncio.Event, *tasks: Task) -> None:
+def _kill_replica(bot: Bot, server: Server, killed: asyncio.Event, *tasks: Task) -> None:
     bot.shell.halt()
     server.force_exit = True
     killed.set()
@@ -220,6 +233,6 @@ def _kill(bot: Bot, server: Server, killed: asyncio.Event, *tasks: Task) -> None
         task.cancel()
 
 
-async def _stopped(server: Server, serving: Task) -> None:
+async def _stop_server(server: Server, server_task: Task) -> None:
     server.should_exit = True
-    await asyncio.wait({serving})
+    await asyncio.wait({server_task})

@@ -1,4 +1,4 @@
-"""The types that all packages share. Identifiers are numbers wherever GitHub has one, because names change.
+"""Defines the types that all packages share. Identifiers are numbers wherever GitHub has one, because names change.
 
 This file contains types only: no parsing of texts, no rules, no IO.
 """
@@ -12,38 +12,39 @@ RepoId = NewType("RepoId", int)
 UserId = NewType("UserId", int)
 InstallationId = NewType("InstallationId", int)
 CommentId = NewType("CommentId", int)
-"""A comment, a review or a review comment; see ``bot/record/comment.py``."""
+"""The id of a comment, a review or a review comment; see ``bot/record/comment.py``."""
 DeliveryId = NewType("DeliveryId", str)
 """GitHub's ``X-GitHub-Delivery``: one GUID for each event, the same on redelivery."""
 AttemptId = NewType("AttemptId", int)
-"""One attempt of GitHub to deliver a webhook."""
+"""The id of one attempt by GitHub to deliver a webhook."""
 
 Index = NewType("Index", int)
-"""Position in the log; the first entry has 1, so 0 means "before everything"."""
+"""A position in the log. The first entry has 1, so 0 means "before everything"."""
 Term = NewType("Term", int)
+"""The number of a period during which one replica leads."""
 ReplicaId = NewType("ReplicaId", str)
 
 Instant = NewType("Instant", int)
-"""Milliseconds since 1970-01-01T00:00:00Z."""
+"""A point in time, in milliseconds since 1970-01-01T00:00:00Z."""
 FOREVER = Instant(2**53 - 1)
-"""Later than any time."""
+"""An instant that is later than any real time."""
 Duration = NewType("Duration", int)
-"""Milliseconds."""
+"""A length of time in milliseconds."""
 HOUR = Duration(3_600_000)
 DAY = Duration(24 * HOUR)
 
 TextId = NewType("TextId", str)
-"""Salted digest of a text in the side table; see ``bot/record/text.py``."""
+"""The salted digest that identifies a text in the side table; see ``bot/record/text.py``."""
 DraftId = NewType("DraftId", str)
 """Eight hexadecimal digits that name one run of a crew and its draft; people type them in ``approve``."""
 FactId = NewType("FactId", str)
-"""``T3`` or ``W5``: names a fact within one brief."""
+"""An id such as ``T3`` or ``W5``, which names a fact within one brief for a crew."""
 StateHash = NewType("StateHash", str)
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class IssueId:
-    """An issue or pull request: they share one numbering within a repository."""
+    """Identifies an issue or a pull request. The two share one numbering within a repository."""
 
     repo: RepoId
     number: int
@@ -51,7 +52,9 @@ class IssueId:
 
 @dataclass(frozen=True, slots=True, order=True)
 class RepoName:
-    """``owner/name`` as written; compare with :meth:`folded`, because GitHub ignores case."""
+    """A repository's ``owner/name`` as it was written. Compare names with :meth:`casefold`, because GitHub
+    ignores case.
+    """
 
     owner: str
     name: str
@@ -59,13 +62,13 @@ class RepoName:
     def __str__(self) -> str:
         return f"{self.owner}/{self.name}"
 
-    def folded(self) -> "RepoName":
+    def casefold(self) -> "RepoName":
         return RepoName(self.owner.casefold(), self.name.casefold())
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class IssueRef:
-    """``owner/name#number``: how a person refers to an issue; valid until the next rename."""
+    """A reference ``owner/name#number``, as people write it. It is valid only until the repository is renamed."""
 
     repo: RepoName
     number: int
@@ -87,7 +90,7 @@ class Permission(Enum):
     """
 
     UNKNOWN = -1
-    """GitHub would not tell a scan. It allows nothing."""
+    """GitHub would not reveal the permission to a scan. It allows nothing."""
     NONE = 0
     READ = 1
     TRIAGE = 2
@@ -95,12 +98,16 @@ class Permission(Enum):
     MAINTAIN = 4
     ADMIN = 5
 
-    def covers(self, needed: "Permission") -> bool:
+    def is_at_least(self, needed: "Permission") -> bool:
         return self.value >= needed.value
 
 
-ROLES = {one.name.lower(): one for one in Permission if one is not Permission.UNKNOWN}
-"""By GitHub's name."""
+PERMISSIONS_BY_ROLE_NAME = {
+    permission.name.lower(): permission
+    for permission in Permission
+    if permission is not Permission.UNKNOWN
+}
+"""Each permission by the role name that GitHub uses for it."""
 
 
 class ItemKind(StrEnum):
@@ -122,14 +129,14 @@ class Language(StrEnum):
 
 
 class CheckLevel(StrEnum):
-    """What the dependency check of a pull request leads to, weakest first."""
+    """How strictly the dependency check of a pull request is enforced, weakest first."""
 
     OBSERVE = "observe"
-    """It only informs."""
+    """The check only informs."""
     ADVISE = "advise"
-    """It asks for attention, and blocks nothing."""
+    """The check asks for attention, and blocks nothing."""
     GATE = "gate"
-    """It fails while a dependency is open, which blocks merging where a ruleset requires the check."""
+    """The check fails while a dependency is open, which blocks merging where a ruleset requires the check."""
 
 
 class Relation(StrEnum):

@@ -34,7 +34,7 @@ async def test_a_log_that_grew_is_saved_while_the_bot_runs(
         life.say("anna", "/ecos help")
         with LedgerReader(life.settings().ledger) as history:
             while (kept := history.latest_snapshot(FOLD_VERSION)) is None:
-                assert not replica.ended
+                assert not replica.has_ended
                 await asyncio.sleep(0.01)
             await settled(life, replica)
             folded = recover_state(history, history.head().index)
@@ -47,7 +47,7 @@ async def test_a_log_that_grew_is_saved_while_the_bot_runs(
 async def test_a_bug_in_the_snapshots_shows_in_readyz_until_a_later_one_is_saved(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    real, failed, mended = Bot.snapshot, list[State](), list[bool]()
+    real, failed, mended = Bot.build_snapshot, list[State](), list[bool]()
 
     def snapshot(bot: Bot, state: State) -> Snapshot | None:
         if mended:
@@ -58,21 +58,21 @@ async def test_a_bug_in_the_snapshots_shows_in_readyz_until_a_later_one_is_saved
     monkeypatch.setattr(snapshots, "EVERY", 1)
     monkeypatch.setattr(snapshots, "PAUSE", 0.01)
     monkeypatch.setattr("bot.system.supervisor.PAUSE", 0.01)
-    monkeypatch.setattr(Bot, "snapshot", snapshot)
+    monkeypatch.setattr(Bot, "build_snapshot", snapshot)
     async with (
         sandbox(tmp_path) as life,
         lived_in(life) as replica,
         httpx.AsyncClient(base_url=replica.url, trust_env=False) as web,
     ):
         while len(failed) < 2:
-            assert not replica.ended
+            assert not replica.has_ended
             await asyncio.sleep(0.01)
         answer = await web.get("/readyz")
         assert answer.status_code == 200
         assert answer.json()["checks"]["tasks"]["detail"].endswith("restarted: snapshots")
         mended.append(True)
         while (await web.get("/readyz")).json()["checks"]["tasks"]["detail"] != "all run":
-            assert not replica.ended
+            assert not replica.has_ended
             await asyncio.sleep(0.01)
         assert replica.bot.ledger.latest_snapshot(FOLD_VERSION) is not None
 
@@ -92,7 +92,7 @@ async def test_after_the_ledger_is_deleted_a_webhook_gets_503_and_the_bot_ends(
         answer = await web.post("/webhooks", content=hook.body, headers=dict(hook.headers))
         assert answer.status_code == 503
         with pytest.raises(Outage, match="was deleted or replaced while ecos ran"):
-            await replica.broken()
+            await replica.wait_for_failure()
         ready = await web.get("/readyz")
         assert (ready.status_code, ready.json()["checks"]["tasks"]["ok"]) == (503, False)
 
@@ -108,7 +108,7 @@ async def test_a_costly_snapshot_delays_the_next_one_but_not_the_last(
             with LedgerReader(life.settings().ledger) as history:
                 life.say("anna", "/ecos help")
                 while (first := history.latest_snapshot(FOLD_VERSION)) is None:
-                    assert not replica.ended
+                    assert not replica.has_ended
                     await asyncio.sleep(0.01)
                 life.say("anna", "/ecos help")
                 await settled(life, replica)

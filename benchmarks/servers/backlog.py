@@ -25,7 +25,7 @@ from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.snapshots import Actor, ItemSnapshot
 from bot.record.text import Place, make_salted_text
-from bot.running import running
+from bot.running import run_replica
 from bot.state.model import Repository
 from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, IssueId, ItemKind, ItemState
@@ -88,8 +88,11 @@ async def _change(bot: Bot, items: int) -> None:
 
 
 async def serve(items: int) -> None:
-    async with running(read_settings(os.environ), UNPACED) as replica, asyncio.TaskGroup() as tasks:
-        broken = tasks.create_task(replica.broken())
+    async with (
+        run_replica(read_settings(os.environ), UNPACED) as replica,
+        asyncio.TaskGroup() as tasks,
+    ):
+        broken = tasks.create_task(replica.wait_for_failure())
         await _fill(replica.bot, items)
         changing = tasks.create_task(_change(replica.bot, items))
         await until_told()

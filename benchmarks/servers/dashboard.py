@@ -24,7 +24,7 @@ from bot.record.inbound import ItemChange, ItemWritten, Source
 from bot.record.payload import Received
 from bot.record.snapshots import ItemSnapshot
 from bot.record.text import Place, Text, make_salted_text
-from bot.running import running
+from bot.running import run_replica
 from bot.state.repo_settings import list_masters_in_order
 from bot.system.clock import wall_clock
 from bot.vocabulary import DeliveryId, ItemState
@@ -79,12 +79,12 @@ async def _watch(bot: Bot) -> None:
 
 
 async def serve() -> None:
-    async with running(read_settings(os.environ)) as replica, asyncio.TaskGroup() as tasks:
+    async with run_replica(read_settings(os.environ)) as replica, asyncio.TaskGroup() as tasks:
         bot = replica.bot
         await bot.messaging.feed.current()
         while bot.state.imports or bot.state.waiting:  # noqa: ASYNC110 it has no event
             await asyncio.sleep(PAUSE)
-        for work in (replica.broken(), _change(bot), _retitle(bot), _watch(bot)):
+        for work in (replica.wait_for_failure(), _change(bot), _retitle(bot), _watch(bot)):
             tasks.create_task(work)
         await asyncio.sleep(PAUSE)
         await until_told()

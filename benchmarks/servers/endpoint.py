@@ -17,7 +17,7 @@ from bot.feature_list import register_features
 from bot.log.ledger import Ledger
 from bot.log.salts import salt
 from bot.log.solo import Solo
-from bot.replica import ONCE_KINDS
+from bot.replica import DEDUPLICATED_KINDS
 from bot.vocabulary import Instant, ReplicaId
 from bot.webhooks.endpoint import WebhookEndpoint, WebhookSettings
 from bot.webhooks.metrics import RequestMetrics
@@ -26,7 +26,7 @@ from bot.webhooks.translate import Texts
 
 @asynccontextmanager
 async def endpoint() -> AsyncIterator[ASGIApp]:
-    ledger = Ledger(Path(os.environ["ECOS_DATA_DIR"]) / "ledger.sqlite", ONCE_KINDS)
+    ledger = Ledger(Path(os.environ["ECOS_DATA_DIR"]) / "ledger.sqlite", DEDUPLICATED_KINDS)
     solo = Solo(ledger, ReplicaId("a"), lambda: Instant(time.time_ns() // 1_000_000))
     await solo.claim()
     hook = WebhookSettings(

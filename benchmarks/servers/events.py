@@ -14,12 +14,12 @@ import uvloop
 from benchmarks.servers.run import until_told
 from benchmarks.servers.unpaced_bot import UNPACED
 from bot.config.settings import read_settings
-from bot.running import running
+from bot.running import run_replica
 
 
 async def serve() -> list[float]:
     times: list[float] = []
-    async with running(read_settings(os.environ), UNPACED) as replica:
+    async with run_replica(read_settings(os.environ), UNPACED) as replica:
         news = replica.bot.messaging.feed.news
         ring = news.ring
 

@@ -13,7 +13,7 @@ from bot.app import Timeouts
 from bot.config.group import read_group_file
 from bot.config.settings import read_settings
 from bot.github.limits import Limits
-from bot.running import running
+from bot.running import run_replica
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import Duration
 
@@ -31,7 +31,7 @@ UNPACED = Timeouts(
 async def river() -> None:
     """An argument is the file of a member, as for ``ecos serve --group``."""
     group = read_group_file(Path(sys.argv[1])) if sys.argv[1:] else None
-    async with running(replace(read_settings(os.environ), group=group), UNPACED) as replica:
+    async with run_replica(replace(read_settings(os.environ), group=group), UNPACED) as replica:
         while not (group or replica.bot.shell.is_leading):  # noqa: ASYNC110 what is waited for has no event
             await asyncio.sleep(0.01)
         await until_told()

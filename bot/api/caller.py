@@ -163,7 +163,7 @@ class Caller(Passages):
             issue is not None
             and statement is not None
             and statement.provenance.by == issue.author.id
-            and statement.provenance.right.covers(Permission.TRIAGE)
+            and statement.provenance.right.is_at_least(Permission.TRIAGE)
             and not list_bot_editors(written_in, DESCRIPTION_PLACEHOLDER_TIME, self.state)
         )
         return reason if is_by_maintainer else replace(reason, quotes=())
@@ -210,7 +210,7 @@ async def caller_of(grant: Grant, access: Access, ports: Ports) -> Caller:
     agent, user = access.agent(grant)
     roles = await access.roles(grant, repos)
     sees, works = (
-        frozenset(repo for repo, role in roles.items() if role.covers(needed))
+        frozenset(repo for repo, role in roles.items() if role.is_at_least(needed))
         for needed in (Permission.READ, Permission.TRIAGE)
     )
     holder = Holder(agent.name, user.login if user else agent.bot or "", instance=grant.instance)

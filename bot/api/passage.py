@@ -133,4 +133,4 @@ class Passages(ABC):
             role = await self.role(author, repo)
         except Outage:
             return "outsider"
-        return "maintainer" if role.covers(Permission.TRIAGE) else "outsider"
+        return "maintainer" if role.is_at_least(Permission.TRIAGE) else "outsider"

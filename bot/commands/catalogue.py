@@ -10,7 +10,7 @@ from bot.commands import command as syntax
 from bot.commands.arguments import Slot
 from bot.commands.canonical import Words, item, reference
 from bot.commands.row import CommandSpec, Group
-from bot.registry import Registry, derived
+from bot.registry import Registry, cache_until_registries_change
 from bot.text.mentions import Mention
 from bot.vocabulary import Permission
 
@@ -79,30 +79,30 @@ ROWS = Registry[CommandSpec[Any]](
 )
 
 
-@derived
+@cache_until_registries_change
 def catalogue() -> tuple[CommandSpec[Any], ...]:
     """The rows of all commands, including those of features, by group."""
     order = [*Group]
     return tuple(sorted(ROWS.rows, key=lambda row: order.index(row.group)))
 
 
-@derived
+@cache_until_registries_change
 def names() -> tuple[str, ...]:
     return tuple(row.name for row in catalogue())
 
 
-@derived
+@cache_until_registries_change
 def spellings() -> Mapping[str, str]:
     """The name of each command, by that name and by its aliases."""
     return {one: row.name for row in catalogue() for one in (row.name, *row.aliases)}
 
 
-@derived
+@cache_until_registries_change
 def _by_name() -> dict[str, CommandSpec[Any]]:
     return {row.name: row for row in catalogue()}
 
 
-@derived
+@cache_until_registries_change
 def _by_value() -> dict[type[syntax.Command], CommandSpec[Any]]:
     return {row.value: row for row in catalogue()}
 

@@ -102,10 +102,10 @@ class FileKeys:
                     for alias in (repo.name, *(one.text() for one in rows)):
                         _check_readable(alias, names)
                         other = own.setdefault(alias.casefold(), repo)
-                        if other.folded() != repo.folded():
+                        if other.casefold() != repo.casefold():
                             raise names.mistake(f"{alias!r} names both {other} and {repo}")
                         found.append(Alias(alias, repo))
-                        if before.get(alias.casefold(), repo).folded() != repo.folded():
+                        if before.get(alias.casefold(), repo).casefold() != repo.casefold():
                             self.doubts.append(names.mistake(f"{alias!r} {_TAKEN}"))
         return tuple(found)
 
@@ -214,8 +214,8 @@ class FileKeys:
 
     def _own(self, repo: RepoName, entry: Entry) -> RepoName:
         """``repo``, if the file may decide about it. Raises Mistake."""
-        home = self._home.folded()
-        named = repo.folded()
+        home = self._home.casefold()
+        named = repo.casefold()
         if self._kind is FileKind.SERVER or not home.owner:
             return repo
         if named.owner != home.owner:

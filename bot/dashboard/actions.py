@@ -142,7 +142,7 @@ async def _item(
     if len(names) != 3:
         raise NotFound
     item = viewer.find(*names)
-    if not (await viewer.role(item.repo)).covers(needed):
+    if not (await viewer.role(item.repo)).is_at_least(needed):
         raise Forbidden(_NO_RIGHT)
     return item
 
@@ -211,7 +211,7 @@ async def _split_file(viewer: Viewer, request: Request) -> str:
     """Lead to the file's master issue, whose page shows the proposal."""
     assert viewer.user is not None
     repo, path = find_file(viewer, request.form)
-    if not (await viewer.role(repo)).covers(RIGHT):
+    if not (await viewer.role(repo)).is_at_least(RIGHT):
         raise Forbidden(REFUSALS[Reason.NO_RIGHT])
     try:
         item = await split_file(request.parts.calls, viewer.user, viewer.role, repo, path)
@@ -318,7 +318,7 @@ async def _pause(viewer: Viewer, request: Request, *, paused: bool) -> None:
 
 async def _writes(viewer: Viewer, agent: Agent, parts: Parts) -> bool:
     for repo in homes_of(agent, parts):
-        if not (await viewer.role(repo)).covers(Permission.WRITE):
+        if not (await viewer.role(repo)).is_at_least(Permission.WRITE):
             return False
     return True
 

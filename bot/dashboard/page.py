@@ -96,7 +96,7 @@ class Viewer:
     async def may(self, needed: Permission, repo: RepoId) -> bool:
         """Whether to show what needs this role. Not if GitHub cannot say."""
         try:
-            return (await self.role(repo)).covers(needed)
+            return (await self.role(repo)).is_at_least(needed)
         except Outage:
             return False
 

@@ -33,7 +33,7 @@ from bot.record.inbound import Actor, RepositorySnapshot
 from bot.record.listed import RelationSummary
 from bot.record.policy import RepositorySelection, is_selected
 from bot.vocabulary import (
-    ROLES,
+    PERMISSIONS_BY_ROLE_NAME,
     InstallationId,
     Instant,
     IssueRef,
@@ -122,7 +122,9 @@ def read_permission(outcome: Outcome, user: UserId, *, or_unknown: bool = False)
     if role.user is None or role.user.id != user:
         return Permission.NONE
     # An organisation's own role counts as the built-in permission that it is based on.
-    return ROLES.get(role.role_name or "") or ROLES.get(role.permission, Permission.NONE)
+    return PERMISSIONS_BY_ROLE_NAME.get(role.role_name or "") or PERMISSIONS_BY_ROLE_NAME.get(
+        role.permission, Permission.NONE
+    )
 
 
 def item_call(installation: InstallationId, ref: IssueRef) -> Call:
@@ -322,4 +324,4 @@ def collaborators_call(installation: InstallationId, repo: RepoName) -> Call:
 def read_collaborators(outcome: Outcome) -> dict[UserId, Permission | None]:
     """One page. ``None`` for a role that an organization made itself. Raises Outage: NotOffered if it is refused."""
     users = parsed(outcome, list[_Collaborator], "collaborators")
-    return {UserId(user.id): ROLES.get(user.role_name or "") for user in users}
+    return {UserId(user.id): PERMISSIONS_BY_ROLE_NAME.get(user.role_name or "") for user in users}

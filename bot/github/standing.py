@@ -33,8 +33,10 @@ async def stands(send: Callable[[Call], Awaitable[Outcome]], first: Call, target
 
 def read_standing(outcome: Outcome, target: IssueRef) -> bool:
     """Whether ``target`` is on this page. Raises Outage if GitHub gives no usable answer."""
-    wanted = (target.repo.folded(), target.number)
-    return any((item.repository.folded(), item.number) == wanted for item in read_related(outcome))
+    wanted = (target.repo.casefold(), target.number)
+    return any(
+        (item.repository.casefold(), item.number) == wanted for item in read_related(outcome)
+    )
 
 
 def read_related(outcome: Outcome) -> list[ItemRead]:

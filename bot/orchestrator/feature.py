@@ -101,27 +101,41 @@ def register_feature_rows(features: Sequence[Feature]) -> None:
     """Fill the core's registries with the definitions of ``features``, in place of those that were registered
     before.
     """
-    ALL_KINDS.fill(CLASS_BY_KIND)
-    FEATURE_TABLE_NAMES.fill(table.name for feature in features for table in feature.tables)
-    ROWS.fill(row for feature in features for row in feature.commands)
-    COMMAND_HANDLERS.fill(row for feature in features for row in feature.command_handlers)
-    LINK_GUARDS.fill(row for feature in features for row in feature.link_guards)
-    FOLDS.fill(row for feature in features for row in feature.folds)
-    FEATURE_TABLES.fill(row for feature in features for row in feature.tables)
-    SILENCE_TABLES.fill(row for feature in features for row in feature.mute_tables)
-    ADOPTION_TABLES.fill(row for feature in features for row in feature.adoption_tables)
-    MESSAGE_RENDERERS.fill(row for feature in features for row in feature.message_renderers)
-    LOG_DESCRIPTIONS.fill(row for feature in features for row in feature.log_descriptions)
-    WHY_EXPLAINERS.fill(row for feature in features for row in feature.item_explainers)
-    HISTORY_TRACERS.fill(row for feature in features for row in feature.history_tracers)
-    ADOPTION_PREVIEWS.fill(row for feature in features for row in feature.adoption_previews)
-    UNDO_HANDLERS.fill(row for feature in features for row in feature.undo_handlers)
-    WRITE_KINDS.fill(row for feature in features for row in feature.write_kinds)
-    MAINTAINED_ASPECTS.fill(row for feature in features for row in feature.maintained_aspects)
-    RECEIPT_HANDLERS.fill(row for feature in features for row in feature.receipt_handlers)
-    RULES.fill(row for feature in features for row in feature.rules)
-    DECISION_NEEDS.fill(row for feature in features for row in feature.decision_inputs)
-    WORKERS.fill(row for feature in features for row in feature.workers)
-    LAST_RULES.fill(row for feature in features for row in feature.final_rules)
-    FOLLOW_UPS.fill(row for feature in features for row in feature.follow_ups)
-    EVENT_SOURCES.fill(row for feature in features for row in feature.event_sources)
+    ALL_KINDS.set_feature_rows(CLASS_BY_KIND)
+    FEATURE_TABLE_NAMES.set_feature_rows(
+        table.name for feature in features for table in feature.tables
+    )
+    ROWS.set_feature_rows(row for feature in features for row in feature.commands)
+    COMMAND_HANDLERS.set_feature_rows(
+        row for feature in features for row in feature.command_handlers
+    )
+    LINK_GUARDS.set_feature_rows(row for feature in features for row in feature.link_guards)
+    FOLDS.set_feature_rows(row for feature in features for row in feature.folds)
+    FEATURE_TABLES.set_feature_rows(row for feature in features for row in feature.tables)
+    SILENCE_TABLES.set_feature_rows(row for feature in features for row in feature.mute_tables)
+    ADOPTION_TABLES.set_feature_rows(row for feature in features for row in feature.adoption_tables)
+    MESSAGE_RENDERERS.set_feature_rows(
+        row for feature in features for row in feature.message_renderers
+    )
+    LOG_DESCRIPTIONS.set_feature_rows(
+        row for feature in features for row in feature.log_descriptions
+    )
+    WHY_EXPLAINERS.set_feature_rows(row for feature in features for row in feature.item_explainers)
+    HISTORY_TRACERS.set_feature_rows(row for feature in features for row in feature.history_tracers)
+    ADOPTION_PREVIEWS.set_feature_rows(
+        row for feature in features for row in feature.adoption_previews
+    )
+    UNDO_HANDLERS.set_feature_rows(row for feature in features for row in feature.undo_handlers)
+    WRITE_KINDS.set_feature_rows(row for feature in features for row in feature.write_kinds)
+    MAINTAINED_ASPECTS.set_feature_rows(
+        row for feature in features for row in feature.maintained_aspects
+    )
+    RECEIPT_HANDLERS.set_feature_rows(
+        row for feature in features for row in feature.receipt_handlers
+    )
+    RULES.set_feature_rows(row for feature in features for row in feature.rules)
+    DECISION_NEEDS.set_feature_rows(row for feature in features for row in feature.decision_inputs)
+    WORKERS.set_feature_rows(row for feature in features for row in feature.workers)
+    LAST_RULES.set_feature_rows(row for feature in features for row in feature.final_rules)
+    FOLLOW_UPS.set_feature_rows(row for feature in features for row in feature.follow_ups)
+    EVENT_SOURCES.set_feature_rows(row for feature in features for row in feature.event_sources)

@@ -28,7 +28,7 @@ from bot.record.payload import (
     TermStarted,
 )
 from bot.record.text import Text
-from bot.registry import derived
+from bot.registry import cache_until_registries_change
 from bot.vocabulary import IssueId, ReplicaId, TextId
 
 DocumentT = TypeVar("DocumentT")
@@ -220,7 +220,7 @@ def _decode_versioned(kind: str, data: bytes | msgspec.Raw, version: int) -> Any
     return decode_kind(data)
 
 
-@derived
+@cache_until_registries_change
 def _get_decoder(kind: str) -> Callable[[bytes | msgspec.Raw], Any]:
     """Return the function that decodes the current version of ``kind``. Raises NewerLedger for an unknown kind."""
     if kind not in CLASS_BY_KIND and kind not in ALL_KINDS.rows:
@@ -263,7 +263,7 @@ def _make_single_pass_decoder(
     return decode_payload
 
 
-@derived
+@cache_until_registries_change
 def build_tagged_union() -> Any:
     """Return a union with one struct for each nested kind that is at version 1, which msgspec decodes in one pass.
 

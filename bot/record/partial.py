@@ -11,7 +11,7 @@ from bot.record.codec import TaggedT
 from bot.record.link import Origin
 from bot.record.observed import AppSeen
 from bot.record.payload import Read
-from bot.registry import derived
+from bot.registry import cache_until_registries_change
 from bot.vocabulary import CommentId, Instant, IssueId, RepoId
 
 _COMMENT_PREFIX = b'{"inbound":{"kind":"comment-written",'
@@ -120,7 +120,7 @@ def decode_decision_effect(payload: bytes) -> DecisionEffect[Any] | None:
     return effect
 
 
-@derived
+@cache_until_registries_change
 def _get_effect_decoder() -> Callable[[bytes], DecisionEffect[Any]]:
     shape: Any = DecisionEffect
     return codec.make_decoder(shape[codec.build_tagged_union()])

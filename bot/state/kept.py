@@ -9,7 +9,7 @@ from typing import Any
 from bot.frozen import dataclass
 from bot.record.action import Aspect
 from bot.record.payload import Done
-from bot.registry import Registry, derived
+from bot.registry import Registry, cache_until_registries_change
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, IssueId
@@ -31,7 +31,7 @@ class MaintainedAspect:
 MAINTAINED_ASPECTS = Registry[MaintainedAspect]()
 
 
-@derived
+@cache_until_registries_change
 def get_maintained_aspects() -> dict[Aspect, MaintainedAspect]:
     """Return the declaration of each aspect that ecos keeps up to date."""
     return {row.aspect: row for row in MAINTAINED_ASPECTS.rows}

@@ -153,7 +153,7 @@ class Proof:
     @property
     def has_triage_rights(self) -> bool:
         """Whether the writer has triage rights, and so may confirm a link."""
-        return self.provenance.right.covers(Permission.TRIAGE)
+        return self.provenance.right.is_at_least(Permission.TRIAGE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -460,12 +460,12 @@ class State:
 
     def find_repository_by_name(self, name: RepoName) -> Repository | None:
         """Return the repository that is now called ``name``, ignoring case, or None if there is none."""
-        repo = self.names.get(name.folded())
+        repo = self.names.get(name.casefold())
         return None if repo is None else self.repositories.get(repo)
 
     def resolve_repository_name(self, name: RepoName) -> Repository | None:
         """Return the repository that is called ``name`` or, if there is none, the one that had that name before."""
-        former_repo = self.former.get(name.folded())
+        former_repo = self.former.get(name.casefold())
         return self.find_repository_by_name(name) or (
             None if former_repo is None else self.repositories.get(former_repo)
         )

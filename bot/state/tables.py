@@ -8,7 +8,7 @@ from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any, Generic
 
 from bot.frozen import dataclass
-from bot.registry import Registry, derived
+from bot.registry import Registry, cache_until_registries_change
 from bot.state import keys
 from bot.state import table as window
 from bot.state.model import State
@@ -109,7 +109,7 @@ class FeatureTable(Generic[Key, Value]):
 FEATURE_TABLES = Registry[FeatureTable[Any, Any]]()
 
 
-@derived
+@cache_until_registries_change
 def _get_tables_by_name() -> dict[str, FeatureTable[Any, Any]]:
     return {table.name: table for table in FEATURE_TABLES.rows}
 

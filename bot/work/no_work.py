@@ -74,7 +74,7 @@ def is_list_of_uncounted_items(issue: IssueId, graph: Graph) -> bool:
     if any(entry.in_passing or not (entry.items or entry.unresolved) for entry in entries):
         return False
     statement = graph.state.statements.get(Origin(issue))
-    if statement is None or not statement.provenance.right.covers(Permission.TRIAGE):
+    if statement is None or not statement.provenance.right.is_at_least(Permission.TRIAGE):
         return True
     return any(entry.unresolved for entry in graph.get_listing(issue).entries)
 

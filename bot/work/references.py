@@ -64,7 +64,7 @@ def _find_stated_blockers(
     state = graph.state
     for origin in state.origins_of.get(item, ()):
         statement = state.statements[origin]
-        if statement.blockers and statement.provenance.right.covers(Permission.TRIAGE):
+        if statement.blockers and statement.provenance.right.is_at_least(Permission.TRIAGE):
             for words, targets in _find_blocker_targets(item, statement, is_done):
                 yield origin, words, targets
     for plan, entry in graph.find_entries_for_item(item):

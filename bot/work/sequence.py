@@ -126,7 +126,7 @@ def _find_orderable_parts(plan: IssueId, graph: SequenceGraph) -> LinkedItems:
     """
     statement = graph.state.statements.get(Origin(plan))
     parts = graph.find_parts(plan)
-    if statement is not None and statement.provenance.right.covers(Permission.TRIAGE):
+    if statement is not None and statement.provenance.right.is_at_least(Permission.TRIAGE):
         return parts
     return {part: link for part, link in parts.items() if part in graph.get_neighbours(plan).named}
 

@@ -14,7 +14,7 @@ from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.stories.story import parse_story
 from bot.lab.sandbox.wire import Observer
 from bot.lab.sandbox.world import World
-from bot.running import Running, running
+from bot.running import Running, run_replica
 from bot.system.clock import wall_clock
 from bot.vocabulary import DAY, RepoName
 from tests.lab.sandbox.client import APP_ID, SECRET, private_key, world_from
@@ -107,7 +107,7 @@ async def lived_in(life: Life, timeouts: Timeouts = LONG_TIMEOUTS) -> AsyncItera
     settings = life.settings()
     assert settings.crews is not None
     crews = replace(settings.crews, background=False, deadline=DAY)
-    async with running(replace(settings, crews=crews), timeouts) as replica:
+    async with run_replica(replace(settings, crews=crews), timeouts) as replica:
         life.box.webhook_url = f"{replica.url}/webhooks"
         yield replica
 
@@ -115,8 +115,8 @@ async def lived_in(life: Life, timeouts: Timeouts = LONG_TIMEOUTS) -> AsyncItera
 async def settled(life: Life, replica: Running) -> None:
     """Wait until nothing is under way any more."""
     while not is_quiet(life, replica):
-        if replica.ended:
-            await replica.broken()
+        if replica.has_ended:
+            await replica.wait_for_failure()
         await asyncio.sleep(0.01)
 
 

@@ -13,7 +13,7 @@ from bot.errors import Misconfigured
 from bot.features.merging.policy_key import turn_on_merging
 from bot.lab.sandbox import acts, shell
 from bot.lab.sandbox.world import World
-from bot.running import running
+from bot.running import run_replica
 from bot.system.clock import wall_clock
 from bot.vocabulary import HOUR, IssueId
 from tests.cli.living import STORY, WAZAA, environment
@@ -50,7 +50,7 @@ async def test_the_first_merge_offers_to_turn_it_on(tmp_path, monkeypatch, capfd
         settings = replace(
             read_settings(variables), user=user_auth("github.com", variables), crews=None
         )
-        async with running(settings) as replica:
+        async with run_replica(settings) as replica:
             while pull not in replica.bot.state.items:  # noqa: ASYNC110 nothing signals it
                 await asyncio.sleep(0.05)
             assert await merge("y\n", "--yes") == 1

@@ -78,7 +78,7 @@ async def test_where_the_app_is_installed_nowhere_nobody_is_served(tmp_path: Pat
             life.world.store, installations=type(life.world.store.installations)()
         )
         async with lived_in(life) as replica:
-            await until(lambda: replica.bot.replica.report()["surveyed"])
+            await until(lambda: replica.bot.replica.build_status_report()["surveyed"])
             _, status, _ = await ecos(life.environment, "status")
             code, doctor, _ = await ecos(life.environment, "doctor")
 

@@ -42,7 +42,9 @@ def test_who_may_only_read_may_only_ask() -> None:
 
     assert rights | RIGHTS == rights
     assert [
-        row.name for row in catalogue() if row.acting and Permission.READ.covers(row.permission)
+        row.name
+        for row in catalogue()
+        if row.acting and Permission.READ.is_at_least(row.permission)
     ] == ["agent"], "it passes on no more than the own rights"
 
 
@@ -71,7 +73,7 @@ def test_a_row_is_found_in_any_case_but_not_by_lookalikes() -> None:
 def test_the_help_says_where_an_option_takes_more_than_its_command() -> None:
     docs = row_of(Docs())
 
-    assert not docs.permission.covers(KEEPING)
+    assert not docs.permission.is_at_least(KEEPING)
     assert (
         docs.more() == f"`--auto-update`, `--tick` and `--stop` need {KEEPING.name.lower()} rights"
     )

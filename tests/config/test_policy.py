@@ -69,7 +69,7 @@ def test_the_level_of_the_check_is_one_word_or_one_for_each_repository(
 ) -> None:
     file.write_text(text)
     levels = read_policy(file).checks
-    named = {repo.folded(): level for repo, level in levels.named}
+    named = {repo.casefold(): level for repo, level in levels.named}
 
     assert levels.default == (others and CheckLevel(others))
     assert named.get(RepoName("gerivdb", "wazaa"), levels.default) == (wazaa and CheckLevel(wazaa))

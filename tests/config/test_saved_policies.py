@@ -91,8 +91,8 @@ def test_a_name_is_what_was_written_and_not_what_yaml_makes_of_it(file: Path) ->
 def test_a_repository_has_one_name_in_any_letter_case(file: Path) -> None:
     file.write_text("repositories: {gerivdb/WAZAA: [wz], Gerivdb/wazaa: [wz]}")
 
-    assert {row.repo.folded() for row in read_policy(file).aliases} == {
-        read_policy(file).aliases[0].repo.folded()
+    assert {row.repo.casefold() for row in read_policy(file).aliases} == {
+        read_policy(file).aliases[0].repo.casefold()
     }
 
 

@@ -10,7 +10,7 @@ from bot.github.limits import Limits as GitHubLimits
 from bot.github.writes.task import WriteTimeouts
 from bot.lab.demo.chaos import CLIENT_TIMEOUT, HOOK
 from bot.orchestrator.runtime.limits import Limits
-from bot.running import running
+from bot.running import run_replica
 from bot.vocabulary import Duration
 
 TIMEOUT = WriteTimeouts(Duration(1_000), Duration(500))
@@ -28,9 +28,9 @@ QUICK = Timeouts(
 
 
 async def serve() -> None:
-    async with running(read_settings(os.environ), QUICK) as replica:
+    async with run_replica(read_settings(os.environ), QUICK) as replica:
         print(f"ecos listens on {replica.url}", flush=True)
-        await replica.broken()
+        await replica.wait_for_failure()
 
 
 if __name__ == "__main__":

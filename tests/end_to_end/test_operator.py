@@ -15,7 +15,7 @@ from bot.log.solo import Solo
 from bot.record import codec
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Parked, Received
-from bot.replica import ONCE_KINDS
+from bot.replica import DEDUPLICATED_KINDS
 from bot.system.clock import wall_clock
 from bot.vocabulary import ReplicaId
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
@@ -241,7 +241,7 @@ async def park(life: Life, *causes: str) -> None:
     """A ledger in which ``causes`` are parked, as a bot leaves it whose rules broke."""
     settings = life.settings()
     await asyncio.to_thread(settings.data_dir.mkdir, parents=True)
-    ledger = Ledger(settings.ledger, ONCE_KINDS)
+    ledger = Ledger(settings.ledger, DEDUPLICATED_KINDS)
     agreement = Solo(ledger, ReplicaId("past"), wall_clock)
     await agreement.claim()
     for cause in causes:

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from bot.app import Adapters
-from bot.running import Running, running
+from bot.running import Running, run_replica
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.system.clock import wall_clock
@@ -33,7 +33,7 @@ class Clock:
 @asynccontextmanager
 async def bot(life: Life, clock: Clock, **changed: str) -> AsyncIterator[Running]:
     settings = replace(life, environment=life.environment | changed).settings()
-    async with running(replace(settings, crews=None), LONG_TIMEOUTS, Adapters(clock)) as run:
+    async with run_replica(replace(settings, crews=None), LONG_TIMEOUTS, Adapters(clock)) as run:
         life.box.webhook_url = f"{run.url}/webhooks"
         yield run
 
@@ -82,7 +82,7 @@ async def test_a_start_with_a_clock_a_year_ahead_loses_nothing_with_or_without_g
                 await fill(served)
         async with bot(life, Clock(YEAR), **api) as run:
             while run.bot.state.term < 2 or not run.bot.shell.idle:
-                assert not run.ended
+                assert not run.has_ended
                 await asyncio.sleep(0.01)
 
             assert kept(run) == ([False, True], 1, True)
@@ -104,7 +104,7 @@ async def test_after_a_real_sleep_sessions_age_and_holders_of_claims_get_time_to
         await settled(life, run)
         life.box.clock, clock.ahead = clock, 100 * DAY
         while kept(run)[0] != [True]:  # nobody calls: the bot asks GitHub by itself
-            assert not run.ended
+            assert not run.has_ended
             await asyncio.sleep(0.01)
         await settled(life, run)
 

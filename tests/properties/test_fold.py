@@ -214,7 +214,7 @@ def test_the_tables_agree_with_one_another(log: Writer) -> None:
     assert origins == {*state.statements}
     assert all(origin.item == item for item, held in state.origins_of.items() for origin in held)
     for name, repo in state.names.items():
-        assert state.repositories[repo].snapshot.name.folded() == name
+        assert state.repositories[repo].snapshot.name.casefold() == name
     assert all(version <= state.applied for version in state.versions.values())
     assert all(waiting.received <= state.applied for waiting in state.waiting.values())
 

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from bot.github.writes.marker import text_of as without_marker
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
-from bot.vocabulary import ROLES, CommentId, Permission, RepoName, Visibility
+from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, CommentId, Permission, RepoName, Visibility
 from tests.properties.lattice import (
     BOT,
     DEPENDS,
@@ -209,7 +209,7 @@ RELATIONS = (DEPENDS, PART, USES, SEE)
 claims = st.dictionaries(
     st.integers(0, len(ITEMS) - 1), st.sampled_from(RELATIONS), max_size=2
 ).map(lambda found: tuple((relation, other) for other, relation in found.items()))
-RISING = tuple(ROLES.values())
+RISING = tuple(PERMISSIONS_BY_ROLE_NAME.values())
 """One right for each of the people, in their order; the bot may write."""
 roles = st.one_of(
     st.just((RISING,) * 3),

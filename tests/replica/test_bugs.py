@@ -32,7 +32,11 @@ def reasons(harness: ReplicaHarness) -> list[str | None]:
 
 def measured(harness: ReplicaHarness) -> float:
     """The metric of parked events."""
-    samples = (one for family in harness.replica.meters().collect() for one in family.samples)
+    samples = (
+        one
+        for family in harness.replica.build_metrics_collector().collect()
+        for one in family.samples
+    )
     return next(one.value for one in samples if one.labels == {"what": "parked"})
 
 

@@ -13,7 +13,7 @@ MINUTE = 60_000
 
 def hours(harness: ReplicaHarness) -> dict[str, float]:
     """Of the oldest of each kind that waits."""
-    waiting = harness.replica.meters().waiting()
+    waiting = harness.replica.build_metrics_collector().waiting()
     return {str(one.what): one.seconds / 3_600 for one in waiting if one.number}
 
 

@@ -46,7 +46,7 @@ from bot.record.message import Message
 from bot.record.payload import Payload, Received
 from bot.record.policy import Policy
 from bot.record.text import Text
-from bot.replica import ONCE_KINDS, App, Replica
+from bot.replica import DEDUPLICATED_KINDS, App, Replica
 from bot.state.model import State
 from bot.state.reach import is_action_out_of_reach, is_cause_out_of_reach
 from bot.vocabulary import Duration, Index, Instant, ReplicaId, Term, TextId
@@ -106,7 +106,7 @@ class VirtualReplica:
         self.policy = policy
         self.now = now
         self.ahead = 0
-        self.history = Memory(ONCE_KINDS, codec.list_erased_texts)
+        self.history = Memory(DEDUPLICATED_KINDS, codec.list_erased_texts)
         self.own_writes: Database | None = None
         self.words: dict[TextId, str] = {}
         self.told: dict[str, tuple[Message, ...]] = {}
@@ -253,7 +253,7 @@ class Life:
             pacer = Pacer(replace(harness.course.allowance, shared=token is not None))
             self.replica = Replica(App(app.id), ports, harness.salt, pacer, harness.course.limits)
             self.replica.recover()
-            self._endpoint = self.replica.endpoint(
+            self._endpoint = self.replica.build_webhook_endpoint(
                 WebhookSettings(app.id, (app.webhook_secret.encode(),))
             )
 
@@ -341,8 +341,8 @@ class Life:
         """Nothing of it lives anywhere else."""
 
     async def _adopt(self, fence: Fence) -> None:
-        await self.replica.adopt(self._river.policy)
-        await self.replica.upgrade()
+        await self.replica.adopt_policy(self._river.policy)
+        await self.replica.reimport_if_outdated()
         self.replica.shell.lead(fence, self._tail.head)
 
     async def _hear(self, cause: str) -> None:

@@ -97,7 +97,7 @@ def test_a_name_belongs_to_whoever_bears_it_now(log: Writer) -> None:
     log.find(observed(2, NAMES[1]))
     state = log.find(RepositoryRemoved(RepoId(1)))
 
-    assert state.names[NAMES[0].folded()] == 2
+    assert state.names[NAMES[0].casefold()] == 2
     assert log.find(RepositoryRemoved(RepoId(2))).find_repository_by_name(NAMES[0]) is None
 
 

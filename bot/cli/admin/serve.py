@@ -23,7 +23,7 @@ from bot.config.settings import Settings, misspelt, read_settings
 from bot.config.user_token import refuse_redirect, user_auth
 from bot.errors import BrokenInvariant, Misconfigured, Outage
 from bot.github.app_auth import load_key
-from bot.running import Running, running
+from bot.running import Running, run_replica
 from bot.system.event_loop import new_event_loop
 from bot.system.garbage_collector import calm_collector
 from bot.system.signals import stop_event
@@ -117,7 +117,7 @@ async def start_bot(settings: Settings, shared: Shared | None = None) -> AsyncIt
     started = False
     adapters = Adapters(dashboard=shared.dashboard if shared else None)
     try:
-        async with running(settings, adapters=adapters, shared=shared) as replica:
+        async with run_replica(settings, adapters=adapters, shared=shared) as replica:
             started = True
             calm_collector()
             yield replica
@@ -137,7 +137,7 @@ async def _introduce(bot: Bot) -> None:
     if not bot.settings.poll:
         return
     click.echo(f"It polls {bot.settings.github_host} for changes, and needs no webhook.")
-    while (polling := bot.polling())["writer"] is None:  # noqa: ASYNC110 nothing signals that
+    while (polling := bot.build_polling_report())["writer"] is None:  # noqa: ASYNC110 nothing signals that
         await asyncio.sleep(0.5)
     click.echo(f"It writes {as_whom(polling)}.")
     if bot.settings.user is not None and bot.settings.policy is None:
@@ -149,7 +149,7 @@ async def _introduce(bot: Bot) -> None:
 async def wait_until(stop: asyncio.Event, replica: Running) -> None:
     """Return when ``stop`` is set; raise the error if the replica ends before that."""
     stopping = asyncio.create_task(stop.wait())
-    broken = asyncio.create_task(replica.broken())
+    broken = asyncio.create_task(replica.wait_for_failure())
     await asyncio.wait({stopping, broken}, return_when=asyncio.FIRST_COMPLETED)
     stopping.cancel()
     if broken.done() and not stop.is_set():

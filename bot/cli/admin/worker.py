@@ -27,7 +27,7 @@ from bot.github.client import HttpGitHub
 from bot.messaging.jobs import crews, pages
 from bot.messaging.jobs.worker import SLOTS, Assignment, GoOn, Report, Reported, Worker, pause
 from bot.messaging.jsonrpc import Nothing
-from bot.operations import QUEUES, REPORT_JOB, TAKE_JOB
+from bot.operations import LIST_QUEUES, REPORT_JOB, TAKE_JOB
 from bot.system.signals import on_stop_signal
 
 
@@ -96,7 +96,7 @@ class RemoteSource:
 async def _queues(client: Client, tell: Callable[[str], None]) -> list[str]:
     while True:
         try:
-            return await client.call(QUEUES, Nothing())
+            return await client.call(LIST_QUEUES, Nothing())
         except Outage as outage:
             await pause(outage, tell)
 

@@ -79,7 +79,7 @@ class ThreadReader:
 
     def repository(self, name: RepoName) -> RepositorySnapshot | None:
         """The repository, which counts as one with ecos from now on; ``None`` if GitHub does not show it."""
-        self.asked.add(name.folded())
+        self.asked.add(name.casefold())
         found = reader.read_repository(self._ask(reader.repository_call(_NOBODYS, name)))
         if found is not None:
             account = Actor(found.owner, found.name.owner)
@@ -118,7 +118,7 @@ class ThreadReader:
         found = reader.read_item(self._ask(reader.item_call(_installation(home), ref)))
         if found is None:
             return None
-        if (found.repository.folded(), found.number) != (home.name.folded(), number):
+        if (found.repository.casefold(), found.number) != (home.name.casefold(), number):
             return None
         item = self._item(home, found)
         if item.kind is ItemKind.ISSUE:
@@ -221,7 +221,7 @@ class ThreadReader:
             meant = [row.repo for row in short if row.alias.casefold() == name.casefold()]
             names |= dict.fromkeys(meant or [RepoName(owner or home.name.owner, name)])
         for one in [*names][:MOST_NAMES]:
-            if one.folded() not in self.asked and name_lookup.is_in_ecosystem(one, home, state):
+            if one.casefold() not in self.asked and name_lookup.is_in_ecosystem(one, home, state):
                 self.repository(one)
 
     def _ask(self, call: Call) -> Outcome:

@@ -101,7 +101,7 @@ class PlanReader:
     async def _entries_of(self, name: RepoName) -> ImportEntryWriter | None:
         """``None`` if GitHub does not show the repository."""
         scanner = self._scanner
-        async with self._locks[name.folded()]:
+        async with self._locks[name.casefold()]:
             if (found := await scanner.repositories.named(name)) is None:
                 return None
             if (repo := found.snapshot.id) not in self._entries:

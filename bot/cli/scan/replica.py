@@ -40,7 +40,7 @@ from bot.orchestrator.sync.erase_worker import EraseWorker
 from bot.record import codec
 from bot.record.observed import SCANNER_USER_ID, AppSeen
 from bot.record.payload import Payload, Received, Unparked
-from bot.replica import ONCE_KINDS
+from bot.replica import DEDUPLICATED_KINDS
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.system.checked_clock import CheckedClock
 from bot.system.clock import steady_clock, wall_clock
@@ -157,7 +157,7 @@ def _opened(folder: Path) -> Ledger:
         names = (ignored.name, f"{ledger_in(folder).name}*", "replica.id", settings_in(folder).name)
         own = "".join(f"/{name}\n" for name in names)  # other files stay visible
         write_private(ignored, own if any(folder.iterdir()) else "*\n")
-    return Ledger(ledger_in(folder), ONCE_KINDS, erases=codec.list_erased_texts)
+    return Ledger(ledger_in(folder), DEDUPLICATED_KINDS, erases=codec.list_erased_texts)
 
 
 def _of_an_app(folder: Path) -> Misconfigured:

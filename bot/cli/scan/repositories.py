@@ -66,11 +66,11 @@ class Repositories:
             return [one for one in await self._of_owner(target.owner, None) if not one.unused]
         outcome = await self._github.send(reader.repository_call(_ANY, target.name))
         found = _found(self._shown(outcome, f"repository {target.name}"))
-        self._named[found.snapshot.name.folded()] = found
+        self._named[found.snapshot.name.casefold()] = found
         return [found]
 
     async def named(self, name: RepoName) -> Found | None:
-        if (key := name.folded()) not in self._named:
+        if (key := name.casefold()) not in self._named:
             answer = await self._github.send(reader.repository_call(_ANY, name))
             shown = answer.status == 200
             self._named[key] = _found(answer.body) if shown else None
@@ -87,7 +87,7 @@ class Repositories:
         if owner.casefold() not in self._owners:
             found = await self._listed(owner, pages)
             self._owners[owner.casefold()] = found
-            self._named |= {one.snapshot.name.folded(): one for one in found}
+            self._named |= {one.snapshot.name.casefold(): one for one in found}
         return self._owners[owner.casefold()]
 
     async def _listed(self, owner: str, pages: int | None) -> list[Found]:

@@ -221,7 +221,7 @@ class Scanner:
         others = sorted((one for one in authors if one.id != owner), key=lambda one: one.id)
         rights = await entries.fetch_rights(others[0]) if others else self.around.rights.get(repo)
         known = rights.known.items() if rights else ()
-        trusted = {owner, *(user for user, right in known if right.covers(Permission.TRIAGE))}
+        trusted = {owner, *(user for user, right in known if right.is_at_least(Permission.TRIAGE))}
         before = SCANS.of(self.state).get(repo, Scan(Instant(0)))
         scan = Scan(
             max(complete, before.complete),

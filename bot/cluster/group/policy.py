@@ -15,7 +15,7 @@ async def prepare(member: Member, replica: Replica, policy: Policy | None) -> No
     if policy is not None:
         check_change(replica.state.policy, policy)
         if not replica.state.policy_hash or _has_majority(member):
-            await replica.adopt(policy)
+            await replica.adopt_policy(policy)
 
 
 async def keep(member: Member, replica: Replica, policy: Policy | None) -> None:
@@ -26,7 +26,7 @@ async def keep(member: Member, replica: Replica, policy: Policy | None) -> None:
         if differs and _has_majority(member):
             with suppress(Outage):  # the next round tries again
                 await member.catch_up()
-                await replica.adopt(policy)
+                await replica.adopt_policy(policy)
 
 
 def _has_majority(member: Member) -> bool:

@@ -81,7 +81,7 @@ class GroupService:
         """Adds the acts of ``ecos group`` to those of a single replica."""
 
         async def work(_: Identity, __: bytes) -> bytes:
-            return json.dumps(replica.report()).encode()
+            return json.dumps(replica.build_status_report()).encode()
 
         async def speak(act: Act) -> Act:
             if "group" in act:

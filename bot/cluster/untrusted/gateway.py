@@ -67,7 +67,7 @@ class Gateway:
         if not isinstance(outcome, Answer):
             raise Outage(outcome.reason)
         if call and outcome.status in (403, 404) and (found := _INSTALLATION.fullmatch(path)):
-            self._replica.shut_out(InstallationId(int(found[1])))
+            self._replica.note_token_refused(InstallationId(int(found[1])))
         return json.dumps((outcome.status, dict(outcome.headers), outcome.body)).encode()
 
     async def _allowed(self, method: str, path: str, applied: int) -> Call | None:

@@ -40,7 +40,7 @@ class Intake:
 
     async def take(self, proposal: Proposal) -> None:
         """Returns before it is committed. Raises Overloaded."""
-        if proposal.key in self._waiting or self._replica.received(proposal.key):
+        if proposal.key in self._waiting or self._replica.has_received(proposal.key):
             return
         if len(self._waiting) >= WAITING:
             raise Overloaded(f"{WAITING} webhooks wait for the group")
@@ -75,7 +75,7 @@ class Sweeper:
     ) -> None:
         self._replica, self._endpoint, self._times = replica, endpoint, times
         self.deliveries = Deliveries(github, self._appeared, times.listed)
-        replica.fetched = self.deliveries.learn
+        replica.on_delivery_fetched = self.deliveries.learn
         state = replica.state
         self._since = Instant((state.reconciled or state.recorded_at or now()) - 1_000)
         self._round = 0
@@ -99,7 +99,7 @@ class Sweeper:
     async def _tried(self, attempt: Attempt, tries: int) -> bool:
         """False if there is nothing to do: it is in the log, ecos ignores it, or ``CatchUp`` gets it."""
         cause = make_webhook_cause(self._replica.app_id, attempt.delivery)
-        if self._replica.accounted_for(cause) or cause in self._replica.state.missed:
+        if self._replica.is_accounted_for(cause) or cause in self._replica.state.missed:
             return False
         if tries:
             log.warning("a webhook is still not in the log", key=cause, tries=tries)

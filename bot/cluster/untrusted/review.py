@@ -53,7 +53,7 @@ class Review:
     ) -> None:
         self._replica, self._github, self._endpoint, self._relay = replica, github, endpoint, relay
         self._times = times
-        self._recheck = replica.recheck(self._send)
+        self._recheck = replica.build_recheck(self._send)
         self._webhook = re.compile(rf"{replica.app_id}:([0-9A-Za-z-]{{1,100}})")
         self._turns = defaultdict[NodeId, asyncio.Semaphore](lambda: asyncio.Semaphore(AT_ONCE))
         self.refused: dict[NodeId, tuple[int, str]] = {}
@@ -116,7 +116,7 @@ class Review:
         """Translate what GitHub sent, with the same salts. Nothing may differ."""
         if (found := await self._listed(delivery)) is None:
             return NOT_SENT
-        if self._replica.received(proposal.key):
+        if self._replica.has_received(proposal.key):
             return REPEATED
         texts = replace(self._endpoint.texts, salt=make_salt_source(proposal))
         try:

@@ -40,7 +40,7 @@ from bot.record import codec
 from bot.record.entry import CommittedEntry, Proposal
 from bot.record.payload import Decided, Parked, Payload
 from bot.record.plain import to_plain
-from bot.replica import Duty, Replica
+from bot.replica import LeaderDuty, Replica
 from bot.state.model import State
 from bot.vocabulary import Index, Instant
 from bot.webhooks.endpoint import WebhookEndpoint
@@ -96,7 +96,7 @@ class PbftService:
         self.engine = Pbft(history, committee, self.mesh, now, times.pace)
         self.engine.check_with(self._check)
         self.starting, self.size = True, len(members)
-        self.duty = Duty.EXECUTE if file.executes else Duty.DECIDE
+        self.duty = LeaderDuty.EXECUTE if file.executes else LeaderDuty.DECIDE
         self._progress = Progress()
         self._connected = asyncio.Event()
         self._relay = Relay(self.mesh, self._progress)

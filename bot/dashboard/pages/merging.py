@@ -75,7 +75,7 @@ async def _act(viewer: Viewer, request: Request) -> None:
     item = _find_item(viewer, request)
     form = request.form
     calls = request.parts.calls
-    if not (await viewer.role(item.repo)).covers(Permission.WRITE):
+    if not (await viewer.role(item.repo)).is_at_least(Permission.WRITE):
         raise Forbidden(_NO_RIGHT)
     if form.get("do") == "cancel":
         await cancel_merge(calls, item, viewer.audience)

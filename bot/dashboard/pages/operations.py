@@ -28,7 +28,10 @@ TIMEOUT = 2.0
 
 async def _queues(viewer: Viewer, request: Request) -> Data:
     parts = request.parts
-    report = {**parts.calls.replica.report(), **(await parts.group.work() if parts.group else {})}
+    report = {
+        **parts.calls.replica.build_status_report(),
+        **(await parts.group.work() if parts.group else {}),
+    }
     jobs = await _jobs(parts)
     detailed = reads_all(viewer, parts)
     faults = parts.messaging.report()["faults"] if parts.messaging else {}

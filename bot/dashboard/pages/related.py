@@ -126,7 +126,7 @@ async def _place(viewer: Viewer, source: IssueId, target: IssueId) -> IssueId:
     """The end where the viewer could write ``/ecos link``. The decision asks GitHub again."""
     for here, there in ((source, target), (target, source)):
         named = may_link_items(viewer.audience.state, here, there)
-        if named and (await viewer.role(here.repo)).covers(Permission.TRIAGE):
+        if named and (await viewer.role(here.repo)).is_at_least(Permission.TRIAGE):
             return here
     raise Forbidden(_NO_RIGHT)
 

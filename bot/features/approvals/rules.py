@@ -57,7 +57,7 @@ def labelled(inbound: Inbound, situation: Situation) -> Decision:
     approver = inbound.source.sender
 
     def has_rights(person: Actor) -> bool:
-        return not person.bot and situation.get_permission(person.id, item.id.repo).covers(
+        return not person.bot and situation.get_permission(person.id, item.id.repo).is_at_least(
             Permission.TRIAGE
         )
 

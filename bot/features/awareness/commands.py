@@ -140,7 +140,7 @@ def _target(command: Acting, speaker: Speaker, situation: Situation) -> IssueId 
     row = row_of(command)
     if isinstance(meant, MistakeNoted):
         return meant
-    if get_speaker_right(meant.repo, speaker, situation).covers(row.permission):
+    if get_speaker_right(meant.repo, speaker, situation).is_at_least(row.permission):
         return meant
     needed = row.permission.name.lower()
     return MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, row.name, needed)

@@ -191,7 +191,7 @@ async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
     rights = {
         repo: reader.read_permission(one, by.id) for repo, one in zip(repos, outcomes, strict=True)
     }
-    issues = [one for one in issues if rights[one.repo].covers(Permission.TRIAGE)]
+    issues = [one for one in issues if rights[one.repo].is_at_least(Permission.TRIAGE)]
     asked.wanted.update(
         make_item_key(one) for issue in issues for one in find_status_inputs(issue, state)
     )

@@ -36,7 +36,7 @@ def _infer_for_pull(clues: PullClues, situation: Situation) -> LinksInferred | N
     current_right = situation.get_permission(pull.author.id, pull.id.repo)
     right = max((current_right, *earlier_rights), key=attrgetter("value"))
     inferences: tuple[Inference, ...] = ()
-    if right.covers(Permission.TRIAGE) or right is Permission.UNKNOWN:
+    if right.is_at_least(Permission.TRIAGE) or right is Permission.UNKNOWN:
         found = (*_infer_from_title(pull, clues, state), *_infer_from_branch(clues, state))
         inferences = tuple(inference for inference in found if _may_infer(inference.link, state))
     old = {(link, proof.words, proof.provenance.right) for link, proof in earlier}

@@ -146,10 +146,10 @@ def guarded(
     known = situation.known
     for link in (fact.link for fact in answer.facts if isinstance(fact, LinkDeclined)):
         for pull in held(link, here.id, known):
-            if not get_speaker_right(pull.repo, speaker, situation).covers(WAIVING):
+            if not get_speaker_right(pull.repo, speaker, situation).is_at_least(WAIVING):
                 return CommandAnswer(DependencyKept(link, pull))
     for pull in _find_held_below(regrouped, here.id, known):
-        if not get_speaker_right(pull.repo, speaker, situation).covers(WAIVING):
+        if not get_speaker_right(pull.repo, speaker, situation).is_at_least(WAIVING):
             after = situation.with_facts_applied(answer.facts).known
             if collect_holds(pull, known) - collect_holds(pull, after):
                 return CommandAnswer(GateKept(pull))

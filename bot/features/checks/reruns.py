@@ -80,7 +80,7 @@ def _pressed(inbound: CheckAsked, pulls: list[IssueId], situation: Situation) ->
     for item in pulls:
         right = situation.get_permission(sender.id, item.repo)
         by = Provenance(sender.id, sender.login, right)
-        if inbound.button in (WAIVE, UNWAIVE) and not right.covers(RIGHT):
+        if inbound.button in (WAIVE, UNWAIVE) and not right.is_at_least(RIGHT):
             refused.append(item)
         elif inbound.button == WAIVE:
             facts.append(waived(item, by, situation.now, situation.known))

@@ -162,7 +162,7 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> CommandAns
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     right = get_speaker_right(item.repo, speaker, situation)
-    if not right.covers(Permission.TRIAGE):
+    if not right.is_at_least(Permission.TRIAGE):
         return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage")
         )
@@ -189,7 +189,9 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> CommandAns
         item, Verb.RENEW if verb is Verb.CLAIM and token else verb, by, token, duration
     )
     its_user = claim is not None and claim.holder.has_login(by.login)
-    done = act(call, state, situation.now, maintainer=its_user or right.covers(Permission.MAINTAIN))
+    done = act(
+        call, state, situation.now, maintainer=its_user or right.is_at_least(Permission.MAINTAIN)
+    )
     if isinstance(done, WorkRefused):
         return CommandAnswer(done)
     state = (

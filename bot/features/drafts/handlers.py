@@ -110,7 +110,7 @@ def _docs(
         return CommandAnswer(AutoUpdateRefused(command.purpose))
     needed = KEEPING if persistent else Permission.TRIAGE
     right = get_speaker_right(item.repo, speaker, situation)
-    if not right.covers(needed):
+    if not right.is_at_least(needed):
         needs = needed.name.lower()
         name = _COMMANDS.get(command.purpose, "docs")
         return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, needs))

@@ -260,7 +260,7 @@ def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decis
 def _judged(judged: DraftJudged, situation: Situation) -> Decision:
     """A 👍 or 👎 counts like a command."""
     right = situation.get_permission(judged.by.id, judged.item.repo)
-    if judged.by.bot or not right.covers(handlers.JUDGING):
+    if judged.by.bot or not right.is_at_least(handlers.JUDGING):
         return EMPTY_DECISION
     by = Provenance(judged.by.id, judged.by.login, right)
     if not judged.approves:
@@ -288,7 +288,7 @@ def _edited(written: CommentWritten, situation: Situation) -> Decision:
     name = proposal_in(item, written.comment.id, situation.known)
     redraft = situation.observed.details.get(Redrafted)
     right = situation.get_permission(by.id, item.repo)
-    if name is None or not right.covers(handlers.JUDGING):
+    if name is None or not right.is_at_least(handlers.JUDGING):
         return EMPTY_DECISION
     proposals = situation.observed.details.get_all(ProposalSeen)
     flaws = [one.flaw for one in proposals if one.draft == name and one.flaw]
@@ -331,7 +331,7 @@ def _keeper(giver: Provenance, item: IssueId, situation: Situation) -> Provenanc
     if giver.by == OPERATOR:
         return giver
     right = situation.get_permission(giver.by, item.repo)
-    return replace(giver, right=right) if right.covers(handlers.KEEPING) else None
+    return replace(giver, right=right) if right.is_at_least(handlers.KEEPING) else None
 
 
 def _kept_no_more(giver: Provenance, item: IssueId, situation: Situation) -> Decision:

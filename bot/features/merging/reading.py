@@ -101,7 +101,7 @@ class RemoteRepository:
             return True
         if person.bot or not person.login:
             return False
-        return (await self._fetch_permission(person)).covers(Permission.WRITE)
+        return (await self._fetch_permission(person)).is_at_least(Permission.WRITE)
 
     async def may_push(self, person: Actor, branch: str) -> bool:
         """Tell whether no rule keeps ``person`` from pushing to ``branch``. An administrator's token would pass it.
@@ -115,7 +115,7 @@ class RemoteRepository:
         pushers = reader.if_present(await self.send(call), _Pushers, "who may push")
         if pushers is None or any(user.id == person.id for user in pushers.users):
             return True
-        return (await self._fetch_permission(person)).covers(Permission.ADMIN)
+        return (await self._fetch_permission(person)).is_at_least(Permission.ADMIN)
 
     async def _fetch_permission(self, person: Actor) -> Permission:
         call = reader.permission_call(self.installation, self.name, person.login)

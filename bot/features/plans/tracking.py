@@ -84,7 +84,7 @@ def _answer(command: Track | Untrack, speaker: Speaker, situation: Situation) ->
     item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
-    if not get_speaker_right(item.repo, speaker, situation).covers(RIGHT):
+    if not get_speaker_right(item.repo, speaker, situation).is_at_least(RIGHT):
         name = type(command).__name__.lower()
         return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, RIGHT.name.lower())

@@ -47,7 +47,7 @@ def _answer(command: Session, speaker: Speaker, situation: Situation) -> Command
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     needed = Permission.READ if command.verb in ASKING else Permission.TRIAGE
-    if not get_speaker_right(item.repo, speaker, situation).covers(needed):
+    if not get_speaker_right(item.repo, speaker, situation).is_at_least(needed):
         return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "session", needed.name.lower())
         )

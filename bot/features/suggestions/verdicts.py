@@ -68,7 +68,7 @@ def judge(inbound: Inbound, situation: Situation) -> Decision:
     provenance = build_submitter_provenance(by, item.repo, situation)
     if not may_link_items(situation.known, item, get_other_end(link, item)):
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
-    if not provenance.right.covers(Permission.TRIAGE):
+    if not provenance.right.is_at_least(Permission.TRIAGE):
         refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "link", "triage")
         return Decision((OperatorAnswered((refused,)),))
     judged = SuggestionJudged(link, inbound.accepted, provenance)

@@ -138,7 +138,7 @@ def _undo(command: Undo, speaker: Speaker, situation: Situation) -> CommandAnswe
         others = () if late else tuple(act for act in made if act in recent)
         return CommandAnswer(NothingUndone(here, late, others))
     reversal = acts[chosen]
-    if not speaker.provenance.right.covers(reversal.needed):
+    if not speaker.provenance.right.is_at_least(reversal.needed):
         needed = reversal.needed.name.lower()
         return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED, None, f"undo {chosen.what}", needed)

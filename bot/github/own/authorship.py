@@ -36,7 +36,7 @@ class Text:
     @property
     def posted(self) -> Posted:
         name = f"{'comment' if self.comment else 'issue'} {self.id}"
-        return Posted(name, self.created, str(self.item.repo.folded()))
+        return Posted(name, self.created, str(self.item.repo.casefold()))
 
     @property
     def places(self) -> tuple[str, ...]:
@@ -93,7 +93,7 @@ class Authorship:
     def repository(self, name: RepoName) -> str:
         """What stands for a repository in the journal: if possible its id, which outlasts its name and its leaving."""
         state = self.state()
-        folded = name.folded()
+        folded = name.casefold()
         return str(state.names.get(folded) or state.former.get(folded) or folded)
 
     def _has_its_id(self, text: Text) -> bool:

@@ -67,4 +67,4 @@ def read_writer_mark(body: str, repo: RepoName) -> WriterMark | None:
 
 
 def _compute_check(text: str, numbers: str, repo: RepoName) -> str:
-    return plain_digest(f"{repo.folded()} {numbers}{text}")
+    return plain_digest(f"{repo.casefold()} {numbers}{text}")

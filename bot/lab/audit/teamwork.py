@@ -34,7 +34,7 @@ def ref_named(name: str) -> IssueRef:
 
 def issue_named(store: Store, name: str) -> Issue:
     ref = ref_named(name)
-    return store.issues[IssueId(store.names[ref.repo.folded()], ref.number)]
+    return store.issues[IssueId(store.names[ref.repo.casefold()], ref.number)]
 
 
 def audit_team(

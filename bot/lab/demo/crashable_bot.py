@@ -20,7 +20,7 @@ from bot.lab.demo.machine import Machine
 from bot.log.outcome import Stopped
 from bot.log.port import Agreement, Receipt
 from bot.record.entry import Proposal
-from bot.running import Running, running
+from bot.running import Running, run_replica
 
 
 class CrashKind(Enum):
@@ -70,7 +70,7 @@ class CrashableBot:
         while True:
             life = self._life = _Life(self.moment, self.machine)
             self._stack = AsyncExitStack()
-            bot = running(self.settings, self.timeouts, self._adapters(life), self.shared)
+            bot = run_replica(self.settings, self.timeouts, self._adapters(life), self.shared)
             try:
                 self.run = await self._stack.enter_async_context(bot)
             except Outage:
@@ -93,8 +93,8 @@ class CrashableBot:
         if self._rising is not None:
             if self._rising.done():
                 self._rising.result()
-        elif self.run.ended:
-            await self.run.broken()
+        elif self.run.has_ended:
+            await self.run.wait_for_failure()
 
     async def broken(self) -> None:
         """Wait until the bot ends without being killed. Raises the error that ended it."""
@@ -105,7 +105,7 @@ class CrashableBot:
             run = self.run
             await run.bot.supervisor.wait()
             if self.up and run is self.run:
-                await run.broken()
+                await run.wait_for_failure()
                 return
 
     async def end(self) -> None:

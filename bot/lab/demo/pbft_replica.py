@@ -16,7 +16,7 @@ from bot.config.settings import Settings
 from bot.lab.demo.clock import Clock
 from bot.lab.demo.liar import Liar
 from bot.lab.demo.timeouts import APP_ID, SECRET, TIMEOUTS
-from bot.running import running
+from bot.running import run_replica
 from bot.system.event_loop import new_event_loop
 from bot.system.garbage_collector import calm_collector
 
@@ -29,7 +29,7 @@ async def main(path: str, folder: str, api: str, clock: str, character: str) -> 
     adapters = Adapters(now, steady=None)
     if character == "lying":
         adapters = Adapters(now, agreement=Liar, steady=None)
-    async with running(settings, TIMEOUTS, adapters) as run:
+    async with run_replica(settings, TIMEOUTS, adapters) as run:
         if isinstance(run.bot.agreement, Liar):
             run.bot.agreement.corrupt(run.bot)
         calm_collector()
@@ -38,7 +38,7 @@ async def main(path: str, folder: str, api: str, clock: str, character: str) -> 
         parent = asyncio.StreamReader()
         protocol = asyncio.StreamReaderProtocol(parent)
         await asyncio.get_running_loop().connect_read_pipe(lambda: protocol, sys.stdin)
-        ends = asyncio.create_task(parent.read()), asyncio.create_task(run.broken())
+        ends = asyncio.create_task(parent.read()), asyncio.create_task(run.wait_for_failure())
         for ended in (await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED))[0]:
             ended.result()
 

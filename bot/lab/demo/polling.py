@@ -72,7 +72,7 @@ class Polled:
         store, reached = self.world.store, set()
         for repo in store.repositories.values():
             if self.user is not None:
-                may = role_of(store, self.user, repo).covers(Permission.WRITE)
+                may = role_of(store, self.user, repo).is_at_least(Permission.WRITE)
             else:
                 installation = store.installation_for(repo)
                 may = installation is not None and installation.suspended is None

@@ -50,7 +50,7 @@ def unseen_thumbs(bot: app.Bot, world: World) -> bool:
 
 
 def _is_unseen(one: Reaction, repo: int, bot: app.Bot) -> bool:
-    return one.content in _THUMBS and not bot.replica.received(f"thumb:{repo}:{one.id}")
+    return one.content in _THUMBS and not bot.replica.has_received(f"thumb:{repo}:{one.id}")
 
 
 def missed(bot: app.Bot, world: World, app_id: int) -> bool:
@@ -63,5 +63,5 @@ def _is_missed(one: Delivery, bot: app.Bot, app_id: int) -> bool:
     return (
         failed
         and has_translator(one.event, one.action)
-        and not bot.replica.accounted_for(make_webhook_cause(app_id, one.guid))
+        and not bot.replica.is_accounted_for(make_webhook_cause(app_id, one.guid))
     )

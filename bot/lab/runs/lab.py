@@ -158,7 +158,7 @@ class Lab:
     def files(self, repository: str) -> dict[str, str]:
         """Those of the default branch, as git has them."""
         store = self.stage.world.store
-        repo = store.names[RepoName(OWNER, repository).folded()]
+        repo = store.names[RepoName(OWNER, repository).casefold()]
         files = self.git.git.files(repo, tip(store, repo))
         return {path: content.decode() for path, content in files.items()}
 

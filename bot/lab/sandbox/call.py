@@ -44,7 +44,7 @@ class Call:
         """Whether the caller has this role in the repository. An installation has none: its permissions count."""
         if not isinstance(self.caller, AsUser):
             return True
-        return role_of(self.store, self.store.users[self.caller.user], self.repo).covers(least)
+        return role_of(self.store, self.store.users[self.caller.user], self.repo).is_at_least(least)
 
     def number(self, name: str) -> int:
         return int(self.args[name])

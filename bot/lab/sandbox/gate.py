@@ -64,7 +64,7 @@ def _repository(call: Call) -> Repository:
     )
     if repo is None or not seen:
         raise not_found()
-    if call.store.full_name(repo).folded() != name.folded():
+    if call.store.full_name(repo).casefold() != name.casefold():
         rest = call.path.split("/", 4)[4:]
         url = "/".join([f"{call.store.links.api}/repositories/{repo.id}", *rest])
         raise Refusal(301, "Moved Permanently", {"location": url})

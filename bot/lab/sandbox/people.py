@@ -251,7 +251,7 @@ def _on_item(store: Store, user: User, act: acts.ItemAct, now: Instant) -> Chang
             return issues.delete_item(store, by, item)
         case acts.TransferIssue():
             to = _repository(store, act.to)
-            if to.owner != repo.owner or not role_of(store, user, to).covers(Permission.WRITE):
+            if to.owner != repo.owner or not role_of(store, user, to).is_at_least(Permission.WRITE):
                 raise Refusal(403, f"{user.login} may not move an issue to {act.to}")
             return issues.transfer_item(store, by, item, now, to)
         case acts.AddLabel():

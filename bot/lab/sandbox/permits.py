@@ -72,5 +72,5 @@ def allow(
         raise not_found()
     if repo.archived and act not in _EVEN_ARCHIVED:
         raise Refusal(403, "Repository was archived so is read-only.")
-    if not role.covers(_NEEDED[act]) and not (own and act in OWN):
+    if not role.is_at_least(_NEEDED[act]) and not (own and act in OWN):
         raise Refusal(403, f"{user.login} may not do this in {store.full_name(repo)}")

@@ -29,7 +29,7 @@ from bot.record.action import (
     get_action_kind,
 )
 from bot.record.comment import describe_comment
-from bot.registry import Registry, derived
+from bot.registry import Registry, cache_until_registries_change
 from bot.state.kept import find_maintained_comment
 
 
@@ -146,7 +146,7 @@ WRITE_KINDS = Registry[WriteKind[Any]](
 )
 
 
-@derived
+@cache_until_registries_change
 def index_write_kinds() -> dict[ActionKind, WriteKind[Any]]:
     """Return all registered write kinds, keyed by the class and the aspect of their action."""
     return {(write_kind.action, write_kind.aspect): write_kind for write_kind in WRITE_KINDS.rows}

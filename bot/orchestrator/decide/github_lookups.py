@@ -293,7 +293,7 @@ class GitHubLookups:
                 ref for ref in refs if ref not in self._refs and not self._is_in_ecosystem(ref.repo)
             ]
             has_right = writer is None or any(
-                seen.user == writer.id and seen.permission.covers(Permission.TRIAGE)
+                seen.user == writer.id and seen.permission.is_at_least(Permission.TRIAGE)
                 for seen in self.permissions
             )
             upstream_count = len(self._unserved_refs)
@@ -386,8 +386,8 @@ class GitHubLookups:
             return
         fetched = reader.read_item(outcome)
         repository = self._find_repository(ref.repo)
-        requested_ref = repository and IssueRef(repository.name.folded(), ref.number)
-        actual_ref = fetched and IssueRef(fetched.repository.folded(), fetched.number)
+        requested_ref = repository and IssueRef(repository.name.casefold(), ref.number)
+        actual_ref = fetched and IssueRef(fetched.repository.casefold(), fetched.number)
         if fetched is None or repository is None:
             self.items[ref] = ItemSeen(ref, None, repository)
             return
@@ -563,7 +563,7 @@ class GitHubLookups:
             return stored.snapshot
         if (
             self._event_repository is not None
-            and name.folded() == self._event_repository.name.folded()
+            and name.casefold() == self._event_repository.name.casefold()
         ):
             return self._event_repository
         return None

@@ -91,7 +91,7 @@ async def _look_up_text(
         return None
     has_rights = any(
         (seen.user, seen.repo) == (incoming.by.id, repository.id)
-        and seen.permission.covers(Permission.TRIAGE)
+        and seen.permission.is_at_least(Permission.TRIAGE)
         for seen in rights
     )
     if request.app.as_user and not has_rights:
@@ -370,7 +370,9 @@ class _ItemHistoryReader:
         if person.bot or not person.login:
             return False
         call = reader.permission_call(self.installation, self.home.name, person.login)
-        return reader.read_permission(await self.send(call), person.id).covers(Permission.WRITE)
+        return reader.read_permission(await self.send(call), person.id).is_at_least(
+            Permission.WRITE
+        )
 
     def _is_ecos(self, account: Json | None) -> bool:
         return account is not None and account.get("id") == self.asked.app.user

@@ -18,7 +18,7 @@ def transfer_link_confirmations(
 ) -> Iterator[LinkVouched]:
     """Confirm each link in the ``description`` of ``new_item`` that the known description of ``old_item`` confirms."""
     old_statement = state.statements.get(Origin(old_item))
-    has_right = description.provenance.right.covers(Permission.TRIAGE)
+    has_right = description.provenance.right.is_at_least(Permission.TRIAGE)
     if old_statement is None or description.text is None or has_right:
         return
     stated_links = {evidence.link for evidence in description.evidence}

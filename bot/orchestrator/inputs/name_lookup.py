@@ -173,7 +173,7 @@ class ShortNameResolver:
         thread_repository = self.repositories.get(self.where.id)
         if thread_repository is not None and is_scan_installation(thread_repository.installation):
             return True  # Only the operator sees a scan. A server hides these links like those with full names.
-        repo = self._find_repository_id(name.folded())
+        repo = self._find_repository_id(name.casefold())
         repository = None if repo is None else self.repositories.get(repo)
         return repository is not None and may_name_repository(
             repository.snapshot, self.where, self.policy, self.repositories

@@ -148,7 +148,7 @@ def _list_short_names(repo: RepoId, state: State) -> set[str]:
     all_names = [*state.names.items(), *state.former.items()]
     names = {name for name, named_repo in all_names if named_repo in repos}
     aliases = {
-        row.alias.casefold() for row in list_all_aliases(state) if row.repo.folded() in names
+        row.alias.casefold() for row in list_all_aliases(state) if row.repo.casefold() in names
     }
     return aliases | {name.name for name in names}
 

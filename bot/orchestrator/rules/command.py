@@ -116,7 +116,9 @@ def _handle_text_commands(
         CommandsHandled(origin, tuple(sorted(digests)), current_mistakes, is_first)
     ]
     facts += [fact for answered in answers for fact in answered.facts]
-    if situation.observed.app.as_user and not speaker.provenance.right.covers(Permission.TRIAGE):
+    if situation.observed.app.as_user and not speaker.provenance.right.is_at_least(
+        Permission.TRIAGE
+    ):
         return Decision(tuple(facts))  # outsiders cannot make the user's account write
     if speaker.was_answered:
         return Decision(tuple(facts), _look_for_posted_reply(origin, answers, failed_digests))
@@ -267,7 +269,7 @@ def _check_and_run_command(
         )
     row = row_of(parsed_command)
     required_right = Permission.READ if row.only_asks(parsed_command) else row.permission
-    if not speaker.provenance.right.covers(required_right):
+    if not speaker.provenance.right.is_at_least(required_right):
         return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED, None, row.name, required_right.name.lower())
         )

@@ -30,7 +30,7 @@ from bot.record.message import (
     WhyShown,
 )
 from bot.record.observed import Lacks
-from bot.registry import Registry, derived
+from bot.registry import Registry, cache_until_registries_change
 from bot.state.feature_tables.last_commands import NO_ITEM
 from bot.state.keys import make_item_key
 from bot.state.model import State
@@ -141,7 +141,7 @@ def _get_handler(command: syntax.Command) -> CommandHandler[Any]:
     return _index_handlers_by_type()[type(command)]
 
 
-@derived
+@cache_until_registries_change
 def _index_handlers_by_type() -> dict[type[syntax.Command], CommandHandler[Any]]:
     return {row.command: row for row in COMMAND_HANDLERS.rows}
 

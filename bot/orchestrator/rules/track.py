@@ -275,7 +275,9 @@ def _record_fetched_items(situation: Situation, source: Source | None) -> Iterat
             known_repository = situation.known.repositories.get(fetched.repository.id)
             snapshot = known_repository.snapshot if known_repository else fetched.repository
             former_name = (
-                fetched.ref.repo if fetched.ref.repo.folded() != snapshot.name.folded() else None
+                fetched.ref.repo
+                if fetched.ref.repo.casefold() != snapshot.name.casefold()
+                else None
             )
             # the repository's own webhooks say which installation may write there
             installation = known_repository.installation if known_repository else None

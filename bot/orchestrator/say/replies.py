@@ -50,7 +50,7 @@ from bot.record.message import (
     WhyShown,
 )
 from bot.record.observed import MAX_COMMAND_AGE, Lacks
-from bot.registry import Registry, derived
+from bot.registry import Registry, cache_until_registries_change
 from bot.state import repo_settings
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import Proof
@@ -90,7 +90,7 @@ def _render_message(message: Message, audience: Audience) -> str:
     return index_renderers_by_type()[type(message)].text(message, audience)
 
 
-@derived
+@cache_until_registries_change
 def index_renderers_by_type() -> dict[type[Message], MessageRenderer[Any]]:
     return {row.message: row for row in MESSAGE_RENDERERS.rows}
 

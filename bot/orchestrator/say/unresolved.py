@@ -72,7 +72,7 @@ def find_dependency_texts(item: IssueId, state: State) -> dict[Origin, TextId]:
     origins = state.origins_of.get(item, ()) if snapshot else ()
     for origin in origins:
         statement = state.statements[origin]
-        is_trusted = statement.provenance.right.covers(Permission.TRIAGE) or (
+        is_trusted = statement.provenance.right.is_at_least(Permission.TRIAGE) or (
             snapshot and statement.provenance.by == snapshot.author.id
         )
         if not origin.comment and statement.text and snapshot and snapshot.is_open_pull:

@@ -101,8 +101,8 @@ async def find_or_fetch_repository(
 
 def is_item_at_ref(fetched_item: ItemRead, ref: IssueRef) -> bool:
     """Return whether ``fetched_item`` has the repository and number of ``ref``, which a transferred item has not."""
-    return (fetched_item.repository.folded(), fetched_item.number) == (
-        ref.repo.folded(),
+    return (fetched_item.repository.casefold(), fetched_item.number) == (
+        ref.repo.casefold(),
         ref.number,
     )
 

@@ -159,14 +159,14 @@ async def _find_removed_repositories(
     state: State,
 ) -> tuple[RepoId, ...]:
     """Return the unlisted repositories that ``installation`` does not serve any more, as GitHub confirms."""
-    names_in_use = {snapshot.name.folded() for snapshot in listed.values()}
+    names_in_use = {snapshot.name.casefold() for snapshot in listed.values()}
     gone = []
     for repo, repository in sorted(state.repositories.items()):
         if repository.installation != installation.id or repo in listed or installation.suspended:
             continue
         name = repository.snapshot.name
         # If another repository has this name now, a request by name would ask about that one.
-        if name.folded() in names_in_use or not await is_served(
+        if name.casefold() in names_in_use or not await is_served(
             send, installation.id, name, state.policy
         ):
             gone.append(repo)

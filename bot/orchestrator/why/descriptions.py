@@ -37,7 +37,7 @@ from bot.record.link import (
     LinkRestored,
     LinkVouched,
 )
-from bot.registry import Registry, derived
+from bot.registry import Registry, cache_until_registries_change
 
 
 def describe_record(record: Fact | WriteDetail | FeatureInbound, log_text: LogFormatter) -> str:
@@ -45,7 +45,7 @@ def describe_record(record: Fact | WriteDetail | FeatureInbound, log_text: LogFo
     return _index_describers_by_type()[type(record)](record, log_text)
 
 
-@derived
+@cache_until_registries_change
 def _index_describers_by_type() -> dict[
     type[Fact | WriteDetail | FeatureInbound], Callable[[Any, LogFormatter], str]
 ]:

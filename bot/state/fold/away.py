@@ -26,17 +26,17 @@ def assign_repository_name(
     The repository's former names, including ``former_name``, resolve to it until another repository takes
     them.
     """
-    name = repository.name.folded()
+    name = repository.name.casefold()
     repo = repository.id
     current_holder = branch.names.get(name)
-    former_holder = former_name is None or branch.former.get(former_name.folded())
+    former_holder = former_name is None or branch.former.get(former_name.casefold())
     if current_holder == repo and former_holder in (True, repo) and name not in branch.former:
         return  # Both names are registered already.
     if current_holder is not None and current_holder != repo:
         _remove_from_trust_groups(branch, name)
     old_names = _find_current_names(branch, repo)
     if former_name is not None:
-        old_names.add(former_name.folded())
+        old_names.add(former_name.casefold())
     if branch.names.get(name) != repo:
         _release_current_name(branch, repo)
         branch.names = branch.names.set(name, repo)
@@ -76,7 +76,7 @@ def _follow_rename(branch: State, name: RepoName) -> RepoName:
 def _remove_from_trust_groups(branch: State, name: RepoName) -> None:
     """Remove ``name`` from all trust groups, so that the next repository with this name is not trusted."""
     groups = (
-        tuple(member for member in group if member.folded() != name)
+        tuple(member for member in group if member.casefold() != name)
         for group in branch.policy.trust
     )
     branch.policy = replace(branch.policy, trust=tuple(groups))

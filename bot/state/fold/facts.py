@@ -32,7 +32,7 @@ from bot.record.link import (
     LinkRestored,
     LinkVouched,
 )
-from bot.registry import Registry, derived
+from bot.registry import Registry, cache_until_registries_change
 from bot.state import deliveries, graph, imports, keys, reach, tables
 from bot.state.feature_tables import commands_run, last_commands, plans
 from bot.state.feature_tables.approvals import DescriptionEdit, record_description_edit
@@ -67,7 +67,7 @@ def apply_fact(branch: State, fact: Fact, index: Index, now: Instant) -> None:
     get_folds_by_fact_type()[type(fact)](branch, fact, index, now)
 
 
-@derived
+@cache_until_registries_change
 def get_folds_by_fact_type() -> dict[type[Fact], Callable[[State, Any, Index, Instant], None]]:
     """Return, for each type of fact, the function that applies it to the state."""
     return {row.fact: row.write for row in FOLDS.rows}

@@ -9,7 +9,7 @@ from typing import Any, Generic, TypeVar
 from bot.frozen import dataclass
 from bot.record.action import Action
 from bot.record.payload import Done
-from bot.registry import Registry, derived
+from bot.registry import Registry, cache_until_registries_change
 from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.vocabulary import Index, Instant
@@ -36,7 +36,7 @@ class ReceiptHandler(Generic[ActionT]):
 RECEIPT_HANDLERS = Registry[ReceiptHandler[Any]]()
 
 
-@derived
+@cache_until_registries_change
 def _group_handlers_by_action() -> dict[type[Action], tuple[ReceiptHandler[Any], ...]]:
     handlers = RECEIPT_HANDLERS.rows
     return {

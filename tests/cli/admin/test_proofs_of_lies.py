@@ -23,7 +23,7 @@ from bot.consensus.pbft.ed25519 import Ed25519
 from bot.consensus.pbft.messages import Phase, Proof, encode, hash_of
 from bot.consensus.pbft.storage import Kind
 from bot.log.history import Change
-from bot.running import running
+from bot.running import run_replica
 from tests.cli.admin.test_pbft_group import member
 from tests.cli.living import LONG_TIMEOUTS, sandbox
 from tests.cluster.group.bots import free_address
@@ -67,7 +67,7 @@ async def test_each_place_has_the_whole_proof(
             return capsys.readouterr().out
 
         async with (
-            running(replace(read_settings(given, pbft=file), crews=None), LONG_TIMEOUTS) as run,
+            run_replica(replace(read_settings(given, pbft=file), crews=None), LONG_TIMEOUTS) as run,
             httpx.AsyncClient(base_url=str(run.dashboard), trust_env=False, timeout=None) as client,
         ):
             pages = [(await client.get(path)).text for path in ("/replicas", "/replicas.json")]

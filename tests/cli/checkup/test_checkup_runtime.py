@@ -70,7 +70,7 @@ async def test_doctor_names_the_wrong_clock_and_the_failing_task_of_a_running_bo
     monkeypatch.setattr(snapshots, "PAUSE", None)  # a bug
     async with sandbox(tmp_path) as life, bot(life, Clock(YEAR)) as run:
         while not run.bot.supervisor.faults:
-            assert not run.ended
+            assert not run.has_ended
             await asyncio.sleep(0.01)
         code, out, _ = await ecos(life.environment, "doctor")
 

@@ -106,7 +106,7 @@ async def test_queues(tmp_path: Path, capfd: Capture) -> None:
             await ecos.run("token revoke two")
             life.say("anna", "/ecos docs --link-theory")
             while "waiting" not in await ecos.run("jobs"):
-                assert not bot.ended
+                assert not bot.has_ended
                 await asyncio.sleep(0.02)
             assert await ecos.found() == {"idle-queue:crews", "one-token:one", "unchecked:model"}
 

@@ -19,7 +19,7 @@ from bot.github.limits import Limits
 from bot.github.port import Call, GitHub, Outcome
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.journal import Requested
-from bot.running import running
+from bot.running import run_replica
 from bot.state.imports import is_filled_by_scan
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
@@ -173,7 +173,7 @@ async def test_polling_decides_unknown_rights_before_it_writes_and_reads_no_old_
     def posted() -> list[str]:
         return [one.body for one in town.world.store.comments.values() if "<!-- ecos:" in one.body]
 
-    async with running(settings, UNPACED, adapters) as replica:
+    async with run_replica(settings, UNPACED, adapters) as replica:
         await until(lambda: bool(writes(town)))
         rights = {one.provenance.right for one in replica.bot.state.statements.values()}
         await until(lambda: bool(posted()))

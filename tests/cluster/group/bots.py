@@ -16,7 +16,7 @@ from bot.cluster.group.service import GroupService
 from bot.config.group import EtcdAddress, read_group_file
 from bot.config.settings import read_settings
 from bot.github.limits import Limits
-from bot.running import Running, running
+from bot.running import Running, run_replica
 from bot.vocabulary import DAY
 from tests.cli.living import LONG_TIMEOUTS, Life, is_quiet
 
@@ -36,8 +36,8 @@ async def wait_for(holds: Callable[[], object], up: dict[str, Running]) -> None:
     """Raises the error of a member that ends meanwhile."""
     while not holds():
         for run in [*up.values()]:
-            if run.ended:
-                await run.broken()
+            if run.has_ended:
+                await run.wait_for_failure()
         await asyncio.sleep(0.01)
 
 
@@ -69,7 +69,9 @@ class Bots:
         crews = replace(settings.crews, background=False, deadline=DAY)
         settings = replace(settings, crews=crews, group=read_group_file(self.files.file(name)))
         stack = self._stacks[name] = AsyncExitStack()
-        self.up[name] = await stack.enter_async_context(running(settings, self.timeouts, adapters))
+        self.up[name] = await stack.enter_async_context(
+            run_replica(settings, self.timeouts, adapters)
+        )
         return self.up[name]
 
     async def stop(self, name: str, *, kill: bool = False) -> None:

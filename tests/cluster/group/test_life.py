@@ -78,7 +78,7 @@ def test_members_are_added_and_removed_down_to_one(tmp_path: Path) -> None:
                 assert (await asyncio.to_thread(ask, at_b, "transfer", name=name)).leader == name
                 await asyncio.to_thread(ask, at_b, "remove", name=name)
                 with pytest.raises(Misconfigured, match=f"{name} was removed"):
-                    await group.up[name].broken()
+                    await group.up[name].wait_for_failure()
                 await group.stop(name)
                 await answered_once(group, "b")
             with pytest.raises(UserMistake, match="too few"):
@@ -145,7 +145,7 @@ def test_with_etcd_a_removed_leader_stops_though_no_member_can_tell_it(
             monkeypatch.setattr("bot.cluster.mesh.link.Link.send", lambda *_: False)
             await asyncio.to_thread(ask, group.environment(other), "remove", name=leader)
             with pytest.raises(Misconfigured, match="was removed"):
-                await group.up[leader].broken()
+                await group.up[leader].wait_for_failure()
             await group.stop(leader)
             await answered_once(group, other)
 

@@ -17,7 +17,7 @@ from bot.log.history import Head
 from bot.log.outcome import Disputed
 from bot.record.entry import Proposal
 from bot.record.group import Seat
-from bot.running import Running, running
+from bot.running import Running, run_replica
 from tests.cli.living import Life, is_quiet, sandbox
 from tests.cluster.group.bots import QUICK, free_address, wait_for
 from tests.cluster.pbft_group import CALM, NEVER
@@ -52,7 +52,9 @@ class Parties:
         own |= {} if file.executes else {"ECOS_PRIVATE_KEY": ""}
         settings = replace(read_settings(self.life.environment | own, pbft=file), crews=None)
         stack = self._stacks[name] = AsyncExitStack()
-        self.up[name] = await stack.enter_async_context(running(settings, self.timeouts, adapters))
+        self.up[name] = await stack.enter_async_context(
+            run_replica(settings, self.timeouts, adapters)
+        )
 
     async def kill(self, *names: str) -> None:
         for name in names:

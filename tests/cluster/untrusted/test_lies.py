@@ -63,7 +63,7 @@ async def decision(group: Parties, cause: str, *, rights: str | None = None) -> 
 
     made = (
         await group["b"]
-        .replica.recheck(send)
+        .replica.build_recheck(send)
         ._decide_again(cause, Proposal("", "", b""), wall_clock())
     )
     assert made is not None
@@ -93,7 +93,9 @@ async def test_a_signed_webhook_counts_only_as_github_sent_it(tmp_path: Path) ->
         ):
             assert await post(group, delivery, body) == 202
             await group.until(lambda: not group.service("c").engine.status().waiting)
-            assert not group["c"].replica.received(make_webhook_cause(APP_ID, DeliveryId(delivery)))
+            assert not group["c"].replica.has_received(
+                make_webhook_cause(APP_ID, DeliveryId(delivery))
+            )
             await group.until(partial(operator.contains, review.refused.values(), (nth, why)))
 
         status = group.service("executor").status
@@ -196,7 +198,7 @@ async def test_a_cause_that_is_decided_during_the_check_gets_no_second_decision(
                 await group.until(partial(all_wait_for, group, 0))
                 return proposal
 
-        real = group["b"].replica.recheck(lambda _: asyncio.sleep(0, ()))
+        real = group["b"].replica.build_recheck(lambda _: asyncio.sleep(0, ()))
         check = Overtaken(real.context, real.around, real.send)
 
         assert (

@@ -88,7 +88,7 @@ class Laptop:
         self.act(acts.AddLabel, repository, number, "agent-ready")
 
     def list_pulls(self, repository):
-        repo = self.store.names[RepoName(USER, repository).folded()]
+        repo = self.store.names[RepoName(USER, repository).casefold()]
         return [item for item in self.store.issues.values() if item.branch and item.at.repo == repo]
 
     def has_comment(self, words):

@@ -171,7 +171,7 @@ def test_an_upgrade_reads_the_labels(monkeypatch: pytest.MonkeyPatch) -> None:
         older.setattr("bot.orchestrator.decide.decision_worker.RULES_VERSION", 5)
         harness = AgentHarness(TEAM, store=before.world.store)
     assert harness.staff(FormTeam())["covered"] == []
-    harness.run(harness.replica.upgrade())
+    harness.run(harness.replica.reimport_if_outdated())
     harness.settle()
 
     assert harness.staff(FormTeam())["covered"] == ["docs"]

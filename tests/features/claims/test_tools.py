@@ -93,7 +93,7 @@ def test_an_upgrade_reads_the_assignments(monkeypatch: pytest.MonkeyPatch) -> No
         harness.does(acts.Assign, "tom", CHORE, "tom")
     assert harness.status(CHORE) == "free"
     with harness._life._events.running():
-        harness._life._start(harness.replica.upgrade())
+        harness._life._start(harness.replica.reimport_if_outdated())
     harness.settle()
 
     assert harness.status(CHORE) == "assigned @tom"

@@ -398,7 +398,7 @@ def apart(**changes: Any) -> ReplicaHarness:
 
 def test_one_end_tells_of_the_other_where_ecos_is_not_installed() -> None:
     harness = apart()
-    assert place(SHOP).repo.folded() not in harness.state.names
+    assert place(SHOP).repo.casefold() not in harness.state.names
     relate(harness, WAITS, SHOP, PLAN)
 
     assert harness.links() == {("Shop#5", WAITS, PLAN)}
@@ -412,7 +412,7 @@ def test_a_relation_with_what_is_not_of_the_ecosystem_is_nothing() -> None:
     relate(harness, WAITS, SHOP, PLAN)
 
     assert harness.links(confirmed=False) == set()
-    assert place(SHOP).repo.folded() not in harness.state.names
+    assert place(SHOP).repo.casefold() not in harness.state.names
 
 
 def test_where_ecos_is_not_installed_nobody_is_asked_and_the_last_to_come_counts() -> None:

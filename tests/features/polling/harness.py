@@ -16,7 +16,7 @@ from bot.record import codec
 from bot.record.listed import PageListed
 from bot.record.payload import Received
 from bot.record.policy import Policy
-from bot.replica import ONCE_KINDS
+from bot.replica import DEDUPLICATED_KINDS
 from bot.vocabulary import Index, Instant
 from tests.replica.harness import Place, ReplicaHarness, policy, seeded_store
 from tests.replica.virtual import RESTART, Course
@@ -55,7 +55,10 @@ class PollingHarness(ReplicaHarness):
         """It starts with the ledger as it was at entry ``upto``, and with this ``journal`` of its own writes."""
         self._life.end()
         slots = self.history.slots(Index(0), upto) if upto else ()
-        vote, self.history = self.history.vote(), Memory(ONCE_KINDS, codec.list_erased_texts)
+        vote, self.history = (
+            self.history.vote(),
+            Memory(DEDUPLICATED_KINDS, codec.list_erased_texts),
+        )
         self.history.write(Change(vote=vote, slots=slots, commit_to=upto))
         self.own_writes = journal
         self.sleep(RESTART)

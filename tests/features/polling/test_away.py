@@ -222,7 +222,7 @@ def test_no_claim_ends_in_a_repository_whose_polls_fail(laptop: Laptop) -> None:
     laptop.call("ada", Claim("FLUENCE#20", "10m"))
     with failing(Answer(500), "/WAZAA/issues", "GET"):
         laptop.wait(15 * MINUTE)
-        assert [*laptop.replica.polling()["failing"]] == ["gerivdb/WAZAA"]
+        assert [*laptop.replica.build_polling_report()["failing"]] == ["gerivdb/WAZAA"]
 
     assert (laptop.status(CHORE), laptop.status("FLUENCE#20")) == ("claimed ada", "free")
 

@@ -24,7 +24,7 @@ from bot.github.port import Answer, Call, NoAnswer
 from bot.lab.demo.chaos import CLIENT_TIMEOUT
 from bot.lab.sandbox import acts, wire
 from bot.lab.sandbox.world import World
-from bot.running import running
+from bot.running import run_replica
 from bot.state.feature_tables.claims import CLAIMS
 from bot.system.clock import steady_clock, wall_clock
 from bot.vocabulary import HOUR, Instant, RepoName
@@ -167,7 +167,7 @@ async def test_a_wake_up_extends_claims_without_a_warning(tmp_path: Path, system
         laptop.life.box.clock = now
         settings = read_settings(laptop.settings(*APP) | {"ECOS_POLL": "yes"})
         settings = replace(settings, user=user_auth("x", {}), crews=None, local_queues=())
-        async with running(settings, LONG_TIMEOUTS, clocks) as run:
+        async with run_replica(settings, LONG_TIMEOUTS, clocks) as run:
             await settled(laptop.life, run)
             assert "You hold" in await laptop.run("claim", "FLUENCE#20")
             with capture_logs() as logs:

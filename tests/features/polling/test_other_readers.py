@@ -14,7 +14,7 @@ from bot.config.user_token import user_auth
 from bot.github.own.seal import sealed
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits, PollingSettings
-from bot.running import Running, running
+from bot.running import Running, run_replica
 from bot.state.imports import is_synthetic_installation
 from bot.system.clock import wall_clock
 from bot.vocabulary import CommentId, Duration, RepoName
@@ -50,8 +50,8 @@ expect: []
 
 async def until(replica: Running, holds: Callable[[], object]) -> None:
     while not holds():
-        if replica.ended:
-            await replica.broken()
+        if replica.has_ended:
+            await replica.wait_for_failure()
         await asyncio.sleep(0.02)
 
 
@@ -75,7 +75,7 @@ async def test_nobody_takes_it_for_her_words(tmp_path: Path) -> None:
         unset = {"ECOS_APP_ID": "", "ECOS_PRIVATE_KEY": "", "ECOS_POLL": "yes"}
         settings = read_settings(life.environment | unset)
         settings = replace(settings, user=user_auth(settings.github_host, hers))
-        async with running(settings, QUICK) as replica:
+        async with run_replica(settings, QUICK) as replica:
             await settled_without_webhooks(replica)
             command = say(life, 2, "/ecos link #1 as implements\n/ecos link #3 as depends-on")
             await until(

@@ -20,7 +20,7 @@ from bot.record.fact import CommandsHandled
 from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Received
 from bot.record.policy import Agent
-from bot.replica import ONCE_KINDS
+from bot.replica import DEDUPLICATED_KINDS
 from bot.system.checked_clock import TOLERANCE
 from bot.vocabulary import Index, RepoName
 from tests.features.claims.harness import AgentHarness
@@ -119,7 +119,10 @@ class Laptop(AgentHarness):
 
     def copy_folder(self):
         """Copy the ledger and the journal of own writes."""
-        head, history = self.history.head().index, Memory(ONCE_KINDS, codec.list_erased_texts)
+        head, history = (
+            self.history.head().index,
+            Memory(DEDUPLICATED_KINDS, codec.list_erased_texts),
+        )
         slots = self.history.slots(Index(0), head)
         history.write(Change(vote=self.history.vote(), slots=slots, commit_to=head))
         journal = Database(None, SCHEMA)

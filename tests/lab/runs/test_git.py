@@ -184,7 +184,7 @@ async def test_a_push_against_a_rule_is_refused_and_leaves_no_object(
             assert words in errors
             assert "[remote rejected]" in errors
 
-        repo = lab.stage.world.store.names[API.folded()]
+        repo = lab.stage.world.store.names[API.casefold()]
         assert b"abKdef" not in lab.git.git.run(repo, "cat-file", "--batch-all-objects", "--batch")
         await checkout.git("push", "origin", "HEAD:other")
 

@@ -29,7 +29,7 @@ TEXTS = {
 
 
 def test_only_githubs_own_keywords_count(world: World) -> None:
-    repo = world.store.names[WAZAA.folded()]
+    repo = world.store.names[WAZAA.casefold()]
     found = {text: [at.number for at in named_to_close(world.store, repo, text)] for text in TEXTS}
     assert found == TEXTS
 

@@ -66,7 +66,7 @@ def test_a_status_counts_for_a_required_check_unless_that_names_an_app(
     world: World, client: Client
 ) -> None:
     anna = person(world, "anna")
-    sha, repo = head(anna), world.store.names[WAZAA.folded()]
+    sha, repo = head(anna), world.store.names[WAZAA.casefold()]
     world.act(acts.RequireCheck("anna", WAZAA, "gate"), START)
 
     def reasons() -> list[str]:

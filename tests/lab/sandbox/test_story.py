@@ -10,7 +10,7 @@ from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories import story as stories
 from bot.lab.sandbox.stories.story import load_story, parse_story
 from bot.text.relations import TABLE, folded
-from bot.vocabulary import ROLES, Instant, IssueId, Visibility
+from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, IssueId, Visibility
 from tests.conformance.observer import GitHubObserver
 from tests.lab.sandbox.client import Client, world_from
 from tests.lab.sandbox.conftest import SMALL
@@ -52,7 +52,9 @@ def test_the_ecosystem_is_twenty_two_repositories_with_hundreds_of_items() -> No
     opened = [act for act in story.acts if act.verb in ("open", "open-pull")]
     assert len(repositories) == 22
     assert {one.visibility for one in repositories} == set(Visibility)
-    assert {right for one in repositories for right in one.roles.values()} == {*ROLES.values()}
+    assert {right for one in repositories for right in one.roles.values()} == {
+        *PERMISSIONS_BY_ROLE_NAME.values()
+    }
     assert sum(len(one.items) for one in repositories) + len(opened) > 400
 
 

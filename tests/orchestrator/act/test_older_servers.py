@@ -63,7 +63,7 @@ def test_a_list_of_repositories_that_is_shown_later_is_found_within_the_hour() -
     harness.wait(HOUR)
 
     assert len(harness.state.repositories) == len(harness.world.store.repositories)
-    assert harness.replica.report()["missing"] == {}
+    assert harness.replica.build_status_report()["missing"] == {}
 
 
 def test_a_list_that_goes_missing_takes_no_repository_away() -> None:
@@ -186,7 +186,9 @@ def test_a_list_is_named_once_as_long_as_it_is_missing_for_one_repository(
     harness.wait(10 * MINUTE)
 
     assert len(about(harness, "seems not available: import of review comments for gerivdb (")) == 1
-    assert "import of review comments for gerivdb" in harness.replica.report()["missing"]
+    assert (
+        "import of review comments for gerivdb" in harness.replica.build_status_report()["missing"]
+    )
 
 
 def test_what_is_shown_later_completes_the_import() -> None:
@@ -195,7 +197,7 @@ def test_what_is_shown_later_completes_the_import() -> None:
     harness.wait(HOUR)
 
     assert not harness.state.imports
-    assert harness.replica.report()["missing"] == {}
+    assert harness.replica.build_status_report()["missing"] == {}
     assert {link for link in harness.links() if link[1] == "depends-on"}
 
 

@@ -106,7 +106,7 @@ def test_what_is_kept_of_the_absent_is_bounded_and_goes_with_a_deleted_repositor
     state = harness.state.create_branch()
     away.discard_repository_data(state, harness.id(TARGET).repo)
     assert not state.away
-    assert FLUENCE.folded() not in state.former
+    assert FLUENCE.casefold() not in state.former
 
 
 def test_a_former_name_leads_on_until_another_repository_takes_it() -> None:

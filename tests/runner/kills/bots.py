@@ -21,7 +21,7 @@ from bot.config.settings import Settings
 from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.timeouts import TIMEOUTS
 from bot.lab.runs.lab import Lab
-from bot.running import running
+from bot.running import run_replica
 from bot.system.child_process import ChildProcess
 from bot.system.private_files import write_private
 from bot.system.tasks import cancel
@@ -98,15 +98,15 @@ async def serve() -> None:
     settings, file, descriptor, token = pickle.load(sys.stdin.buffer)
     settings = replace(settings, group=read_group_file(file) if file else None)
     shared = Shared(socket.socket(fileno=descriptor), token)
-    async with running(settings, QUICK, None, shared) as run:
+    async with run_replica(settings, QUICK, None, shared) as run:
         led = False
-        while not run.ended and os.getppid() == parent:
+        while not run.has_ended and os.getppid() == parent:
             if run.bot.shell.is_leading and not led:
                 print(run.url, flush=True)
             led = run.bot.shell.is_leading
             await asyncio.sleep(0.05)
-        if run.ended:
-            await run.broken()
+        if run.has_ended:
+            await run.wait_for_failure()
 
 
 if __name__ == "__main__":

@@ -49,7 +49,7 @@ class Scene:
 
     @property
     def repo(self) -> RepoId:
-        return self.store.names[API.folded()]
+        return self.store.names[API.casefold()]
 
     @property
     def pulls(self) -> list[Issue]:

@@ -83,7 +83,7 @@ def link_found_discovery(inbound: Inbound, situation: Situation) -> Decision:
     state = situation.known
     if new not in state.items or new in DISCOVERED.of(state):
         return EMPTY_DECISION
-    right = Permission.TRIAGE if mark.right.covers(Permission.TRIAGE) else mark.right
+    right = Permission.TRIAGE if mark.right.is_at_least(Permission.TRIAGE) else mark.right
     by = Provenance(situation.own_user, "ecos", right)
     declared = (
         LinkDeclared(link, Origin(link.source), by, situation.now)

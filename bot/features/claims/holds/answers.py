@@ -71,7 +71,7 @@ def _submitted(form: AnswerSubmitted, situation: Situation) -> Decision:
     item = form.item
     question = find_open_question(form.item, situation.known)
     right = build_submitter_provenance(form.by, item.repo, situation).right
-    if not (_is_person(form.by, situation.known) and right.covers(Permission.TRIAGE)):
+    if not (_is_person(form.by, situation.known) and right.is_at_least(Permission.TRIAGE)):
         refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
         return Decision((OperatorAnswered((refused,)),))
     if question is None or question.not_planned or question.text != form.question:
@@ -123,7 +123,7 @@ def _ends_hold_here(command: str) -> bool:
 def _have_rights(written: CommentWritten, situation: Situation) -> bool:
     return all(
         _is_person(writer, situation.known)
-        and situation.get_permission(writer.id, written.item.id.repo).covers(Permission.TRIAGE)
+        and situation.get_permission(writer.id, written.item.id.repo).is_at_least(Permission.TRIAGE)
         for writer in _writers(written)
     )
 

@@ -121,7 +121,7 @@ def _ask(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnsw
     item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
-    if not get_speaker_right(item.repo, speaker, situation).covers(Permission.TRIAGE):
+    if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.TRIAGE):
         return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage")
         )

@@ -118,7 +118,7 @@ def _reviewed(repair: RepairState, inbound: Inbound, situation: Situation) -> Re
             state = situation.known
             reviewer = review.author
             repo = pull.id.repo
-            has_rights = situation.get_permission(reviewer.id, repo).covers(Permission.TRIAGE)
+            has_rights = situation.get_permission(reviewer.id, repo).is_at_least(Permission.TRIAGE)
             if not (has_rights or is_registered_bot(reviewer, repo, state)):
                 return repair
             judged = _judged(repair, reviewer, review.id, verdict)

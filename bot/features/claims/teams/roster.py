@@ -51,7 +51,9 @@ class Roster:
         repos = [repo for repo, one in homes if not state.is_inaccessible(one)]
         roles = await asyncio.gather(*(self.access.role(user, repo) for repo in repos))
         sees, works = (
-            frozenset(repo for repo, role in zip(repos, roles, strict=True) if role.covers(needed))
+            frozenset(
+                repo for repo, role in zip(repos, roles, strict=True) if role.is_at_least(needed)
+            )
             for needed in (Permission.READ, Permission.TRIAGE)
         )
         trouble = None if works else "has triage rights in no repository"

@@ -178,7 +178,7 @@ async def _with_rights(caller: Caller, logins: list[str], item: IssueId) -> tupl
             if user.bot:
                 continue
             role = await caller.access.role(user, item.repo)
-            if role.covers(Permission.TRIAGE):
+            if role.is_at_least(Permission.TRIAGE):
                 people.append(user.login)
     return tuple(people)
 

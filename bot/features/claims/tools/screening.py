@@ -74,7 +74,7 @@ class Screening:
                 outsider = not (trust_agents and is_agent_account(writer, item.repo, state))
             else:
                 right = rights.get_permission(writer.id) if rights else None
-                outsider = right is not None and not right.covers(Permission.TRIAGE)
+                outsider = right is not None and not right.is_at_least(Permission.TRIAGE)
             if outsider:
                 return True
         return False

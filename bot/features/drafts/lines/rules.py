@@ -113,7 +113,7 @@ def _newly_ticked(item: IssueId, state: State) -> Iterator[Fact]:
 def _due(due: TicksDue, by: Provenance, situation: Situation) -> Decision:
     item = due.item
     state = situation.known
-    if by.by != OPERATOR and not situation.get_permission(by.by, item.repo).covers(
+    if by.by != OPERATOR and not situation.get_permission(by.by, item.repo).is_at_least(
         Permission.MAINTAIN
     ):
         ended = TickingChanged(item, on=False, lost=by.login)

@@ -291,7 +291,7 @@ async def _writable(
     outcomes = await ask_github(asking, tuple(calls.values()), asked.own)
     rights = (reader.read_permission(one, by.id, or_unknown=True) for one in outcomes)
     pairs = zip(calls, rights, strict=True)
-    return by.id, tuple(repo for repo, right in pairs if right.covers(Permission.WRITE))
+    return by.id, tuple(repo for repo, right in pairs if right.is_at_least(Permission.WRITE))
 
 
 NEEDS = DecisionNeeds(lambda *_: (), ask=_ask)

@@ -344,7 +344,7 @@ async def _check_erasure(
         what in WHOLE or {one.by for one in notes} != {str(call.by)}
     ):
         roles = await caller.access.roles(caller.grant, [call.item.repo])
-        if not roles[call.item.repo].covers(Permission.MAINTAIN):
+        if not roles[call.item.repo].is_at_least(Permission.MAINTAIN):
             raise UserMistake(
                 "to erase what others wrote, you need maintain rights or the terminal"
             )

@@ -121,7 +121,7 @@ class Store:
 
     def repository_named(self, name: RepoName) -> Repository | None:
         """By current or former name, in any case."""
-        found = self.names.get(name.folded())
+        found = self.names.get(name.casefold())
         return None if found is None else self.repositories.get(found)
 
     def full_name(self, repo: Repository) -> RepoName:
@@ -132,7 +132,7 @@ class Store:
         return replace(self, users=self.users.set(user.id, user), logins=logins)
 
     def with_repository(self, repo: Repository) -> "Store":
-        names = self.names.set(self.full_name(repo).folded(), repo.id)
+        names = self.names.set(self.full_name(repo).casefold(), repo.id)
         return replace(self, repositories=self.repositories.set(repo.id, repo), names=names)
 
     def with_issue(self, issue: Issue) -> "Store":

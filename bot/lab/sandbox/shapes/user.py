@@ -109,7 +109,7 @@ def collaborator(store: Store, user: User, role: Permission) -> Json:
         "maintain": Permission.MAINTAIN,
         "admin": Permission.ADMIN,
     }
-    allowed = {verb: role.covers(least) for verb, least in needed.items()}
+    allowed = {verb: role.is_at_least(least) for verb, least in needed.items()}
     return {
         "permission": folded(role),
         "role_name": name,

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from bot.lab.sandbox.model.records import MAIN
 from bot.lab.sandbox.stories.table import Table, each
-from bot.vocabulary import ROLES, Instant, Permission, RepoName, Visibility
+from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Permission, RepoName, Visibility
 
 _OF_PULLS = ("base", "head", "fork", "merged")
 _PAST = ("opened", "closed", "completed", "labels", "assignees", "comments")
@@ -120,7 +120,10 @@ def _repository(name: str, one: Table) -> SeedRepository:
     return SeedRepository(
         RepoName(owner, short),
         one["visibility"].one_of(Visibility),
-        {login: ROLES[role.one_of(ROLES)] for login, role in roles},
+        {
+            login: PERMISSIONS_BY_ROLE_NAME[role.one_of(PERMISSIONS_BY_ROLE_NAME)]
+            for login, role in roles
+        },
         tuple(item for table in one.tables("issues") for item in _items(table)),
         one.flag("installed", default=True),
         fork=one.flag("fork", default=False),

@@ -21,7 +21,7 @@ from bot.lab.sandbox.shapes.issue import CONTENTS
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, read_ecosystem
 from bot.lab.sandbox.stories.table import Table, each, table_of
 from bot.record.session import NoteKind, Strategy
-from bot.vocabulary import ROLES, Instant, Relation, Visibility
+from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, Relation, Visibility
 
 Fields = Mapping[str, Any]
 _CHOICES = {
@@ -234,7 +234,7 @@ def _act(one: Table) -> StoryAct:
     one.allow(("at", "by", verb, *needed), (*optional, "as") if verb in VERBS else optional)
     fields = {name: _field(one, name) for name in (*needed, *optional) if name in one}
     if verb == "role":
-        fields["is"] = one["is"].one_of(ROLES)
+        fields["is"] = one["is"].one_of(PERMISSIONS_BY_ROLE_NAME)
     if verb == "visibility":
         fields["to"] = one["to"].one_of(Visibility)
     return StoryAct(

@@ -94,7 +94,7 @@ def _approved(decisions: Decisions, world: World, words: TextLookup) -> set[tupl
                 item = asked[draft].item
                 needed = KEEPING if asked[draft].anew else JUDGING
                 text = words(body)
-                if text is not None and _right(provenance.by, item, world).covers(needed):
+                if text is not None and _right(provenance.by, item, world).is_at_least(needed):
                     found.add((item, digest(text)))
             case _:
                 pass

@@ -200,11 +200,11 @@ class Pipeline(EngineProcess):
             )
             self.replica.recover()
         self.peers.on_expect = self._dials
-        self._endpoint = self.replica.endpoint(
+        self._endpoint = self.replica.build_webhook_endpoint(
             WebhookSettings(APP_ID, (SECRET.encode(),)), self._answered, member
         )
         self.start(partial(self.replica.shell.run, self.state.applied))
-        prepare = partial(self.replica.adopt, setup.policy)
+        prepare = partial(self.replica.adopt_policy, setup.policy)
         self._belonging = self.start(partial(member.run, self.replica, prepare))
         self.start(self._leave)
         self.start(self._supervise)

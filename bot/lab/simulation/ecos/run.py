@@ -194,7 +194,8 @@ class EcosSimulation(Simulation):
             return "webhooks are on their way"
         causes = (make_webhook_cause(APP_ID, guid) for guid in self._failed())
         return next(
-            (f"{one} has not come" for one in causes if not leader.replica.accounted_for(one)), None
+            (f"{one} has not come" for one in causes if not leader.replica.is_accounted_for(one)),
+            None,
         )
 
     def _failed(self) -> list[DeliveryId]:

@@ -38,7 +38,7 @@ async def split_file(calls: Calls, by: Actor, role: Role, repo: RepoId, path: st
 
     ``role`` returns that of the person ``by``. Raises UserMistake or Outage.
     """
-    if not (await role(repo)).covers(RIGHT):
+    if not (await role(repo)).is_at_least(RIGHT):
         raise FileRefused(path, Reason.NO_RIGHT, "that needs write rights in its repository")
     state = calls.replica.state
     file = await read_plan_file(calls.ports.github, state.repositories[repo], path, repo)
