@@ -9,7 +9,7 @@ from markdown_it import MarkdownIt
 from benchmarks.harness import machine
 from benchmarks.harness.report import Rows
 from benchmarks.harness.size import Size
-from bot.commands.parser import parse
+from bot.commands.parser import parse_commands
 from bot.text.links import read_links
 from bot.text.markdown.reader import LENGTH_LIMIT, read
 from bot.text.relations import grammar
@@ -52,7 +52,7 @@ def _long(line: Callable[[int], str]) -> str:
 def _read(text: str) -> None:
     document = read(text)
     read_links(document, _GRAMMAR, description=True)
-    parse(document, _GRAMMAR)
+    parse_commands(document, _GRAMMAR)
 
 
 def _timed(work: Callable[[str], object], text: str) -> float:

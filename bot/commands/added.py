@@ -1,25 +1,30 @@
-"""Which command lines an edit added: only those run, with the right of the editor.
+"""Finds the command lines that an edit added. Only those are run, with the rights of the editor.
 
 Somebody else wrote the other lines, perhaps without the right to run them.
 """
 
-from bot.commands.parser import Placed
+from bot.commands.parser import ParsedLine
 from bot.text.address import visible
 
 
-def added(placed: tuple[Placed, ...], source: str, before: str) -> tuple[Placed, ...]:
-    """The commands in ``placed`` that have a line in ``source`` which is not in ``before``.
+def find_added_commands(
+    commands: tuple[ParsedLine, ...], source: str, before: str
+) -> tuple[ParsedLine, ...]:
+    """Return those ``commands`` that have a line in ``source`` which is not in the earlier text ``before``.
 
-    Lines are compared as written, wherever they are: removing a code fence adds no command.
+    Lines are compared as written, wherever they are, so removing a code fence adds no command.
     """
-    stood = {_plain(line) for line in before.splitlines()}
+    old_lines = {_normalize_line(line) for line in before.splitlines()}
     return tuple(
-        one
-        for one in placed
-        if any(_plain(line) not in stood for line in source[one.start : one.end].splitlines())
+        command
+        for command in commands
+        if any(
+            _normalize_line(line) not in old_lines
+            for line in source[command.start : command.end].splitlines()
+        )
     )
 
 
-def _plain(line: str) -> str:
-    """``line`` without hidden characters, case and extra blanks."""
+def _normalize_line(line: str) -> str:
+    """Return ``line`` case-folded, and without hidden characters and extra white space."""
     return " ".join(visible(line).casefold().split())

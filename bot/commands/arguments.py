@@ -1,7 +1,7 @@
-"""The possible arguments of commands, and how they are parsed.
+"""Defines the possible arguments of commands, and parses them.
 
-All commands are parsed in the same way, in comments and on the terminal: a row of the catalogue only lists the slots of
-its command.
+All commands are parsed in the same way, in comments and on the terminal. A command's spec in the catalogue
+only lists the slots that the command has.
 """
 
 import re
@@ -22,7 +22,9 @@ from bot.text.relations import Grammar, RelationWord, canonical_words, folded
 from bot.vocabulary import DAY, HOUR, DraftId, Duration
 
 
-class Slot(Enum):
+class ArgumentSlot(Enum):
+    """A kind of argument that a command can take. The value shows how it is written."""
+
     TARGET = "<item>"
     RELATION = "as <relation>"
     SOURCE = "from <item>"
@@ -42,44 +44,48 @@ class Slot(Enum):
     WITHOUT_LABEL = "--without-label <name>"
 
 
-KEYWORDS = {
-    "as": Slot.RELATION,
-    "from": Slot.SOURCE,
-    "for": Slot.DURATION,
-    "issue": Slot.ISSUE,
-    "auto-update": Slot.AUTO,
-    "since": Slot.SINCE,
-    "stop": Slot.STOP,
-    "tick": Slot.TICK,
-    "label": Slot.LABEL,
-    "without-label": Slot.WITHOUT_LABEL,
+SLOTS_BY_KEYWORD = {
+    "as": ArgumentSlot.RELATION,
+    "from": ArgumentSlot.SOURCE,
+    "for": ArgumentSlot.DURATION,
+    "issue": ArgumentSlot.ISSUE,
+    "auto-update": ArgumentSlot.AUTO,
+    "since": ArgumentSlot.SINCE,
+    "stop": ArgumentSlot.STOP,
+    "tick": ArgumentSlot.TICK,
+    "label": ArgumentSlot.LABEL,
+    "without-label": ArgumentSlot.WITHOUT_LABEL,
     **{
-        purpose.value: Slot.PURPOSE for purpose in DraftPurpose if purpose is not DraftPurpose.SPLIT
+        purpose.value: ArgumentSlot.PURPOSE
+        for purpose in DraftPurpose
+        if purpose is not DraftPurpose.SPLIT
     },
 }
-"""Written bare or as an option: ``as uses``, ``--as uses``, ``--as=uses``."""
+"""The slot that each keyword introduces. A keyword is bare or an option: ``as uses``, ``--as uses``, ``--as=uses``."""
 
-_REPEATED = (Slot.LABEL, Slot.WITHOUT_LABEL)
+_REPEATABLE_SLOTS = (ArgumentSlot.LABEL, ArgumentSlot.WITHOUT_LABEL)
 
-RELATION_WORDS = 5
-"""The most words of a relation: ``is based on top of``."""
-NAME_WORDS = 3
-"""The most words of a command's name: ``assign to me``."""
-_COPULA = re.compile(r"^(?:is|est) ")
+MAX_RELATION_WORDS = 5
+"""The maximum number of words in the name of a relation, as in ``is based on top of``."""
+MAX_COMMAND_NAME_WORDS = 3
+"""The maximum number of words in the name of a command, as in ``assign to me``."""
+_LEADING_IS_PATTERN = re.compile(r"^(?:is|est) ")
 
-_NEAR = 40
-"""The longest word, in code points, for which a similar one is suggested."""
-DURATION = re.compile(
+_MAX_LENGTH_FOR_SUGGESTION = 40
+"""The length, in code points, of the longest word for which a similar one is suggested."""
+DURATION_PATTERN = re.compile(
     r"(?P<count>[1-9][0-9]{0,2}) ?(?:(?P<hours>h|hours?|heures?)|(?P<days>d|days?|j|jours?)|(?:w|weeks?|semaines?))",
     re.ASCII | re.IGNORECASE,
 )
-_WHAT = re.compile(r"[^\W\d_][\w-]{0,39}")
-_DRAFT = re.compile(r"[0-9a-f]{8}", re.ASCII)
-_TRACE = re.compile(r"[\w.:-]{1,100}", re.ASCII)
+_WHAT_SLOT_PATTERN = re.compile(r"[^\W\d_][\w-]{0,39}")
+_DRAFT_ID_PATTERN = re.compile(r"[0-9a-f]{8}", re.ASCII)
+_TRACE_ID_PATTERN = re.compile(r"[\w.:-]{1,100}", re.ASCII)
 
 
 @dataclass(slots=True)
 class Arguments:
+    """The parsed arguments of one command, with a field for each slot. A slot that is not filled is None."""
+
     target: Mention | None = None
     relation: RelationWord | None = None
     source: Mention | None = None
@@ -98,214 +104,248 @@ class Arguments:
     label: tuple[str, ...] | None = None
     without_label: tuple[str, ...] | None = None
 
-    def slots(self) -> frozenset[Slot]:
-        """The slots that are filled."""
-        return frozenset(slot for slot in Slot if getattr(self, slot.name.lower()) is not None)
+    def get_filled_slots(self) -> frozenset[ArgumentSlot]:
+        """Return the slots that are filled."""
+        return frozenset(
+            slot for slot in ArgumentSlot if getattr(self, slot.name.lower()) is not None
+        )
 
 
-class Refusal(Exception):
-    """Raised for words that cannot be parsed; contains the mistake, which the parser returns as a value."""
+class CommandSyntaxError(Exception):
+    """Raised for words that cannot be parsed. It contains the mistake, which the parser returns as a value."""
 
     def __init__(self, mistake: Mistake) -> None:
         super().__init__(mistake.kind)
         self.mistake = mistake
 
 
-def likeness(word: str, known: Iterable[str]) -> str | None:
-    """The known word that was perhaps meant, if one is similar enough."""
-    near = get_close_matches(word.lower(), sorted(known), n=1) if len(word) <= _NEAR else []
-    return near[0] if near else None
+def suggest_similar_word(word: str, candidates: Iterable[str]) -> str | None:
+    """Return the candidate that was perhaps meant by ``word``, or None if none is similar enough."""
+    matches = (
+        get_close_matches(word.lower(), sorted(candidates), n=1)
+        if len(word) <= _MAX_LENGTH_FOR_SUGGESTION
+        else []
+    )
+    return matches[0] if matches else None
 
 
-def name_at(words: Sequence[Word], names: Mapping[str, str]) -> tuple[str, int] | None:
-    """The command that ``words`` begin with, and the number of words in its name."""
-    for count in range(min(NAME_WORDS, len(words)), 0, -1):
+def match_command_name(words: Sequence[Word], names: Mapping[str, str]) -> tuple[str, int] | None:
+    """Return the command that ``words`` begin with and the number of words in its name, or None if there is none."""
+    for count in range(min(MAX_COMMAND_NAME_WORDS, len(words)), 0, -1):
         phrase = " ".join(word.text for word in words[:count]).rstrip(":,")
         if phrase.isascii() and phrase.lower() in names:
             return names[phrase.lower()], count
     return None
 
 
-def relation_at(words: Sequence[Word], grammar: Grammar) -> tuple[RelationWord, int] | None:
-    """The relation that ``words`` begin with, and the number of words in its name."""
-    for count in range(min(RELATION_WORDS, len(words)), 0, -1):
+def match_relation(words: Sequence[Word], grammar: Grammar) -> tuple[RelationWord, int] | None:
+    """Return the relation that ``words`` begin with and the number of words in its name, or None if there is none."""
+    for count in range(min(MAX_RELATION_WORDS, len(words)), 0, -1):
         phrase = folded(" ".join(word.text for word in words[:count]).rstrip(":"))
-        for key in (phrase, _COPULA.sub("", phrase)):
-            if known := grammar.words.get(key) or PHRASES.get(key):
-                return known, count
+        for key in (phrase, _LEADING_IS_PATTERN.sub("", phrase)):
+            if relation := grammar.words.get(key) or PHRASES.get(key):
+                return relation, count
     return None
 
 
 @dataclass(slots=True)
-class Filling:
-    """One pass over the words of one command, which are written in ``line``.
-
-    ``topics``: the commands, by each of their names. ``object_at``: where ``B`` would be in ``A depends on B``.
-    """
+class ArgumentParser:
+    """Parses the words after a command's name into its arguments, in one pass."""
 
     command: str
-    slots: frozenset[Slot]
+    slots: frozenset[ArgumentSlot]
     topics: Mapping[str, str]
+    """The name of each command, by each of its spellings."""
     grammar: Grammar
     words: Sequence[Word]
     line: Remark
+    """The line in which the words are written."""
     at: int = 0
+    """The index of the next word to parse."""
     object_at: int | None = None
+    """The index at which ``B`` would be in ``A depends on B``."""
     filled: Arguments = field(default_factory=Arguments)
+    """The arguments that were parsed so far."""
 
-    def run(self) -> Arguments:
-        """Fill the slots. Raises :class:`Refusal` at the first word that fits none."""
+    def parse_arguments(self) -> Arguments:
+        """Fill the slots and return the arguments. Raises :class:`CommandSyntaxError` at the first word that
+        fits no slot.
+        """
         while self.at < len(self.words):
             word = self.words[self.at]
-            slot = KEYWORDS.get(word.text.lower())
+            slot = SLOTS_BY_KEYWORD.get(word.text.lower())
             if slot is not None and slot in self.slots:
                 self.at += 1
-                self.take_named(slot, word)
+                self.parse_named_argument(slot, word)
             elif word.option:
-                options = [name for name, named in KEYWORDS.items() if named in self.slots]
-                raise self.refusal(MistakeKind.UNKNOWN_OPTION, word, likeness(word.text, options))
-            elif not self.take_issue():
-                self._take_bare(word)
+                options = [
+                    name
+                    for name, keyword_slot in SLOTS_BY_KEYWORD.items()
+                    if keyword_slot in self.slots
+                ]
+                raise self.build_error(
+                    MistakeKind.UNKNOWN_OPTION, word, suggest_similar_word(word.text, options)
+                )
+            elif not self.try_parse_bare_issue():
+                self._parse_positional_argument(word)
         if self.filled.tick:
             self.filled.purpose = DraftPurpose.LINES
         return self.filled
 
-    def refusal(self, kind: MistakeKind, word: Word, suggestion: str | None = None) -> Refusal:
-        return Refusal(Mistake(kind, word.start, word.end, self.command, suggestion))
+    def build_error(
+        self, kind: MistakeKind, word: Word, suggestion: str | None = None
+    ) -> CommandSyntaxError:
+        return CommandSyntaxError(Mistake(kind, word.start, word.end, self.command, suggestion))
 
-    def take_named(self, slot: Slot, keyword: Word) -> None:
-        if slot in self.filled.slots() and slot not in _REPEATED:
-            raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
-        if slot in (Slot.PURPOSE, Slot.AUTO, Slot.STOP, Slot.TICK):
-            self._take_flag(slot, keyword)
+    def parse_named_argument(self, slot: ArgumentSlot, keyword: Word) -> None:
+        """Fill ``slot`` from the value after ``keyword``, or set it if it is a flag."""
+        if slot in self.filled.get_filled_slots() and slot not in _REPEATABLE_SLOTS:
+            raise self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
+        if slot in (ArgumentSlot.PURPOSE, ArgumentSlot.AUTO, ArgumentSlot.STOP, ArgumentSlot.TICK):
+            self._parse_flag(slot, keyword)
             return
         if self.at == len(self.words):
-            raise self.refusal(MistakeKind.MISSING_ARGUMENT, keyword, slot.value)
+            raise self.build_error(MistakeKind.MISSING_ARGUMENT, keyword, slot.value)
         word = self.words[self.at]
-        if slot in _REPEATED:
+        if slot in _REPEATABLE_SLOTS:
             self.at += 1
             field_name = slot.name.lower()
             setattr(self.filled, field_name, (*(getattr(self.filled, field_name) or ()), word.text))
-        elif slot is Slot.DURATION:
-            self.filled.duration = self._duration()
+        elif slot is ArgumentSlot.DURATION:
+            self.filled.duration = self._try_parse_duration()
             if self.filled.duration is None:
-                raise self.refusal(MistakeKind.BAD_DURATION, word)
-        elif slot is Slot.RELATION:
-            self.filled.relation = self._relation()
+                raise self.build_error(MistakeKind.BAD_DURATION, word)
+        elif slot is ArgumentSlot.RELATION:
+            self.filled.relation = self._try_parse_relation()
             if self.filled.relation is None:
-                near = self._near_relation(word)
-                raise self.refusal(MistakeKind.UNKNOWN_RELATION, word, near)
-        elif slot is Slot.SINCE:
-            self.filled.since = self._since(keyword, word)
-        elif slot is Slot.ISSUE:
-            self.filled.issue = self._named_item(word)
+                suggestion = self._suggest_relation(word)
+                raise self.build_error(MistakeKind.UNKNOWN_RELATION, word, suggestion)
+        elif slot is ArgumentSlot.SINCE:
+            self.filled.since = self._parse_since_value(keyword, word)
+        elif slot is ArgumentSlot.ISSUE:
+            self.filled.issue = self._parse_required_item(word)
         else:
-            self.filled.source = self._named_item(word)
+            self.filled.source = self._parse_required_item(word)
 
-    def _take_flag(self, slot: Slot, keyword: Word) -> None:
+    def _parse_flag(self, slot: ArgumentSlot, keyword: Word) -> None:
         """Parse an option without a value."""
-        if {slot, *self.filled.slots()} >= {Slot.AUTO, Slot.STOP}:
-            raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
-        if slot is Slot.PURPOSE:
+        if {slot, *self.filled.get_filled_slots()} >= {ArgumentSlot.AUTO, ArgumentSlot.STOP}:
+            raise self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
+        if slot is ArgumentSlot.PURPOSE:
             self.filled.purpose = DraftPurpose(keyword.text.lower())
-        elif slot is Slot.AUTO:
+        elif slot is ArgumentSlot.AUTO:
             self.filled.auto = True
-        elif slot is Slot.TICK:
+        elif slot is ArgumentSlot.TICK:
             self.filled.tick = True
         else:
             self.filled.stop = True
         if self.filled.tick and (self.filled.auto or self.filled.purpose):
-            raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
+            raise self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
 
-    def take_issue(self) -> bool:
-        """Whether the next word is an item that stands for ``--issue <item>``."""
-        bare = Slot.ISSUE in self.slots and Slot.TARGET not in self.slots
-        if bare and self.filled.issue is None and (item := self._item()):
+    def try_parse_bare_issue(self) -> bool:
+        """Consume the next word if it is an item that stands for ``--issue <item>``, and return whether it was."""
+        allows_bare_issue = (
+            ArgumentSlot.ISSUE in self.slots and ArgumentSlot.TARGET not in self.slots
+        )
+        if allows_bare_issue and self.filled.issue is None and (item := self._try_parse_item()):
             self.filled.issue = item
             return True
         return False
 
-    def take_target(self) -> None:
-        """Take the next word as the target if it is an item. Raises :class:`Refusal` if only a bare number is left."""
+    def parse_optional_target(self) -> None:
+        """Consume the next word as the target if it is an item.
+
+        Raises :class:`CommandSyntaxError` if only a number without ``#`` is left.
+        """
         if not (rest := self.words[self.at :]):
             return
-        self.filled.target = self._item()
+        self.filled.target = self._try_parse_item()
         if self.filled.target or not rest[-1].text.isdigit():
             return
         if len(rest) == 1 or (len(rest) == 2 and rest[0].text.casefold() in self.grammar.aliases):
-            raise self._bad_reference(rest[0])
+            raise self._build_bad_reference_error(rest[0])
 
-    def take_rest(self) -> Remark | None:
-        """Take the rest of the line as it was typed."""
+    def consume_rest_of_line(self) -> Remark | None:
+        """Consume the rest of the line and return it as it was typed, or None if no word is left."""
         if self.at == len(self.words):
             return None
         start = self.words[self.at].start
         self.at = len(self.words)
         return Remark(self.line.words[start - self.line.start :], start, self.line.end)
 
-    def _named_item(self, word: Word) -> Mention:
-        item = self._item()
+    def _parse_required_item(self, word: Word) -> Mention:
+        item = self._try_parse_item()
         if item is None:
-            raise self._bad_reference(word)
+            raise self._build_bad_reference_error(word)
         return item
 
-    def _take_bare(self, word: Word) -> None:
-        untold = self.filled.target is None and self.filled.trace is None
-        if Slot.TARGET in self.slots and untold and (item := self._item()):
+    def _parse_positional_argument(self, word: Word) -> None:
+        """Put ``word``, which no keyword introduces, into the first free slot that it fits."""
+        lacks_target = self.filled.target is None and self.filled.trace is None
+        if ArgumentSlot.TARGET in self.slots and lacks_target and (item := self._try_parse_item()):
             self.filled.target = item
         elif self.at == self.object_at and self.filled.source is None:
-            self.filled.source, self.filled.target = self.filled.target, self._named_item(word)
+            self.filled.source, self.filled.target = (
+                self.filled.target,
+                self._parse_required_item(word),
+            )
         elif (
-            Slot.RELATION in self.slots
+            ArgumentSlot.RELATION in self.slots
             and not self.filled.relation
-            and (relation := self._relation())
+            and (relation := self._try_parse_relation())
         ):
             self.filled.relation = relation
         elif (
-            Slot.DURATION in self.slots
+            ArgumentSlot.DURATION in self.slots
             and not self.filled.duration
-            and (duration := self._duration())
+            and (duration := self._try_parse_duration())
         ):
             self.filled.duration = duration
-        elif Slot.WHAT in self.slots and _WHAT.fullmatch(word.text.lower()):
+        elif ArgumentSlot.WHAT in self.slots and _WHAT_SLOT_PATTERN.fullmatch(word.text.lower()):
             if self.filled.what is not None:
-                raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
+                raise self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
             self.filled.what = word.text.lower()
             self.at += 1
-        elif Slot.TOPIC in self.slots and self.filled.topic is None:
-            self.filled.topic = self._topic(word)
+        elif ArgumentSlot.TOPIC in self.slots and self.filled.topic is None:
+            self.filled.topic = self._parse_help_topic(word)
         elif (
-            Slot.DRAFT in self.slots
+            ArgumentSlot.DRAFT in self.slots
             and self.filled.draft is None
-            and _DRAFT.fullmatch(word.text.lower())
+            and _DRAFT_ID_PATTERN.fullmatch(word.text.lower())
         ):
             self.filled.draft = DraftId(word.text.lower())
             self.at += 1
-        elif Slot.REASON in self.slots:
-            words = " ".join(one.text + one.stop for one in self.words[self.at :])
+        elif ArgumentSlot.REASON in self.slots:
+            words = " ".join(
+                reason_word.text + reason_word.stop for reason_word in self.words[self.at :]
+            )
             self.filled.reason = Remark(words, word.start, self.words[-1].end)
             self.at = len(self.words)
-        elif Slot.DRAFT in self.slots and self.filled.draft is None:
-            raise self.refusal(MistakeKind.BAD_DRAFT, word)
-        elif Slot.TRACE in self.slots and untold and _TRACE.fullmatch(word.text):
+        elif ArgumentSlot.DRAFT in self.slots and self.filled.draft is None:
+            raise self.build_error(MistakeKind.BAD_DRAFT, word)
+        elif (
+            ArgumentSlot.TRACE in self.slots
+            and lacks_target
+            and _TRACE_ID_PATTERN.fullmatch(word.text)
+        ):
             self.filled.trace = word.text
             self.at += 1
         else:
-            raise self._unfit(word, untold)
+            raise self._build_unexpected_word_error(word, lacks_target)
 
-    def _unfit(self, word: Word, untold: bool) -> Refusal:
-        unrelated = Slot.RELATION in self.slots and not self.filled.relation
-        if unrelated and (near := self._near_relation(word)):
-            return self.refusal(MistakeKind.UNKNOWN_RELATION, word, near)
-        if Slot.TARGET in self.slots and untold:
-            return self._bad_reference(word)
-        return self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
+    def _build_unexpected_word_error(self, word: Word, lacks_target: bool) -> CommandSyntaxError:
+        lacks_relation = ArgumentSlot.RELATION in self.slots and not self.filled.relation
+        if lacks_relation and (suggestion := self._suggest_relation(word)):
+            return self.build_error(MistakeKind.UNKNOWN_RELATION, word, suggestion)
+        if ArgumentSlot.TARGET in self.slots and lacks_target:
+            return self._build_bad_reference_error(word)
+        return self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
 
-    def _duration(self) -> Duration | None:
-        """``2d``, or ``2 days`` in two words."""
+    def _try_parse_duration(self) -> Duration | None:
+        """Consume a duration such as ``2d`` or ``2 days`` and return it, or return None if none comes next."""
         for count in (2, 1):
             words = self.words[self.at : self.at + count]
-            match = DURATION.fullmatch(" ".join(one.text for one in words))
+            match = DURATION_PATTERN.fullmatch(" ".join(word.text for word in words))
             if match is not None:
                 self.at += count
                 amount = int(match["count"])
@@ -316,61 +356,72 @@ class Filling:
                 return Duration(amount * 7 * DAY)
         return None
 
-    def _since(self, keyword: Word, word: Word) -> date | Duration:
-        if all(one.text.lower() != DraftPurpose.CHANGELOG for one in self.words):
-            raise self.refusal(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
-        if duration := self._duration():
+    def _parse_since_value(self, keyword: Word, word: Word) -> date | Duration:
+        """Consume the value of ``--since``, which is a duration or a date. Only a changelog may have this option."""
+        if all(other.text.lower() != DraftPurpose.CHANGELOG for other in self.words):
+            raise self.build_error(MistakeKind.TOO_MANY_ARGUMENTS, keyword)
+        if duration := self._try_parse_duration():
             return duration
         self.at += 1
         try:
             return date.fromisoformat(word.text)
         except ValueError:
-            raise self.refusal(MistakeKind.BAD_DURATION, word, "YYYY-MM-DD") from None
+            raise self.build_error(MistakeKind.BAD_DURATION, word, "YYYY-MM-DD") from None
 
-    def _topic(self, word: Word) -> str:
-        found = name_at(self.words[self.at :], self.topics)
-        if found is None:
-            near = likeness(word.text, self.topics)
-            raise self.refusal(MistakeKind.UNKNOWN_COMMAND, word, near)
-        topic, word_count = found
+    def _parse_help_topic(self, word: Word) -> str:
+        match = match_command_name(self.words[self.at :], self.topics)
+        if match is None:
+            suggestion = suggest_similar_word(word.text, self.topics)
+            raise self.build_error(MistakeKind.UNKNOWN_COMMAND, word, suggestion)
+        topic, word_count = match
         self.at += word_count
         return topic
 
-    def _item(self) -> Mention | None:
-        """The item named here, in one word, or in two if the first is an alias."""
+    def _try_parse_item(self) -> Mention | None:
+        """Consume a reference to an item and return it, or return None if none comes next.
+
+        The reference is one word, or two words if the first is an alias.
+        """
         first = self.words[self.at]
         text = first.text.replace("`", "").strip("<>,;:*")
         if text.casefold() in self.grammar.aliases and self.at + 1 < len(self.words):
             second = self.words[self.at + 1]
-            found = read_reference(text + second.text.strip(",;:"), first.start, self.grammar)
-            if found is not None:
+            mention = read_reference(text + second.text.strip(",;:"), first.start, self.grammar)
+            if mention is not None:
                 self.at += 2
-                return replace(found, end=second.end)
-        found = read_reference(text, first.start, self.grammar)
-        if found is not None:
+                return replace(mention, end=second.end)
+        mention = read_reference(text, first.start, self.grammar)
+        if mention is not None:
             self.at += 1
-            return replace(found, end=first.end)
+            return replace(mention, end=first.end)
         return None
 
-    def _relation(self) -> RelationWord | None:
-        """The relation named here, in one or more words."""
-        found = relation_at(self.words[self.at :], self.grammar)
-        if found is None:
+    def _try_parse_relation(self) -> RelationWord | None:
+        """Consume the one or more words of a relation and return it, or return None if none comes next."""
+        match = match_relation(self.words[self.at :], self.grammar)
+        if match is None:
             return None
-        relation, word_count = found
+        relation, word_count = match
         self.at += word_count
         self.object_at = self.at if self.filled.target else None
         return relation
 
-    def _near_relation(self, word: Word) -> str | None:
-        known = {*canonical_words(), *(one.replace(" ", "-") for one in self.grammar.words)}
-        return likeness(folded(word.text).replace(" ", "-"), known)
+    def _suggest_relation(self, word: Word) -> str | None:
+        candidates = {
+            *canonical_words(),
+            *(phrase.replace(" ", "-") for phrase in self.grammar.words),
+        }
+        return suggest_similar_word(folded(word.text).replace(" ", "-"), candidates)
 
-    def _bad_reference(self, word: Word) -> Refusal:
-        meant = f"#{int(word.text)}" if re.fullmatch(r"[1-9][0-9]{0,9}", word.text) else None
-        after = self.words[self.at + 1 : self.at + 2]
-        if after and after[0].text.isdigit() and word.text.casefold() in self.grammar.aliases:
-            meant = f"{word.text}#{after[0].text}"
-        if after and after[0].text.startswith("#"):  # a name and a number, in two words
-            word = replace(word, end=after[0].end)
-        return self.refusal(MistakeKind.BAD_REFERENCE, word, meant)
+    def _build_bad_reference_error(self, word: Word) -> CommandSyntaxError:
+        suggestion = f"#{int(word.text)}" if re.fullmatch(r"[1-9][0-9]{0,9}", word.text) else None
+        next_words = self.words[self.at + 1 : self.at + 2]
+        if (
+            next_words
+            and next_words[0].text.isdigit()
+            and word.text.casefold() in self.grammar.aliases
+        ):
+            suggestion = f"{word.text}#{next_words[0].text}"
+        if next_words and next_words[0].text.startswith("#"):  # a name and a number, in two words
+            word = replace(word, end=next_words[0].end)
+        return self.build_error(MistakeKind.BAD_REFERENCE, word, suggestion)

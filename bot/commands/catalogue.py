@@ -1,33 +1,34 @@
-"""The catalogue: one row for each command, which the parser, permissions, help, documentation and terminal use.
+"""The catalogue of commands: one spec for each, which the parser, permissions, help, documentation and terminal use.
 
-The core's rows are here, those of features in their folders. A row only describes its command.
+The specs of the core's commands are here, and those of features are in their folders. A spec only describes
+its command.
 """
 
 from collections.abc import Mapping
 from typing import Any
 
 from bot.commands import command as syntax
-from bot.commands.arguments import Slot
-from bot.commands.canonical import Words, item, reference
-from bot.commands.row import CommandSpec, Group
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.canonical import CanonicalWords, format_item_argument, format_reference
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.registry import Registry, cache_until_registries_change
 from bot.text.mentions import Mention
 from bot.vocabulary import Permission
 
 
-def _why_words(command: syntax.Why) -> Words:
+def _format_why_arguments(command: syntax.Why) -> CanonicalWords:
     subject = command.subject
-    return (reference(subject) if isinstance(subject, Mention) else subject,)
+    return (format_reference(subject) if isinstance(subject, Mention) else subject,)
 
 
-ROWS = Registry[CommandSpec[Any]](
+COMMANDS = Registry[CommandSpec[Any]](
     CommandSpec(
         value=syntax.Help,
-        group=Group.HELP,
+        group=CommandGroup.HELP,
         permission=Permission.READ,
         acting=False,
-        slots=(Slot.TOPIC,),
-        build=lambda filled: syntax.Help(filled.topic),
+        slots=(ArgumentSlot.TOPIC,),
+        build=lambda arguments: syntax.Help(arguments.topic),
         words=lambda command: (command.topic,),
         usage="/ecos help [<command>]",
         examples=("/ecos help", "/ecos help link"),
@@ -35,41 +36,41 @@ ROWS = Registry[CommandSpec[Any]](
     CommandSpec(
         value=syntax.Status,
         common=True,
-        group=Group.VIEWS,
+        group=CommandGroup.VIEWS,
         permission=Permission.READ,
         acting=False,
-        slots=(Slot.TARGET,),
-        build=lambda filled: syntax.Status(filled.target),
-        words=lambda command: item(command.target),
+        slots=(ArgumentSlot.TARGET,),
+        build=lambda arguments: syntax.Status(arguments.target),
+        words=lambda command: format_item_argument(command.target),
         usage="/ecos status [<item>]",
         examples=("/ecos status", "/ecos status WAZAA#29"),
     ),
     CommandSpec(
         value=syntax.Graph,
-        group=Group.VIEWS,
+        group=CommandGroup.VIEWS,
         permission=Permission.READ,
         acting=False,
-        slots=(Slot.TARGET,),
-        build=lambda filled: syntax.Graph(filled.target),
-        words=lambda command: item(command.target),
+        slots=(ArgumentSlot.TARGET,),
+        build=lambda arguments: syntax.Graph(arguments.target),
+        words=lambda command: format_item_argument(command.target),
         usage="/ecos graph [<item>]",
         examples=("/ecos graph", "/ecos graph WAZAA#29"),
     ),
     CommandSpec(
         value=syntax.Why,
         common=True,
-        group=Group.VIEWS,
+        group=CommandGroup.VIEWS,
         permission=Permission.READ,
         acting=False,
-        slots=(Slot.TARGET, Slot.TRACE),
-        build=lambda filled: syntax.Why(filled.target or filled.trace),
-        words=_why_words,
+        slots=(ArgumentSlot.TARGET, ArgumentSlot.TRACE),
+        build=lambda arguments: syntax.Why(arguments.target or arguments.trace),
+        words=_format_why_arguments,
         usage="/ecos why [<item>]",
         examples=("/ecos why", "/ecos why FLUENCE#20"),
     ),
     CommandSpec(
         value=syntax.Doctor,
-        group=Group.SETUP,
+        group=CommandGroup.SETUP,
         permission=Permission.MAINTAIN,
         acting=False,
         build=lambda _: syntax.Doctor(),
@@ -77,47 +78,52 @@ ROWS = Registry[CommandSpec[Any]](
         examples=("/ecos doctor",),
     ),
 )
+"""The registry of all command specs: those of the core, and those that features add."""
 
 
 @cache_until_registries_change
-def catalogue() -> tuple[CommandSpec[Any], ...]:
-    """The rows of all commands, including those of features, by group."""
-    order = [*Group]
-    return tuple(sorted(ROWS.rows, key=lambda row: order.index(row.group)))
+def list_command_specs() -> tuple[CommandSpec[Any], ...]:
+    """Return the specs of all commands, including those of features, sorted by group."""
+    order = [*CommandGroup]
+    return tuple(sorted(COMMANDS.rows, key=lambda spec: order.index(spec.group)))
 
 
 @cache_until_registries_change
-def names() -> tuple[str, ...]:
-    return tuple(row.name for row in catalogue())
+def list_command_names() -> tuple[str, ...]:
+    return tuple(spec.name for spec in list_command_specs())
 
 
 @cache_until_registries_change
-def spellings() -> Mapping[str, str]:
-    """The name of each command, by that name and by its aliases."""
-    return {one: row.name for row in catalogue() for one in (row.name, *row.aliases)}
+def map_spellings_to_names() -> Mapping[str, str]:
+    """Return a mapping from each command's name and aliases to its name."""
+    return {
+        spelling: spec.name
+        for spec in list_command_specs()
+        for spelling in (spec.name, *spec.aliases)
+    }
 
 
 @cache_until_registries_change
-def _by_name() -> dict[str, CommandSpec[Any]]:
-    return {row.name: row for row in catalogue()}
+def _index_specs_by_name() -> dict[str, CommandSpec[Any]]:
+    return {spec.name: spec for spec in list_command_specs()}
 
 
 @cache_until_registries_change
-def _by_value() -> dict[type[syntax.Command], CommandSpec[Any]]:
-    return {row.value: row for row in catalogue()}
+def _index_specs_by_class() -> dict[type[syntax.Command], CommandSpec[Any]]:
+    return {spec.value: spec for spec in list_command_specs()}
 
 
-def row_named(name: str) -> CommandSpec[Any] | None:
-    """The row of the command with this name, in any case."""
-    return _by_name().get(name.lower()) if name.isascii() else None
+def find_command_spec(name: str) -> CommandSpec[Any] | None:
+    """Return the spec of the command called ``name``, ignoring case, or None if there is no such command."""
+    return _index_specs_by_name().get(name.lower()) if name.isascii() else None
 
 
-def row_of(command: syntax.Command) -> CommandSpec[Any]:
-    """The row of a command's value."""
-    return _by_value()[type(command)]
+def get_command_spec(command: syntax.Command) -> CommandSpec[Any]:
+    """Return the spec that describes the class of ``command``."""
+    return _index_specs_by_class()[type(command)]
 
 
-def canonical(command: syntax.Command) -> str:
-    """The canonical form of a command, without ``/ecos``: parsing it returns the same command."""
-    row = row_of(command)
-    return " ".join(word for word in (row.name, *row.words(command)) if word)
+def format_canonical_command(command: syntax.Command) -> str:
+    """Return the canonical form of ``command``, without ``/ecos``. Parsing that form returns the same command."""
+    spec = get_command_spec(command)
+    return " ".join(word for word in (spec.name, *spec.words(command)) if word)

@@ -1,4 +1,4 @@
-"""The commands, as values. Their position in a text does not affect equality."""
+"""Defines the core's commands as values. A command's position in a text does not affect equality."""
 
 import dataclasses
 from collections.abc import Iterator
@@ -11,12 +11,12 @@ from bot.text.mentions import Mention
 
 @dataclass(frozen=True, slots=True)
 class Command:
-    """A command to the bot. The row of the catalogue for its class describes it."""
+    """The base class of all commands to the bot. Each subclass is described by a spec in the catalogue."""
 
 
 @dataclasses.dataclass(frozen=True, slots=True)
 class Remark:
-    """Free words at the end of a command, written at ``source[start:end]``."""
+    """The free text at the end of a command, which is written at ``source[start:end]``."""
 
     words: str
     start: int = dataclasses.field(compare=False)
@@ -26,30 +26,30 @@ class Remark:
 @dataclass(frozen=True, slots=True)
 class Help(Command):
     topic: str | None = None
-    """Name of a command."""
+    """The name of the command to explain, or None for the list of commands."""
 
 
 @dataclass(frozen=True, slots=True)
 class Status(Command):
     target: Mention | None = None
-    """None: the item that it is written on."""
+    """The item to show, or None for the item on which the command is written."""
 
 
 @dataclass(frozen=True, slots=True)
 class Graph(Command):
     target: Mention | None = None
-    """None: the item that it is written on."""
+    """The item to show, or None for the item on which the command is written."""
 
 
 @dataclass(frozen=True, slots=True)
 class Why(Command):
     subject: Mention | str | None = None
-    """An item, the id of a delivery or action, or None: the item that it is written on."""
+    """An item, the id of a delivery or action, or None for the item on which the command is written."""
 
 
 @dataclass(frozen=True, slots=True)
 class Doctor(Command):
-    """What is wrong with the set-up of ecos here."""
+    """The command that asks what is wrong with the set-up of ecos here."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,12 +62,12 @@ class Mistake:
     command: str | None = None
     """The command that was meant, if that is known."""
     suggestion: str | None = None
-    """What was perhaps meant instead, or what is missing; as it would be typed."""
+    """What was perhaps meant instead, or what is missing, in the form in which it would be typed."""
 
 
-def mentions_of(command: Command | Mistake) -> Iterator[Mention]:
-    """The items that are named in ``command``, in the order of its fields."""
-    for one in fields(command):
-        value = getattr(command, one.name)
+def list_command_mentions(command: Command | Mistake) -> Iterator[Mention]:
+    """Yield the mentions of items in ``command``, in the order of its fields."""
+    for command_field in fields(command):
+        value = getattr(command, command_field.name)
         if isinstance(value, Mention):
             yield value

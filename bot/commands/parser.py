@@ -1,7 +1,8 @@
 """Parses a text, or a terminal's arguments, into commands and mistakes.
 
-A command is a whole line of a top-level paragraph that addresses the bot. A line with hidden characters never runs, and
-its meaning is not guessed. Mistakes are values: nothing that a person writes raises.
+A command is a whole line of a top-level paragraph that addresses the bot. A line with hidden characters never
+runs, and its meaning is not guessed. Mistakes are values, so nothing that a person writes raises an
+exception.
 """
 
 import re
@@ -9,11 +10,22 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from typing import Any
 
-from bot.commands.arguments import Filling, Refusal, likeness, name_at, relation_at
-from bot.commands.catalogue import canonical, catalogue, row_named, spellings
+from bot.commands.arguments import (
+    ArgumentParser,
+    CommandSyntaxError,
+    match_command_name,
+    match_relation,
+    suggest_similar_word,
+)
+from bot.commands.catalogue import (
+    find_command_spec,
+    format_canonical_command,
+    list_command_specs,
+    map_spellings_to_names,
+)
 from bot.commands.command import Command, Help, Mistake, Remark
 from bot.commands.row import CommandSpec
-from bot.commands.words import Unclosed, Word, arguments, split, unpunctuated
+from bot.commands.words import UnclosedQuote, Word, split_argv, split_words, strip_final_punctuation
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
 from bot.text.address import address, is_addressed, visible, whole_row
@@ -22,15 +34,15 @@ from bot.text.markdown.document import Document
 from bot.text.markdown.reader import read
 from bot.text.relations import Grammar, folded
 
-COMMAND_LIMIT = 10
-"""The most commands and mistakes of one text; one more mistake stands for the rest."""
-ROW_LIMIT = 1_000
-"""The longest command line, in code points."""
+MAX_COMMANDS_PER_TEXT = 10
+"""The maximum number of commands and mistakes in one text. One further mistake stands for all the rest."""
+MAX_COMMAND_LINE_LENGTH = 1_000
+"""The maximum length of a command line, in code points."""
 
-_ROW = re.compile(r"(?<![^\r\n])(?! {4}| {0,3}\t)[^\r\n]+")
-"""A line that is not code by its indentation."""
-_FENCE = re.compile(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})(.*)")
-_ORDERS = {
+_UNINDENTED_LINE_PATTERN = re.compile(r"(?<![^\r\n])(?! {4}| {0,3}\t)[^\r\n]+")
+"""Matches a line that is not indented far enough to be a code block."""
+_CODE_FENCE_PATTERN = re.compile(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})(.*)")
+_IMPERATIVE_RELATION_WORDS = {
     *("block", "close", "closed", "coordinate", "duplicate", "fix", "fixed", "implement"),
     *("integrate", "resolve", "resolved", "unblock", "use", "clot", "cloture", "coordonne"),
     *("corrige", "debloque", "duplique", "ferme", "implemente", "integre"),
@@ -39,154 +51,174 @@ _ORDERS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Placed:
-    """What the line ``source[start:end]`` says."""
+class ParsedLine:
+    """The command or mistake that was parsed from the line ``source[start:end]``."""
 
     command: Command | Mistake
     start: int
     end: int
     key: str
-    """The canonical form: lines with the same key say the same."""
+    """The canonical form of the line. Lines with the same key mean the same."""
 
 
-def parse(source: str | Document, grammar: Grammar) -> tuple[Placed, ...]:
-    """The commands of a text, in order, and the mistakes in lines that address the bot."""
+def parse_commands(source: str | Document, grammar: Grammar) -> tuple[ParsedLine, ...]:
+    """Return the commands of a text in their order, and the mistakes in lines that address the bot."""
     document = read(source) if isinstance(source, str) else source
-    rows = list(_rows(document, grammar))
-    placed = [_place(document.source, row, grammar) for row in rows[:COMMAND_LIMIT]]
-    if len(rows) > COMMAND_LIMIT:
-        start = rows[COMMAND_LIMIT][0]
-        end = rows[-1][1]
-        rest = _mistake(MistakeKind.TOO_MANY_COMMANDS, start, end)
-        placed.append(Placed(rest, start, end, f"{rest.kind}"))
-    unread = islice(_unread_rows(document, grammar), COMMAND_LIMIT)
-    placed += [
-        _mistaken(document.source, row, _mistake(MistakeKind.READ_IN_PART, *row)) for row in unread
+    spans = list(_find_command_spans(document, grammar))
+    parsed = [_parse_span(document.source, span, grammar) for span in spans[:MAX_COMMANDS_PER_TEXT]]
+    if len(spans) > MAX_COMMANDS_PER_TEXT:
+        start = spans[MAX_COMMANDS_PER_TEXT][0]
+        end = spans[-1][1]
+        too_many = _build_mistake(MistakeKind.TOO_MANY_COMMANDS, start, end)
+        parsed.append(ParsedLine(too_many, start, end, f"{too_many.kind}"))
+    unread_spans = islice(_find_unread_command_spans(document, grammar), MAX_COMMANDS_PER_TEXT)
+    parsed += [
+        _build_mistake_line(document.source, span, _build_mistake(MistakeKind.READ_IN_PART, *span))
+        for span in unread_spans
     ]
-    return tuple(placed)
+    return tuple(parsed)
 
 
-def parse_line(argv: Sequence[str], grammar: Grammar) -> Command | Mistake:
-    """Parse the same language on a terminal, without ``/ecos``; offsets are those in ``" ".join(argv)``."""
+def parse_terminal_command(argv: Sequence[str], grammar: Grammar) -> Command | Mistake:
+    """Parse one command from a terminal's arguments, which use the same language without ``/ecos``.
+
+    Offsets in the result refer to ``" ".join(argv)``.
+    """
     joined = " ".join(argv)
     if visible(joined) != joined:
-        return _mistake(MistakeKind.HIDDEN_CHARACTERS, 0, len(joined))
-    return _command(arguments(argv), Remark(joined, 0, len(joined)), grammar)
+        return _build_mistake(MistakeKind.HIDDEN_CHARACTERS, 0, len(joined))
+    return _parse_words(split_argv(argv), Remark(joined, 0, len(joined)), grammar)
 
 
-def _rows(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
-    """(start, end) of the lines that address the bot, including hidden characters at their ends."""
+def _find_command_spans(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
+    """Yield the start and end of each line that addresses the bot, including hidden characters at its ends."""
     for line in document.lines:
         if line.opens_paragraph_line():
             start, end = whole_row(document.source, line.start)
-            row = document.source[start:end]
-            if is_addressed(row, grammar.slug):
-                yield start + len(row) - len(row.lstrip(" \t")), start + len(row.rstrip(" \t"))
+            text = document.source[start:end]
+            if is_addressed(text, grammar.slug):
+                yield start + len(text) - len(text.lstrip(" \t")), start + len(text.rstrip(" \t"))
 
 
-def _unread_rows(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
-    """(start, end) of the lines that address the bot below where reading stopped, except those in fenced code."""
+def _find_unread_command_spans(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
+    """Yield the start and end of each line that addresses the bot after the point where Markdown parsing stopped.
+
+    Lines in fenced code are left out.
+    """
     source = document.source
     if document.read_to >= len(source):
         return
     fence = ""
-    for row in _ROW.finditer(source):
-        mark = _FENCE.match(row[0])
+    for line in _UNINDENTED_LINE_PATTERN.finditer(source):
+        fence_match = _CODE_FENCE_PATTERN.match(line[0])
         if fence:
-            closes = mark and mark[1].startswith(fence) and not mark[2].strip()
-            fence = "" if closes else fence
-        elif mark:
-            fence = mark[1]
-        elif row.start() >= document.read_to and is_addressed(row[0], grammar.slug):
-            yield row.span()
+            closes_fence = (
+                fence_match and fence_match[1].startswith(fence) and not fence_match[2].strip()
+            )
+            fence = "" if closes_fence else fence
+        elif fence_match:
+            fence = fence_match[1]
+        elif line.start() >= document.read_to and is_addressed(line[0], grammar.slug):
+            yield line.span()
 
 
-def _place(source: str, row: tuple[int, int], grammar: Grammar) -> Placed:
-    start, end = row
-    command = _read_row(source[start:end], start, grammar)
+def _parse_span(source: str, span: tuple[int, int], grammar: Grammar) -> ParsedLine:
+    start, end = span
+    command = _parse_command_line(source[start:end], start, grammar)
     if isinstance(command, Mistake):
-        return _mistaken(source, row, command)
-    return Placed(command, start, end, canonical(command))
+        return _build_mistake_line(source, span, command)
+    return ParsedLine(command, start, end, format_canonical_command(command))
 
 
-def _mistaken(source: str, row: tuple[int, int], mistake: Mistake) -> Placed:
-    start, end = row
-    words = " ".join(source[start : min(end, start + ROW_LIMIT)].split())
-    return Placed(mistake, start, end, f"{mistake.kind}: {words}")
+def _build_mistake_line(source: str, span: tuple[int, int], mistake: Mistake) -> ParsedLine:
+    start, end = span
+    words = " ".join(source[start : min(end, start + MAX_COMMAND_LINE_LENGTH)].split())
+    return ParsedLine(mistake, start, end, f"{mistake.kind}: {words}")
 
 
-def _read_row(row: str, start: int, grammar: Grammar) -> Command | Mistake:
-    if len(row) > ROW_LIMIT:
-        return _mistake(MistakeKind.TOO_LONG, start, start + len(row))
-    if visible(row) != row:
-        return _mistake(MistakeKind.HIDDEN_CHARACTERS, start, start + len(row))
-    call = address(row, grammar.slug) or 0
-    words = split(row[call:], start + call)
-    if isinstance(words, Unclosed):
-        named = row_named(row[call:].split(maxsplit=1)[0].rstrip(":,"))
-        if named is None or named.read is None:
-            return _mistake(MistakeKind.UNCLOSED_QUOTE, words.start, words.end)
-        words = split(row[call:], start + call, prose=True)
-        assert not isinstance(words, Unclosed)
-    return _command(words, Remark(row, start, start + len(row)), grammar)
+def _parse_command_line(line: str, start: int, grammar: Grammar) -> Command | Mistake:
+    """Parse one line that addresses the bot. ``start`` is the line's offset in its text."""
+    if len(line) > MAX_COMMAND_LINE_LENGTH:
+        return _build_mistake(MistakeKind.TOO_LONG, start, start + len(line))
+    if visible(line) != line:
+        return _build_mistake(MistakeKind.HIDDEN_CHARACTERS, start, start + len(line))
+    prefix_length = address(line, grammar.slug) or 0
+    words = split_words(line[prefix_length:], start + prefix_length)
+    if isinstance(words, UnclosedQuote):
+        spec = find_command_spec(line[prefix_length:].split(maxsplit=1)[0].rstrip(":,"))
+        if spec is None or spec.read is None:
+            return _build_mistake(MistakeKind.UNCLOSED_QUOTE, words.start, words.end)
+        words = split_words(line[prefix_length:], start + prefix_length, prose=True)
+        assert not isinstance(words, UnclosedQuote)
+    return _parse_words(words, Remark(line, start, start + len(line)), grammar)
 
 
-def _command(words: Sequence[Word], line: Remark, grammar: Grammar) -> Command | Mistake:
+def _parse_words(words: Sequence[Word], line: Remark, grammar: Grammar) -> Command | Mistake:
+    """Parse the words after ``/ecos`` into a command or a mistake. No words at all mean ``help``."""
     if not words:
         return Help()
-    words = unpunctuated(words)
+    words = strip_final_punctuation(words)
     first = words[0]
-    row, rest = _opening(words, grammar)
-    if row is None:
-        near = _meant(first.text, grammar)
-        return _mistake(MistakeKind.UNKNOWN_COMMAND, first.start, first.end, near)
-    filling = Filling(
-        command=row.name,
-        slots=frozenset(row.slots),
-        topics=spellings(),
+    spec, rest = _identify_command(words, grammar)
+    if spec is None:
+        suggestion = _suggest_command(first.text, grammar)
+        return _build_mistake(MistakeKind.UNKNOWN_COMMAND, first.start, first.end, suggestion)
+    argument_parser = ArgumentParser(
+        command=spec.name,
+        slots=frozenset(spec.slots),
+        topics=map_spellings_to_names(),
         grammar=grammar,
         words=rest,
         line=line,
     )
     command: Command
     try:
-        if row.read is not None:
-            command = row.read(filling)
+        if spec.read is not None:
+            command = spec.read(argument_parser)
             return command
-        filled = filling.run()
-    except Refusal as refusal:
-        return refusal.mistake
-    missing = [slot for slot in row.needs if slot not in filled.slots()]
+        parsed_arguments = argument_parser.parse_arguments()
+    except CommandSyntaxError as error:
+        return error.mistake
+    missing = [slot for slot in spec.needs if slot not in parsed_arguments.get_filled_slots()]
     if missing:
         return Mistake(
-            MistakeKind.MISSING_ARGUMENT, first.start, words[-1].end, row.name, missing[0].value
+            MistakeKind.MISSING_ARGUMENT, first.start, words[-1].end, spec.name, missing[0].value
         )
-    command = row.build(filled)
+    command = spec.build(parsed_arguments)
     return command
 
 
-def _opening(
+def _identify_command(
     words: Sequence[Word], grammar: Grammar
 ) -> tuple[CommandSpec[Any] | None, Sequence[Word]]:
-    """The command that ``words`` begin with, and its arguments.
+    """Return the spec of the command that ``words`` begin with (None if unknown), and the words of its arguments.
 
-    A relation with more words after it makes a link, even if a command without arguments has its name: ``related #5``.
+    A relation with more words after it makes a link, even if a command without arguments has the same name:
+    ``related #5``.
     """
-    related = relation_at(words, grammar)
-    if named := name_at(words, spellings()):
-        row = row_named(named[0])
-        rest = words[named[1] :]
-        if row is None or row.slots or row.read or not (related and rest):
-            return row, rest
-    if related is None or (related[1] == 1 and folded(words[0].text.rstrip(":")) in _ORDERS):
+    relation_match = match_relation(words, grammar)
+    if name_match := match_command_name(words, map_spellings_to_names()):
+        spec = find_command_spec(name_match[0])
+        rest = words[name_match[1] :]
+        if spec is None or spec.slots or spec.read or not (relation_match and rest):
+            return spec, rest
+    if relation_match is None or (
+        relation_match[1] == 1 and folded(words[0].text.rstrip(":")) in _IMPERATIVE_RELATION_WORDS
+    ):
         return None, words
-    return next((row for row in catalogue() if row.nameless), None), words
+    return next((spec for spec in list_command_specs() if spec.nameless), None), words
 
 
-def _meant(word: str, grammar: Grammar) -> str | None:
-    relations = () if folded(word) in _ORDERS else grammar.words.keys() - _ORDERS
-    return likeness(word, (*spellings(), *relations))
+def _suggest_command(word: str, grammar: Grammar) -> str | None:
+    relations = (
+        ()
+        if folded(word) in _IMPERATIVE_RELATION_WORDS
+        else grammar.words.keys() - _IMPERATIVE_RELATION_WORDS
+    )
+    return suggest_similar_word(word, (*map_spellings_to_names(), *relations))
 
 
-def _mistake(kind: MistakeKind, start: int, end: int, suggestion: str | None = None) -> Mistake:
+def _build_mistake(
+    kind: MistakeKind, start: int, end: int, suggestion: str | None = None
+) -> Mistake:
     return Mistake(kind, start, min(end, start + QUOTE_LIMIT), suggestion=suggestion)

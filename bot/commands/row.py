@@ -1,4 +1,4 @@
-"""The description of one command; the catalogue has one for each."""
+"""Defines ``CommandSpec``, the description of one command. The catalogue has one for each command."""
 
 import re
 from collections.abc import Callable
@@ -6,26 +6,28 @@ from enum import Enum
 from inspect import getfile
 from typing import Generic, TypeVar
 
-from bot.commands.arguments import Arguments, Filling, Slot
-from bot.commands.canonical import Words
+from bot.commands.arguments import ArgumentParser, Arguments, ArgumentSlot
+from bot.commands.canonical import CanonicalWords
 from bot.commands.command import Command
 from bot.frozen import dataclass
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Language, Permission
 
 
-class Place(Enum):
+class CommandPlace(Enum):
+    """A place where a command can be given."""
+
     COMMENT = "comment"
     """A comment, or the body of an issue or pull request when it is opened."""
     TERMINAL = "terminal"
 
 
-EVERYWHERE = frozenset(Place)
-IN_THREADS = frozenset({Place.COMMENT})
+EVERYWHERE = frozenset(CommandPlace)
+IN_THREADS = frozenset({CommandPlace.COMMENT})
 
 
-class Group(Enum):
-    """What a command is about; the catalogue lists them in this order."""
+class CommandGroup(Enum):
+    """The topic of a command. The catalogue lists commands by group, in this order."""
 
     HELP = "help"
     LINKS = "links"
@@ -37,43 +39,45 @@ class Group(Enum):
     SETUP = "setup"
 
 
-_WORD_START = re.compile(r"(?<=[a-z])(?=[A-Z])")
+_CAMEL_CASE_BOUNDARY = re.compile(r"(?<=[a-z])(?=[A-Z])")
 AnyCommand = TypeVar("AnyCommand", bound=Command)
 
 
 @dataclass(frozen=True, slots=True)
 class CommandSpec(Generic[AnyCommand]):
-    """Everything about one command except what it does: see ``CommandHandler``.
+    """Describes the syntax, permission and help of one command. What the command does is in its ``CommandHandler``.
 
     Its help line is the text ``help_<name>`` in the templates beside the command's class.
     """
 
     value: type[AnyCommand]
-    group: Group
+    """The class whose instances represent the parsed command."""
+    group: CommandGroup
     permission: Permission
     """The right that the writer needs in the repository of the comment."""
     acting: bool
-    """True if it changes something; false if it only answers."""
+    """Whether the command changes something, as opposed to only answering."""
     build: Callable[[Arguments], AnyCommand]
-    """Called only once ``needs`` are filled."""
+    """Creates the command from its parsed arguments. It is called only if the slots in ``needs`` are filled."""
     usage: str
     examples: tuple[str, ...]
-    words: Callable[[AnyCommand], Words] = lambda _: ()
-    """Returns the words after the command's name; parsing them returns the command."""
-    slots: tuple[Slot, ...] = ()
-    needs: tuple[Slot, ...] = ()
+    words: Callable[[AnyCommand], CanonicalWords] = lambda _: ()
+    """Returns the canonical words after the command's name. Parsing them returns the same command."""
+    slots: tuple[ArgumentSlot, ...] = ()
+    """The kinds of arguments that the command accepts."""
+    needs: tuple[ArgumentSlot, ...] = ()
     """The slots that must be filled."""
     has_more: bool = False
-    """Whether some of its arguments need other rights than ``permission``: the text ``more_<name>`` says which."""
-    places: frozenset[Place] = EVERYWHERE
-    read: Callable[[Filling], AnyCommand] | None = None
-    """Parses a command that has options of its own, in place of ``build``. It may end in free text."""
+    """Whether some arguments need other rights than ``permission``. The text ``more_<name>`` says which."""
+    places: frozenset[CommandPlace] = EVERYWHERE
+    read: Callable[[ArgumentParser], AnyCommand] | None = None
+    """Parses a command that has options of its own, in place of ``build``. Such a command may end in free text."""
     only_asks: Callable[[AnyCommand], bool] = lambda _: False
-    """Whether this form of an acting command only answers. Such forms need only read rights."""
+    """Returns whether this form of an acting command only answers. Such forms need only read rights."""
     common: bool = False
-    """Whether ``/ecos help`` shows it unfolded."""
+    """Whether ``/ecos help`` shows the command outside the collapsed part of its reply."""
     aliases: tuple[str, ...] = ()
-    """Other names in comments, in lower case; one may have several words."""
+    """Other names that the command has in comments, in lower case. An alias may have several words."""
     nameless: bool = False
     """Whether a line that begins with a relation means this command: ``/ecos blocked by #3``."""
     natural: tuple[str, ...] = ()
@@ -81,22 +85,24 @@ class CommandSpec(Generic[AnyCommand]):
 
     @property
     def name(self) -> str:
-        return _WORD_START.sub("-", self.value.__name__).lower()
+        return _CAMEL_CASE_BOUNDARY.sub("-", self.value.__name__).lower()
 
     @property
-    def shortest(self) -> str:
-        """``usage`` without what is optional."""
+    def minimal_usage(self) -> str:
+        """The ``usage`` line without its optional arguments."""
         return self.usage.partition(" [")[0]
 
-    def help(self, language: Language = Language.ENGLISH) -> Markdown:
-        """One line."""
-        return self._text(f"help_{self.name}", language)
+    def render_help(self, language: Language = Language.ENGLISH) -> Markdown:
+        """Return the command's one-line help text in ``language``."""
+        return self._render_text(f"help_{self.name}", language)
 
-    def more(self, language: Language = Language.ENGLISH) -> Markdown:
-        """The text on which arguments need more than ``permission``; usually empty."""
-        return self._text(f"more_{self.name}", language) if self.has_more else Markdown()
+    def render_permission_note(self, language: Language = Language.ENGLISH) -> Markdown:
+        """Return the text that says which arguments need more rights than ``permission``. It is empty for
+        most commands.
+        """
+        return self._render_text(f"more_{self.name}", language) if self.has_more else Markdown()
 
-    def _text(self, name: str, language: Language) -> Markdown:
+    def _render_text(self, name: str, language: Language) -> Markdown:
         text: Callable[[], Markdown] = getattr(
             Texts(getfile(self.value))[language], name.replace("-", "_")
         )

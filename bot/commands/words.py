@@ -1,7 +1,7 @@
-"""Splits a command line into words with their offsets, as phones and French keyboards write them.
+"""Splits a command line into words with their offsets, allowing for how phones and French keyboards write them.
 
-iOS turns ``--`` into a dash and ``"`` into curly quotes; both are read as what was typed. An HTML comment is no word,
-and a Markdown link is one word, its address.
+iOS turns ``--`` into a dash and ``"`` into curly quotes; both are read as what was typed. An HTML comment is
+not a word, and a Markdown link counts as one word, which is its address.
 """
 
 import re
@@ -10,99 +10,117 @@ from dataclasses import replace
 
 from bot.frozen import dataclass
 
-_QUOTES = {'"': '"', "“": "”", "”": "”", "„": "“”", "«": "»", "'": "'", "‘": "’", "’": "’"}
-"""By opening quote, the characters that may close it."""
-_OPTION = re.compile(r"(?:--|[—–])(?P<name>[^\W\d_][\w-]*)(?P<value>=?)")
-_LINK = re.compile(
+_CLOSING_QUOTES = {'"': '"', "“": "”", "”": "”", "„": "“”", "«": "»", "'": "'", "‘": "’", "’": "’"}
+"""The characters that may close a quotation, by its opening quote."""
+_OPTION_PATTERN = re.compile(r"(?:--|[—–])(?P<name>[^\W\d_][\w-]*)(?P<value>=?)")
+_MARKDOWN_LINK_PATTERN = re.compile(
     r"[*_]{0,3}\[[^\[\]]*\]\(<?(?P<address>[^\s()<>]+)>?(?:\s+\"[^\"]*\")?\)[*_]{0,3}"
 )
-_STOP = re.compile(r"\s*[.,;:!?…]+(?=\s|$)")
-_COMMENT = re.compile(r"<!--.*?(?:-->|\Z)")
+_PUNCTUATION_PATTERN = re.compile(r"\s*[.,;:!?…]+(?=\s|$)")
+_HTML_COMMENT_PATTERN = re.compile(r"<!--.*?(?:-->|\Z)")
 
 
 @dataclass(frozen=True, slots=True)
 class Word:
-    """``text``, written at ``source[start:end]``; ``option``: it was written as ``--text``.
-
-    ``stop``: the punctuation after it, if that is no part of the word.
-    """
+    """One word of a command line, which is written at ``source[start:end]``."""
 
     text: str
     start: int
     end: int
     option: bool = False
+    """Whether the word was written as an option, as in ``--text``."""
     stop: str = ""
+    """The punctuation after the word, if that is not part of the word."""
 
 
 @dataclass(frozen=True, slots=True)
-class Unclosed:
+class UnclosedQuote:
     """A quote that is opened at ``start`` and never closed."""
 
     start: int
     end: int
 
 
-def split(row: str, offset: int, *, prose: bool = False) -> list[Word] | Unclosed:
-    """The words of ``row``, which begins at ``offset`` of its source. In ``prose`` a quote may stay open."""
+def split_words(line: str, offset: int, *, prose: bool = False) -> list[Word] | UnclosedQuote:
+    """Split ``line``, which begins at ``offset`` of its source, into words, or report a quote that is never closed.
+
+    With ``prose``, a quote may stay open.
+    """
     words: list[Word] = []
-    at = 0
-    while at < len(row):
-        closing = _QUOTES.get(row[at])
-        if words and (stop := _STOP.match(row, at)):
-            words[-1] = replace(words[-1], stop=words[-1].stop + stop[0])
-            at = stop.end()
-        elif row[at].isspace():
-            at += 1
-        elif comment := _COMMENT.match(row, at):
-            at = comment.end()
-        elif link := _LINK.match(row, at):
-            words.append(Word(link["address"], offset + at, offset + link.end()))
-            at = link.end()
-        elif closing is not None and (not prose or any(sign in row[at + 1 :] for sign in closing)):
-            ends = [end for end in (row.find(sign, at + 1) for sign in closing) if end >= 0]
+    position = 0
+    while position < len(line):
+        closing_quotes = _CLOSING_QUOTES.get(line[position])
+        if words and (punctuation := _PUNCTUATION_PATTERN.match(line, position)):
+            words[-1] = replace(words[-1], stop=words[-1].stop + punctuation[0])
+            position = punctuation.end()
+        elif line[position].isspace():
+            position += 1
+        elif comment := _HTML_COMMENT_PATTERN.match(line, position):
+            position = comment.end()
+        elif link := _MARKDOWN_LINK_PATTERN.match(line, position):
+            words.append(Word(link["address"], offset + position, offset + link.end()))
+            position = link.end()
+        elif closing_quotes is not None and (
+            not prose or any(sign in line[position + 1 :] for sign in closing_quotes)
+        ):
+            ends = [
+                end
+                for end in (line.find(sign, position + 1) for sign in closing_quotes)
+                if end >= 0
+            ]
             if not ends:
-                return Unclosed(offset + at, offset + len(row))
-            words.append(Word(row[at + 1 : min(ends)].strip(), offset + at, offset + min(ends) + 1))
-            at = min(ends) + 1
+                return UnclosedQuote(offset + position, offset + len(line))
+            words.append(
+                Word(
+                    line[position + 1 : min(ends)].strip(),
+                    offset + position,
+                    offset + min(ends) + 1,
+                )
+            )
+            position = min(ends) + 1
         else:
-            option = _OPTION.match(row, at)
-            end = option.end() if option and option["value"] else _blank(row, at)
-            words.append(word(row[at:end], offset + at))
-            at = end
+            option = _OPTION_PATTERN.match(line, position)
+            end = option.end() if option and option["value"] else _find_word_end(line, position)
+            words.append(build_word(line[position:end], offset + position))
+            position = end
     return words
 
 
-def word(text: str, start: int) -> Word:
-    """One word without blanks or quotes: an option loses its dashes and its equals sign."""
-    option = _OPTION.fullmatch(text)
+def build_word(text: str, start: int) -> Word:
+    """Build a ``Word`` from text without blanks or quotes. An option loses its dashes and its equals sign."""
+    option = _OPTION_PATTERN.fullmatch(text)
     return Word(option["name"] if option else text, start, start + len(text), option is not None)
 
 
-def arguments(argv: Sequence[str]) -> list[Word]:
-    """The words of a terminal's arguments; their offsets are those in ``" ".join(argv)``."""
+def split_argv(argv: Sequence[str]) -> list[Word]:
+    """Return the words of a terminal's arguments. Their offsets refer to ``" ".join(argv)``."""
     words: list[Word] = []
     start = 0
     for text in argv:
-        option = _OPTION.match(text)
+        option = _OPTION_PATTERN.match(text)
         cut = option.end() if option and option["value"] else len(text)
-        words.append(word(text[:cut], start))
+        words.append(build_word(text[:cut], start))
         if cut < len(text):
             words.append(Word(text[cut:], start + cut, start + len(text)))
         start += len(text) + 1
     return words
 
 
-def unpunctuated(words: Sequence[Word]) -> list[Word]:
-    """``words`` without the punctuation that ends their sentence."""
+def strip_final_punctuation(words: Sequence[Word]) -> list[Word]:
+    """Return ``words`` with the punctuation that ends their sentence moved from the last word's text to its
+    ``stop``.
+    """
     if not words or not (text := words[-1].text.rstrip(".!?…")):
         return [*words]
-    stop = words[-1].text[len(text) :] + words[-1].stop
-    return [*words[:-1], replace(words[-1], text=text, stop=stop)]
+    punctuation = words[-1].text[len(text) :] + words[-1].stop
+    return [*words[:-1], replace(words[-1], text=text, stop=punctuation)]
 
 
-def _blank(row: str, at: int) -> int:
-    """The next white space or HTML comment after ``at``, or the end."""
-    at += 1
-    while at < len(row) and not (row[at].isspace() or row.startswith("<!--", at)):
-        at += 1
-    return at
+def _find_word_end(line: str, position: int) -> int:
+    """Return the index of the next white space or HTML comment after ``position``, or the length of ``line``."""
+    position += 1
+    while position < len(line) and not (
+        line[position].isspace() or line.startswith("<!--", position)
+    ):
+        position += 1
+    return position

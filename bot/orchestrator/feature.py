@@ -7,7 +7,7 @@ that it is about. ``bot/feature_list.py`` lists the features.
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
-from bot.commands.catalogue import ROWS
+from bot.commands.catalogue import COMMANDS
 from bot.commands.row import CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.act.write_kind import WriteKind
@@ -105,7 +105,7 @@ def register_feature_rows(features: Sequence[Feature]) -> None:
     FEATURE_TABLE_NAMES.set_feature_rows(
         table.name for feature in features for table in feature.tables
     )
-    ROWS.set_feature_rows(row for feature in features for row in feature.commands)
+    COMMANDS.set_feature_rows(row for feature in features for row in feature.commands)
     COMMAND_HANDLERS.set_feature_rows(
         row for feature in features for row in feature.command_handlers
     )

@@ -16,8 +16,8 @@ from bot.cli.index import COMMENT, ENTRIES, Entry
 from bot.cli.plans.comment_commands import catalogue_command
 from bot.commands import catalogue
 from bot.commands.command import Mistake
-from bot.commands.parser import parse_line
-from bot.commands.row import Place
+from bot.commands.parser import parse_terminal_command
+from bot.commands.row import CommandPlace
 from bot.errors import BrokenInvariant
 from bot.features.mute import commands as mute_commands
 from bot.orchestrator.inputs import name_lookup
@@ -34,7 +34,9 @@ def test_help_lists_every_command_and_every_row_of_the_catalogue(ecos: Ecos) -> 
     assert [line.split()[0] for line in lines[:3]] == ["scan", "up", "status"]
     assert all(f"  ecos {line.split()[0]}" in line for line in lines[: lines.index("")])
     listed = {line.split()[0] for line in lines[:-1] if line.startswith("  ")}
-    assert {row.name for row in catalogue.catalogue() if Place.TERMINAL in row.places} <= listed
+    assert {
+        row.name for row in catalogue.list_command_specs() if CommandPlace.TERMINAL in row.places
+    } <= listed
     assert max(map(len, told.out.splitlines())) <= terminal.WIDTH
     assert ecos("help") == told
 
@@ -53,7 +55,7 @@ def test_each_example_of_the_index_is_accepted(entry: Entry) -> None:
     if entry.module == COMMENT:
         grammar = name_lookup.get_thread_grammar(State(), app_of(State()), None)
         named = [re.sub(r"^(?=\w+#)", "acme/", word) for word in words]
-        assert not isinstance(parse_line([entry.name, *named], grammar), Mistake)
+        assert not isinstance(parse_terminal_command([entry.name, *named], grammar), Mistake)
     elif not isinstance(context.command, click.Group):
         assert context.command.make_parser(context).parse_args(words)[1] == []
 
@@ -73,12 +75,12 @@ def test_help_for_a_misspelt_command_names_the_right_one(ecos: Ecos) -> None:
 def test_a_new_row_of_the_catalogue_is_a_command_without_another_edit(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    row = catalogue.row_named("link")
+    row = catalogue.find_command_spec("link")
     assert row is not None
     # "mute" is for threads only; here it is a row for the terminal, too, with the texts of that command
     mute = replace(row, value=type("Mute", (), {"__module__": mute_commands.__name__}))
-    rows = (mute, *catalogue.catalogue())
-    monkeypatch.setattr("bot.cli.plans.comment_commands.catalogue", lambda: rows)
+    rows = (mute, *catalogue.list_command_specs())
+    monkeypatch.setattr("bot.cli.plans.comment_commands.list_command_specs", lambda: rows)
 
     made = catalogue_command("mute")
 
@@ -106,7 +108,7 @@ def test_a_command_that_belongs_in_a_thread_says_so(ecos: Ecos, words: tuple[str
 
 
 def test_examples_in_the_help_survive_a_shell(ecos: Ecos) -> None:
-    rows = [row for row in catalogue.catalogue() if Place.TERMINAL in row.places]
+    rows = [row for row in catalogue.list_command_specs() if CommandPlace.TERMINAL in row.places]
     told = "\n".join(ecos(row.name, "--help").out for row in rows)
     typed = [line.strip() for line in told.splitlines() if line.lstrip().startswith("ecos ")]
 

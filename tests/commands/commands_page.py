@@ -3,8 +3,8 @@
 import sys
 from typing import Any
 
-from bot.commands.catalogue import catalogue
-from bot.commands.row import CommandSpec, Place
+from bot.commands.catalogue import list_command_specs
+from bot.commands.row import CommandPlace, CommandSpec
 from bot.feature_list import register_features
 from bot.text.relations import TABLE, canonical_word
 
@@ -66,15 +66,15 @@ matter, and other usual wordings in English and French are understood. Other men
 
 def catalogue_markdown() -> str:
     """The documentation of all commands and all relation words."""
-    return _HEAD + "".join(map(_section, catalogue())) + _RELATIONS + _relations()
+    return _HEAD + "".join(map(_section, list_command_specs())) + _RELATIONS + _relations()
 
 
 def _section(row: CommandSpec[Any]) -> str:
     examples = "".join(f"    {example}\n" for example in (*row.examples, *row.natural))
-    places = " and ".join(place.value for place in Place if place in row.places)
-    more = f"{row.more()}; " if row.has_more else ""
+    places = " and ".join(place.value for place in CommandPlace if place in row.places)
+    more = f"{row.render_permission_note()}; " if row.has_more else ""
     return (
-        f"\n## {row.name}\n\n`{row.usage}`\n\n{row.help()}\n\n"
+        f"\n## {row.name}\n\n`{row.usage}`\n\n{row.render_help()}\n\n"
         f"Needs {row.permission.name.lower()}; {more}{'acts' if row.acting else 'only answers'}; "
         f"in {places}.\n\n{examples}"
     )

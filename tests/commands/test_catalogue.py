@@ -8,10 +8,17 @@ from typing import Any
 
 import pytest
 
-from bot.commands.arguments import Arguments, Slot
-from bot.commands.catalogue import canonical, catalogue, names, row_named, row_of, spellings
+from bot.commands.arguments import Arguments, ArgumentSlot
+from bot.commands.catalogue import (
+    find_command_spec,
+    format_canonical_command,
+    get_command_spec,
+    list_command_names,
+    list_command_specs,
+    map_spellings_to_names,
+)
 from bot.commands.command import Help
-from bot.commands.parser import parse, parse_line
+from bot.commands.parser import parse_commands, parse_terminal_command
 from bot.commands.row import CommandSpec
 from bot.features.drafts.commands import Docs
 from bot.features.drafts.handlers import KEEPING
@@ -38,50 +45,56 @@ RIGHTS = {
 
 
 def test_who_may_only_read_may_only_ask() -> None:
-    rights = {row.name: row.permission for row in catalogue()}
+    rights = {row.name: row.permission for row in list_command_specs()}
 
     assert rights | RIGHTS == rights
     assert [
         row.name
-        for row in catalogue()
+        for row in list_command_specs()
         if row.acting and Permission.READ.is_at_least(row.permission)
     ] == ["agent"], "it passes on no more than the own rights"
 
 
-@pytest.mark.parametrize("row", catalogue(), ids=names())
+@pytest.mark.parametrize("row", list_command_specs(), ids=list_command_names())
 def test_a_rows_examples_are_its_commands_everywhere(row: CommandSpec[Any]) -> None:
     for example in (*row.examples, *row.natural):
-        (placed,) = parse(example, GRAMMAR)
-        assert row_of(placed.command) is row  # type: ignore[arg-type]
-        assert parse_line(example.split()[1:], GRAMMAR) == placed.command
-        assert parse(f"/ecos {canonical(placed.command)}", GRAMMAR)[0].key == placed.key  # type: ignore[arg-type]
+        (placed,) = parse_commands(example, GRAMMAR)
+        assert get_command_spec(placed.command) is row  # type: ignore[arg-type]
+        assert parse_terminal_command(example.split()[1:], GRAMMAR) == placed.command
+        assert (
+            parse_commands(f"/ecos {format_canonical_command(placed.command)}", GRAMMAR)[0].key
+            == placed.key
+        )  # type: ignore[arg-type]
 
 
 def test_the_help_shows_eight_commands_unfolded() -> None:
-    assert sum(row.common for row in catalogue()) == 8
+    assert sum(row.common for row in list_command_specs()) == 8
 
 
 def test_no_alias_hides_another_name() -> None:
-    assert len(spellings()) == sum(1 + len(row.aliases) for row in catalogue())
+    assert len(map_spellings_to_names()) == sum(
+        1 + len(row.aliases) for row in list_command_specs()
+    )
 
 
 def test_a_row_is_found_in_any_case_but_not_by_lookalikes() -> None:
-    assert row_named("HELP") is row_of(Help())
-    assert row_named("lin\u212a") is None
+    assert find_command_spec("HELP") is get_command_spec(Help())
+    assert find_command_spec("lin\u212a") is None
 
 
 def test_the_help_says_where_an_option_takes_more_than_its_command() -> None:
-    docs = row_of(Docs())
+    docs = get_command_spec(Docs())
 
     assert not docs.permission.is_at_least(KEEPING)
     assert (
-        docs.more() == f"`--auto-update`, `--tick` and `--stop` need {KEEPING.name.lower()} rights"
+        docs.render_permission_note()
+        == f"`--auto-update`, `--tick` and `--stop` need {KEEPING.name.lower()} rights"
     )
 
 
 def test_every_slot_can_be_filled() -> None:
-    assert {slot for row in catalogue() for slot in row.slots} == set(Slot)
-    assert Arguments().slots() == frozenset()
+    assert {slot for row in list_command_specs() for slot in row.slots} == set(ArgumentSlot)
+    assert Arguments().get_filled_slots() == frozenset()
 
 
 def test_the_page_about_commands_is_fresh(

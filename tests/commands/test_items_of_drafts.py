@@ -2,9 +2,9 @@
 
 import pytest
 
-from bot.commands.catalogue import canonical
+from bot.commands.catalogue import format_canonical_command
 from bot.commands.command import Mistake
-from bot.commands.parser import parse_line
+from bot.commands.parser import parse_terminal_command
 from bot.text.relations import grammar
 
 
@@ -29,7 +29,11 @@ from bot.text.relations import grammar
     ],
 )
 def test_an_item_needs_no_option_and_no_flag_is_dropped(line: str, meant: str | None) -> None:
-    command = parse_line(line.split(), grammar())
+    command = parse_terminal_command(line.split(), grammar())
 
-    found = None if isinstance(command, Mistake) else canonical(command).removeprefix("/ecos ")
+    found = (
+        None
+        if isinstance(command, Mistake)
+        else format_canonical_command(command).removeprefix("/ecos ")
+    )
     assert found == meant

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.commands.parser import parse
+from bot.commands.parser import parse_commands
 from bot.crews.brief import Brief, Pair
 from bot.crews.findings import Finding, findings
 from bot.crews.port import Finished
@@ -68,7 +68,7 @@ def test_what_is_written_links_calls_and_commands_nothing(text: str, language: L
     rows = [line for line in written.splitlines() if line.startswith("- ")]
 
     assert len(rows) == len(findings(BRIEF, PAIRS))
-    assert parse(read(written), GRAMMAR) == ()
+    assert parse_commands(read(written), GRAMMAR) == ()
     for row in rows:
         quotations = re.findall("“([^”]*)”", row)
         assert quotations

@@ -68,7 +68,7 @@ def test_every_kind_is_known_once_the_features_are_registered() -> None:
     [
         "from bot.state.model import State; State()",
         "from bot.record.codec import from_bytes; from_bytes('decided', b'{}')",
-        "from bot.commands.catalogue import names; names()",
+        "from bot.commands.catalogue import list_command_names; list_command_names()",
         "from bot.cluster.group.versions import own_version; own_version()",
     ],
 )

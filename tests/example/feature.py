@@ -1,9 +1,9 @@
 """Wave: greet an issue or pull request, and hear how often that was done."""
 
-from bot.commands.arguments import Slot
-from bot.commands.canonical import item
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.feature import Feature
 from bot.orchestrator.inputs.command_answer import (
@@ -60,7 +60,7 @@ class WavesShown(Message):
 
 
 def _wave(said: Wave, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    greeted = resolve_command_item(said.target, Slot.TARGET, said, speaker, situation)
+    greeted = resolve_command_item(said.target, ArgumentSlot.TARGET, said, speaker, situation)
     if isinstance(greeted, MistakeNoted):
         return CommandAnswer(greeted)
     return CommandAnswer(WavesShown(greeted), (Waved(greeted, speaker.provenance),))
@@ -84,12 +84,12 @@ WAVE = Feature(
     commands=(
         CommandSpec(
             value=Wave,
-            group=Group.VIEWS,
+            group=CommandGroup.VIEWS,
             permission=Permission.WRITE,
             acting=True,
-            slots=(Slot.TARGET,),
+            slots=(ArgumentSlot.TARGET,),
             build=lambda filled: Wave(filled.target),
-            words=lambda said: item(said.target),
+            words=lambda said: format_item_argument(said.target),
             usage="/ecos wave [<item>]",
             examples=("/ecos wave", "/ecos wave WAZAA#29"),
         ),

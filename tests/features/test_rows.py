@@ -3,7 +3,7 @@
 from collections import Counter
 from dataclasses import fields
 
-from bot.commands.catalogue import catalogue
+from bot.commands.catalogue import list_command_specs
 from bot.commands.command import Command
 from bot.feature_list import FEATURES
 from bot.orchestrator import feature as declaration
@@ -31,7 +31,7 @@ COMMANDS = {one.__name__ for one in Command.__subclasses__()}
 
 
 def test_each_command_has_one_row_and_one_meaning() -> None:
-    rows = Counter(row.value.__name__ for row in catalogue())
+    rows = Counter(row.value.__name__ for row in list_command_specs())
     meanings = Counter(one.command.__name__ for one in COMMAND_HANDLERS.rows)
 
     assert rows == meanings == Counter(COMMANDS)

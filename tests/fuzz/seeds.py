@@ -6,7 +6,7 @@ from random import Random
 
 import yaml
 
-from bot.commands.catalogue import catalogue
+from bot.commands.catalogue import list_command_specs
 from bot.config.variables import VARIABLES
 from bot.features.sessions.yjs.binary import pack
 from bot.text.section import with_section
@@ -35,7 +35,7 @@ def seeds(target: str) -> list[bytes]:
 
 def _texts(target: str) -> list[str]:
     if target == "commands":
-        return [example for row in catalogue() for example in row.examples]
+        return [example for row in list_command_specs() for example in row.examples]
     if target == "configuration":
         pages = "".join(
             page.read_text("utf-8") for page in sorted(TESTS.parent.glob("docs/**/*.md"))

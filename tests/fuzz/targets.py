@@ -5,9 +5,9 @@ from contextlib import suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
-from bot.commands.catalogue import canonical
+from bot.commands.catalogue import format_canonical_command
 from bot.commands.command import Mistake
-from bot.commands.parser import parse, parse_line
+from bot.commands.parser import parse_commands, parse_terminal_command
 from bot.config.document import parse_document
 from bot.config.folder import settings_in
 from bot.config.given import PATHS, as_given
@@ -77,15 +77,15 @@ def links(data: bytes) -> None:
 
 
 def commands(data: bytes) -> None:
-    for placed in parse(text := _text(data), GRAMMAR):
+    for placed in parse_commands(text := _text(data), GRAMMAR):
         assert 0 <= placed.start < placed.end <= len(text)
         if isinstance(placed.command, Mistake):
             assert placed.start <= placed.command.start <= placed.command.end <= placed.end
             codec.dump(placed.command)
         else:
             codec.dump(placed.key)
-    typed = parse_line(text.split(" ")[1:], GRAMMAR)
-    assert isinstance(typed, Mistake) or canonical(typed)
+    typed = parse_terminal_command(text.split(" ")[1:], GRAMMAR)
+    assert isinstance(typed, Mistake) or format_canonical_command(typed)
 
 
 def plans(data: bytes) -> None:

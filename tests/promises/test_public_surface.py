@@ -20,7 +20,7 @@ from bot.cluster import frame
 from bot.cluster.etcd import layout
 from bot.cluster.group.reports import Report
 from bot.cluster.group.status import GroupStatus
-from bot.commands.catalogue import catalogue
+from bot.commands.catalogue import list_command_specs
 from bot.consensus.gossip import messages as gossip
 from bot.consensus.pbft import messages as pbft
 from bot.consensus.pbft import storage as pbft_storage
@@ -148,7 +148,7 @@ def test_the_terminal() -> None:
 
 
 def comment_lines() -> Iterator[str]:
-    for row in catalogue():
+    for row in list_command_specs():
         facts = [
             f"usage {row.usage}",
             f"needs {row.permission.name.lower()}",
@@ -157,7 +157,10 @@ def comment_lines() -> Iterator[str]:
             *(f"place {place.value}" for place in row.places),
             *(f"alias {alias}" for alias in row.aliases),
             *(f"example {spelled(example)}" for example in (*row.examples, *row.natural)),
-            *(f"help {code.value} {row.help(code)} {row.more(code)}" for code in Language),
+            *(
+                f"help {code.value} {row.render_help(code)} {row.render_permission_note(code)}"
+                for code in Language
+            ),
         ]
         yield from (f"/ecos {row.name}: {fact}" for fact in facts)
 

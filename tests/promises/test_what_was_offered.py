@@ -26,7 +26,7 @@ from bot.cli.main import ecos
 from bot.cluster.group.status import GroupMeters, GroupStatus
 from bot.cluster.mesh.mesh import PROTOCOL
 from bot.cluster.untrusted.status import DropMeters
-from bot.commands.catalogue import catalogue
+from bot.commands.catalogue import list_command_specs
 from bot.config import agent_rules, agents, profiles
 from bot.config.file_keys import KEYS
 from bot.config.policy import _SELECT
@@ -107,7 +107,7 @@ def comment(line: str) -> bool:
     """``/ecos status [<item>]``"""
     said, choices = _syntax(line)
     needed = {one for part in choices for one in part.split("|")}
-    today = (_syntax(row.usage) for row in catalogue())
+    today = (_syntax(row.usage) for row in list_command_specs())
     return any(
         said <= known and all(needed & {*one.split("|")} for one in needs) for known, needs in today
     )

@@ -126,7 +126,7 @@ def test_each_added_line_runs_once_with_the_right_of_who_added_it(
 
 
 def test_it_shows_when_an_edit_runs_what_stood_there(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(situation, "added", lambda placed, *_: placed)
+    monkeypatch.setattr(situation, "find_added_commands", lambda placed, *_: placed)
     steps = [
         Step("stranger", None, (100,), fenced=False, words="Teh tool"),
         Step("anna", 0, (100,), fenced=False, words="The tool"),

@@ -5,10 +5,10 @@ import re
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.commands.catalogue import canonical
-from bot.commands.catalogue import names as commands_named
+from bot.commands.catalogue import format_canonical_command
+from bot.commands.catalogue import list_command_names as commands_named
 from bot.commands.command import Command, Help, Mistake, Status, Why
-from bot.commands.parser import parse
+from bot.commands.parser import parse_commands
 from bot.features.links.commands import Link, Unlink
 from bot.text.entries import EntryKind
 from bot.text.links import EVIDENCE_LIMIT
@@ -113,7 +113,7 @@ def test_a_claim_quotes_the_words_that_name_its_item(source: str) -> None:
 def test_any_text_is_read_to_its_end_and_nothing_raises(source: str) -> None:
     document = read(source)
     find_links(document, GRAMMAR)
-    for placed in parse(document, GRAMMAR):
+    for placed in parse_commands(document, GRAMMAR):
         assert 0 <= placed.start < placed.end <= len(source)
         if isinstance(placed.command, Mistake):
             assert placed.start <= placed.command.start <= placed.command.end <= placed.end
@@ -138,7 +138,7 @@ def test_nothing_comes_out_of_a_fence(source: str) -> None:
     fence = "`" * (3 + max(map(len, re.findall("`+", source)), default=0))
     fenced = f"{fence}\n{source}\n{fence}"
 
-    assert (find_links(fenced, GRAMMAR), parse(fenced, GRAMMAR)) == ((), ())
+    assert (find_links(fenced, GRAMMAR), parse_commands(fenced, GRAMMAR)) == ((), ())
     assert outline(read(fenced), GRAMMAR, 40) == ()
 
 
@@ -146,7 +146,7 @@ def test_nothing_comes_out_of_a_fence(source: str) -> None:
 def test_nothing_comes_out_of_a_quote(source: str) -> None:
     quoted = "".join(f"> {row}\n" for row in re.split("\r\n|\n|\r", source))
 
-    assert (find_links(quoted, GRAMMAR), parse(quoted, GRAMMAR)) == ((), ())
+    assert (find_links(quoted, GRAMMAR), parse_commands(quoted, GRAMMAR)) == ((), ())
     assert outline(read(quoted), GRAMMAR, 40) == ()
 
 
@@ -157,15 +157,17 @@ def test_reading_twice_is_reading_once(source: str) -> None:
 
 @given(commands)
 def test_a_command_reads_back(command: Command) -> None:
-    (placed,) = parse(f"/ecos {canonical(command)}", GRAMMAR)
+    (placed,) = parse_commands(f"/ecos {format_canonical_command(command)}", GRAMMAR)
 
     assert placed.command == command
-    assert placed.key == canonical(command)
+    assert placed.key == format_canonical_command(command)
 
 
 @given(st.lists(commands, max_size=10))
 def test_commands_of_one_text_keep_their_order(said: list[Command]) -> None:
-    placed = parse("\n".join(f"/ecos {canonical(command)}" for command in said), GRAMMAR)
+    placed = parse_commands(
+        "\n".join(f"/ecos {format_canonical_command(command)}" for command in said), GRAMMAR
+    )
 
     assert [each.command for each in placed] == said
 

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from bot.commands.command import Mistake
-from bot.commands.parser import parse
+from bot.commands.parser import parse_commands
 from bot.text.address import is_hidden
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
@@ -33,7 +33,7 @@ def transcript(source: str) -> str:
         way = " inverse" if claim.inverse else ""
         link = f"{claim.relation}{way} {name}#{mention.number}"
         said.append((claim.start, claim.end, link))
-    for placed in parse(document, GRAMMAR):
+    for placed in parse_commands(document, GRAMMAR):
         match placed.command:
             case Mistake(kind, start, end, _, suggestion):
                 hint = f", perhaps {suggestion}" if suggestion else ""

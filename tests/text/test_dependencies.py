@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.commands.parser import parse
+from bot.commands.parser import parse_commands
 from bot.text.links import read_links
 from bot.text.markdown.reader import read
 from bot.text.sentences.lookalikes import may_refer
@@ -172,7 +172,7 @@ def test_the_authors_own_note_counts_in_a_description_only() -> None:
     assert said(first) == said(alert) == ""
     assert said("Ada says:\n\n> Needs #1", description=True) == ""
     assert said("> Needs #1\n\n_Originally posted by @ada_", description=True) == ""
-    assert parse(read("> [!NOTE]\n> /ecos status"), GRAMMAR) == ()
+    assert parse_commands(read("> [!NOTE]\n> /ecos status"), GRAMMAR) == ()
 
 
 PIECES = ("#", "1", "0", "!", "AB", "-", "gear", "PR", " ", "*", "_", "`", "/", "www.", "x", "\n")

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.commands.parser import parse
+from bot.commands.parser import parse_commands
 from bot.text.links import EVIDENCE_LIMIT, LinkStatement
 from bot.text.markdown.reader import read
 from bot.text.mentions import read_reference
@@ -39,7 +39,7 @@ def test_the_master_issue_states_four_typed_links_and_no_command(ecosystem: Path
         (Relation.INTEGRATES, "DevTools#162"),
         (Relation.FEEDS, "Extension#1"),
     ]
-    assert parse(document, GRAMMAR) == ()
+    assert parse_commands(document, GRAMMAR) == ()
 
 
 def test_an_encoding_broken_twice_loses_one_relation_and_no_link(ecosystem: Path) -> None:
@@ -51,7 +51,7 @@ def test_an_encoding_broken_twice_loses_one_relation_and_no_link(ecosystem: Path
         (Relation.RELATES, "DevTools#162"),
         (Relation.FEEDS, "Extension#1"),
     ]
-    assert parse(document, GRAMMAR) == ()
+    assert parse_commands(document, GRAMMAR) == ()
 
 
 def test_evidence_is_the_label_and_the_item_or_the_item_alone_or_its_beginning() -> None:

@@ -18,11 +18,11 @@ from bot.cli.output.formatting import show
 from bot.cli.plans.drafting import Reply, docs, send, show_reply
 from bot.cli.plans.review import show_review
 from bot.cli.terminal import json_option, pass_environment
-from bot.commands.arguments import DURATION, KEYWORDS, Slot
-from bot.commands.catalogue import catalogue
+from bot.commands.arguments import DURATION_PATTERN, SLOTS_BY_KEYWORD, ArgumentSlot
+from bot.commands.catalogue import list_command_specs
 from bot.commands.command import Mistake
-from bot.commands.parser import parse_line
-from bot.commands.row import CommandSpec, Place
+from bot.commands.parser import parse_terminal_command
+from bot.commands.row import CommandPlace, CommandSpec
 from bot.errors import UserMistake
 from bot.features.checks.plan import PlanShown
 from bot.features.checks.review import describe_review
@@ -43,20 +43,20 @@ from bot.system.clock import wall_clock
 from bot.system.terminal import join, program_name
 from bot.vocabulary import Permission, UserId
 
-_ITEMS = {Slot.TARGET, Slot.SOURCE, Slot.ISSUE}
+_ITEMS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
 _ITEM_AND_STOP = re.compile(r"([#/][0-9]+)[.,;:!?]+$")
 """The end of an item, and what a sentence has behind it."""
 _HERE = "WAZAA"
-_PLACES = {Slot.SOURCE: "from", Slot.ISSUE: "--issue"}
+_PLACES = {ArgumentSlot.SOURCE: "from", ArgumentSlot.ISSUE: "--issue"}
 """The arguments that name an item in place of the thread's."""
 _PLACEHOLDER = re.compile(r"<([^>]+)>")
 
 
 def catalogue_command(name: str) -> click.Command | None:
     """The click command for the row with this name, if there is one."""
-    for row in catalogue():
+    for row in list_command_specs():
         if row.name == name:
-            return _command(row) if Place.TERMINAL in row.places else _elsewhere(row)
+            return _command(row) if CommandPlace.TERMINAL in row.places else _elsewhere(row)
     return None
 
 
@@ -69,7 +69,7 @@ def _elsewhere(row: CommandSpec[Any]) -> click.Command:
 
     words = click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)
     return click.Command(
-        row.name, callback=refuse, params=[words], help=f"{row.help()}\n\n{where}."
+        row.name, callback=refuse, params=[words], help=f"{row.render_help()}\n\n{where}."
     )
 
 
@@ -98,7 +98,7 @@ def _command(row: CommandSpec[Any]) -> click.Command:
         row.name,
         callback=pass_environment(run),
         params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)],
-        help=f"{row.help()}\n\n\b\n{program_name()} {usage}",
+        help=f"{row.render_help()}\n\n\b\n{program_name()} {usage}",
         epilog=f"\b\nExamples:\n{examples}",
         options_metavar="",
         context_settings={"ignore_unknown_options": True},
@@ -142,8 +142,8 @@ def _complete_items(environment: Mapping[str, str], words: Sequence[str], most: 
     items = 0
     for place, word in enumerate(words):
         before = words[place - 1].lstrip("-").casefold() if place else ""
-        is_value = before in KEYWORDS and KEYWORDS[before] not in _ITEMS
-        is_duration = DURATION.fullmatch(" ".join(words[place : place + 2]))
+        is_value = before in SLOTS_BY_KEYWORD and SLOTS_BY_KEYWORD[before] not in _ITEMS
+        is_duration = DURATION_PATTERN.fullmatch(" ".join(words[place : place + 2]))
         is_named_later = most == 1 and "--issue" in words[place:]
         if items == most or is_value or is_duration or is_named_later:
             continue
@@ -153,7 +153,7 @@ def _complete_items(environment: Mapping[str, str], words: Sequence[str], most: 
     return completed
 
 
-def _typed(example: str, slots: Container[Slot]) -> str:
+def _typed(example: str, slots: Container[ArgumentSlot]) -> str:
     """An example of a comment as it is written on a terminal: there is no thread, and shells read ``#`` and ``*``."""
     words = [f"{_HERE}{word}" if word[0] == "#" else word for word in example.split()[1:]]
     for slot, place in _PLACES.items():
@@ -171,7 +171,9 @@ def _show_answer(reply: Reply) -> None:
 def _answer(environment: Mapping[str, str], words: Sequence[str]) -> Reply:
     with opened_or_empty(environment) as found:
         app = app_of(found.state)
-        meant = parse_line(words, name_lookup.get_thread_grammar(found.state, app, None))
+        meant = parse_terminal_command(
+            words, name_lookup.get_thread_grammar(found.state, app, None)
+        )
         message: Message | None
         if isinstance(meant, Mistake):
             message = build_mistake_message(meant, TERMINAL_LINE_ID)

@@ -18,7 +18,7 @@ from bot.cli.output.markdown import show_markdown
 from bot.cli.plans.draft_progress import DraftProgress
 from bot.cli.plans.proposal_table import show_draft
 from bot.cli.terminal import json_option, pass_environment
-from bot.commands.parser import parse_line
+from bot.commands.parser import parse_terminal_command
 from bot.config.messaging import CREWS
 from bot.errors import Outage, UserMistake
 from bot.features.drafts.inbounds import CrewReported
@@ -139,7 +139,7 @@ def _failure(report: CrewReported, reply: Reply) -> Iterator[str]:
 def _lacks_issue(environment: Mapping[str, str], words: Sequence[str]) -> bool:
     """Whether the command is right, and names no issue."""
     with opened_or_empty(environment) as found:
-        meant = parse_line(
+        meant = parse_terminal_command(
             words, name_lookup.get_thread_grammar(found.state, app_of(found.state), None)
         )
     return getattr(meant, "issue", "a mistake") is None

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterator
 
-from bot.commands.arguments import Slot
+from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import Command
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.features.adoption.facts import ADOPTED_IN, Adopted, AdoptionStopped
 from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
@@ -32,10 +32,10 @@ class Adopt(Command):
 ROWS = (
     CommandSpec(
         value=Adopt,
-        group=Group.WRITING,
+        group=CommandGroup.WRITING,
         permission=Permission.MAINTAIN,
         acting=True,
-        slots=(Slot.STOP,),
+        slots=(ArgumentSlot.STOP,),
         build=lambda filled: Adopt(bool(filled.stop)),
         words=lambda command: ("--stop" if command.stop else None,),
         usage="/ecos adopt [--stop]",

@@ -3,7 +3,7 @@
 from typing import ClassVar
 
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, CommandSpec, Group
+from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -82,7 +82,7 @@ def _refused(message: ApprovalRefused, audience: Audience) -> str:
 
 ROW = CommandSpec(
     value=ApproveText,
-    group=Group.WORK,
+    group=CommandGroup.WORK,
     permission=Permission.TRIAGE,
     acting=True,
     build=lambda _: ApproveText(),

@@ -2,11 +2,17 @@
 
 from collections.abc import Iterable
 
-from bot.commands.arguments import Arguments, Filling, Refusal, Slot, likeness
-from bot.commands.canonical import duration_words, item
-from bot.commands.catalogue import row_of
+from bot.commands.arguments import (
+    ArgumentParser,
+    Arguments,
+    ArgumentSlot,
+    CommandSyntaxError,
+    suggest_similar_word,
+)
+from bot.commands.canonical import format_duration_argument, format_item_argument
+from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command, Mistake
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.features.awareness.digest import next_digest
 from bot.features.awareness.facts import DigestPlanned, RuleSilenced
 from bot.features.awareness.signal import QUIET, Concern
@@ -56,19 +62,19 @@ class Digest(Command):
     stop: bool = False
 
 
-def _with_rule(filling: Filling) -> Arguments:
+def _with_rule(filling: ArgumentParser) -> Arguments:
     """Parse the arguments, of which one must be a rule."""
-    filled = filling.run()
+    filled = filling.parse_arguments()
     rules = [rule.value for rule in Concern]
     if filled.what in rules:
         return filled
-    if filled.what and (near := likeness(filled.what, rules)):
+    if filled.what and (near := suggest_similar_word(filled.what, rules)):
         word = next(one for one in filling.words if one.text.lower() == filled.what)
-        raise filling.refusal(MistakeKind.UNKNOWN_OPTION, word, near)
+        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, word, near)
     start = filling.line.start
     end = filling.line.end
     end = min(end, start + QUOTE_LIMIT)
-    raise Refusal(
+    raise CommandSyntaxError(
         Mistake(MistakeKind.MISSING_ARGUMENT, start, end, filling.command, "|".join(rules))
     )
 
@@ -84,35 +90,35 @@ def _unsilence_of(filled: Arguments) -> Unsilence:
 ROWS = (
     CommandSpec(
         value=Silence,
-        group=Group.WRITING,
+        group=CommandGroup.WRITING,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.WHAT, Slot.TARGET, Slot.DURATION),
+        slots=(ArgumentSlot.WHAT, ArgumentSlot.TARGET, ArgumentSlot.DURATION),
         build=_silence_of,
         read=lambda filling: _silence_of(_with_rule(filling)),
         words=lambda command: (
             command.rule.value,
-            *item(command.target),
-            *duration_words(command.duration),
+            *format_item_argument(command.target),
+            *format_duration_argument(command.duration),
         ),
         usage="/ecos silence <rule> [<item>] [for <hours>h|<days>d]",
         examples=("/ecos silence stale #31", "/ecos silence scope #29 for 30d"),
     ),
     CommandSpec(
         value=Unsilence,
-        group=Group.WRITING,
+        group=CommandGroup.WRITING,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.WHAT, Slot.TARGET),
+        slots=(ArgumentSlot.WHAT, ArgumentSlot.TARGET),
         build=_unsilence_of,
         read=lambda filling: _unsilence_of(_with_rule(filling)),
-        words=lambda command: (command.rule.value, *item(command.target)),
+        words=lambda command: (command.rule.value, *format_item_argument(command.target)),
         usage="/ecos unsilence <rule> [<item>]",
         examples=("/ecos unsilence stale #31",),
     ),
     CommandSpec(
         value=Silenced,
-        group=Group.WRITING,
+        group=CommandGroup.WRITING,
         permission=Permission.READ,
         acting=False,
         build=lambda _: Silenced(),
@@ -121,12 +127,15 @@ ROWS = (
     ),
     CommandSpec(
         value=Digest,
-        group=Group.WRITING,
+        group=CommandGroup.WRITING,
         permission=Permission.MAINTAIN,
         acting=True,
-        slots=(Slot.TARGET, Slot.STOP),
+        slots=(ArgumentSlot.TARGET, ArgumentSlot.STOP),
         build=lambda filled: Digest(filled.target, bool(filled.stop)),
-        words=lambda command: (*item(command.target), "--stop" if command.stop else None),
+        words=lambda command: (
+            *format_item_argument(command.target),
+            "--stop" if command.stop else None,
+        ),
         usage="/ecos digest [<item>] [--stop]",
         examples=("/ecos digest #29", "/ecos digest #29 --stop"),
     ),
@@ -136,8 +145,8 @@ Acting = Silence | Unsilence | Digest
 
 def _target(command: Acting, speaker: Speaker, situation: Situation) -> IssueId | MistakeNoted:
     """The item that is meant, if the speaker has the command's right in its repository."""
-    meant = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
-    row = row_of(command)
+    meant = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
+    row = get_command_spec(command)
     if isinstance(meant, MistakeNoted):
         return meant
     if get_speaker_right(meant.repo, speaker, situation).is_at_least(row.permission):

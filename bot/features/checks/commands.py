@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from bot.commands.arguments import Slot
-from bot.commands.canonical import remark
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.canonical import format_remark_argument
 from bot.commands.command import Command, Remark
-from bot.commands.row import IN_THREADS, CommandSpec, Group
+from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.checks.facts import DependenciesWaived, WaiverWithdrawn
 from bot.features.checks.messages import NotAPull, UnwaiveConfirmed, WaiveConfirmed
 from bot.frozen import dataclass
@@ -48,19 +48,19 @@ class Unwaive(Command):
 ROWS = (
     CommandSpec(
         value=Waive,
-        group=Group.CHECKS,
+        group=CommandGroup.CHECKS,
         permission=RIGHT,
         acting=True,
-        slots=(Slot.REASON,),
+        slots=(ArgumentSlot.REASON,),
         build=lambda filled: Waive(filled.reason),
-        words=lambda command: remark(command.reason),
+        words=lambda command: format_remark_argument(command.reason),
         usage="/ecos waive [<reason>]",
         examples=("/ecos waive", "/ecos waive the library stays compatible"),
         places=IN_THREADS,
     ),
     CommandSpec(
         value=Unwaive,
-        group=Group.CHECKS,
+        group=CommandGroup.CHECKS,
         permission=RIGHT,
         acting=True,
         build=lambda _: Unwaive(),

@@ -1,9 +1,9 @@
 """The command ``/ecos plan``: in which order the open pull requests that depend on each other can merge."""
 
-from bot.commands.arguments import Slot
-from bot.commands.canonical import item
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.features.checks.verdict import NAMES, TEXTS, find_head, state_words
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
@@ -41,19 +41,19 @@ class PlanShown(Message):
 
 PLAN = CommandSpec(
     value=Plan,
-    group=Group.CHECKS,
+    group=CommandGroup.CHECKS,
     permission=Permission.READ,
     acting=False,
-    slots=(Slot.TARGET,),
+    slots=(ArgumentSlot.TARGET,),
     build=lambda filled: Plan(filled.target),
-    words=lambda command: item(command.target),
+    words=lambda command: format_item_argument(command.target),
     usage="/ecos plan [<item>]",
     examples=("/ecos plan", "/ecos plan WAZAA#29"),
 )
 
 
 def _plan(command: Plan, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    found = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    found = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     return CommandAnswer(found if isinstance(found, MistakeNoted) else PlanShown(found))
 
 

@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from typing import Any
 
-from bot.commands.arguments import Slot
-from bot.commands.canonical import duration_words, labels
-from bot.commands.canonical import item as item_words
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.canonical import format_duration_argument, format_label_options
+from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, CommandSpec, Group
+from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.claims.barriers import Barrier, Barriers, WorkBarred
 from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
@@ -76,10 +76,10 @@ def _row(value: Any, *aliases: str) -> CommandSpec[Any]:
     typed = f"/ecos {value.__name__.lower()}"
     return CommandSpec(
         value=value,
-        group=Group.WORK,
+        group=CommandGroup.WORK,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.TARGET,),
+        slots=(ArgumentSlot.TARGET,),
         build=lambda filled: value(filled.target),
         words=lambda command: item_words(command.target),
         usage=f"{typed} [<item>]",
@@ -94,15 +94,15 @@ ROWS = (
     CommandSpec(
         value=Ready,
         common=True,
-        group=Group.WORK,
+        group=CommandGroup.WORK,
         permission=Permission.READ,
         acting=False,
-        slots=(Slot.TARGET, Slot.LABEL, Slot.WITHOUT_LABEL),
+        slots=(ArgumentSlot.TARGET, ArgumentSlot.LABEL, ArgumentSlot.WITHOUT_LABEL),
         build=lambda filled: Ready(filled.target, filled.label or (), filled.without_label or ()),
         words=lambda command: (
             *item_words(command.target),
-            *labels("--label", command.labels),
-            *labels("--without-label", command.without),
+            *format_label_options("--label", command.labels),
+            *format_label_options("--without-label", command.without),
         ),
         usage="/ecos ready [<item>] [--label <name>] [--without-label <name>]",
         examples=("/ecos ready", "/ecos ready WAZAA#29", "/ecos ready --without-label docs"),
@@ -112,12 +112,15 @@ ROWS = (
     CommandSpec(
         value=Claim,
         common=True,
-        group=Group.WORK,
+        group=CommandGroup.WORK,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.TARGET, Slot.DURATION),
+        slots=(ArgumentSlot.TARGET, ArgumentSlot.DURATION),
         build=lambda filled: Claim(filled.target, filled.duration),
-        words=lambda command: (*item_words(command.target), *duration_words(command.duration)),
+        words=lambda command: (
+            *item_words(command.target),
+            *format_duration_argument(command.duration),
+        ),
         usage="/ecos claim [<item>] [for <hours>h|<days>d]",
         examples=("/ecos claim", "/ecos claim WAZAA#31 for 2d"),
         aliases=("assign me", "assign @me", "assign me to", "assign to me"),
@@ -127,11 +130,11 @@ ROWS = (
     _row(Done),
     CommandSpec(
         value=Agent,
-        group=Group.WORK,
+        group=CommandGroup.WORK,
         permission=Permission.READ,
         acting=True,
-        slots=(Slot.WHAT, Slot.STOP),
-        needs=(Slot.WHAT,),
+        slots=(ArgumentSlot.WHAT, ArgumentSlot.STOP),
+        needs=(ArgumentSlot.WHAT,),
         build=lambda filled: Agent(filled.what or "", bool(filled.stop)),
         words=lambda command: (command.name, "--stop" if command.stop else None),
         usage="/ecos agent <name> [--stop]",
@@ -143,7 +146,7 @@ ROWS = (
 
 def _ready(command: Ready, speaker: Speaker, situation: Situation) -> CommandAnswer:
     plan = (
-        resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+        resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
         if command.target
         else None
     )
@@ -158,7 +161,7 @@ def _ready(command: Ready, speaker: Speaker, situation: Situation) -> CommandAns
 def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> CommandAnswer:
     state = situation.known
     verb = Verb(type(command).__name__.lower())
-    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     right = get_speaker_right(item.repo, speaker, situation)

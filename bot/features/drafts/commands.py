@@ -3,10 +3,15 @@
 import re
 from datetime import date
 
-from bot.commands.arguments import Arguments, Filling, Slot, likeness
-from bot.commands.canonical import Words, duration_words, reference, remark
+from bot.commands.arguments import ArgumentParser, Arguments, ArgumentSlot, suggest_similar_word
+from bot.commands.canonical import (
+    CanonicalWords,
+    format_duration_argument,
+    format_reference,
+    format_remark_argument,
+)
 from bot.commands.command import Command, Remark
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.commands.words import Word
 from bot.frozen import dataclass
 from bot.record.draft import DraftPurpose
@@ -25,51 +30,51 @@ class Research(Command):
     issue: Mention | None = None
 
 
-def _read(filling: Filling) -> Research:
+def _read(filling: ArgumentParser) -> Research:
     """`--papers-sync` is all that it does, so that may be left out."""
     domain = None
     while filling.at < len(filling.words):
         word = filling.words[filling.at]
-        if not word.option and filling.take_issue():
+        if not word.option and filling.try_parse_bare_issue():
             continue
         filling.at += 1
         match word.text.lower():
             case "papers-sync":
                 pass
             case "issue":
-                filling.take_named(Slot.ISSUE, word)
+                filling.parse_named_argument(ArgumentSlot.ISSUE, word)
             case "domain" if domain is None:
                 domain = _domain(filling, word)
             case name if word.option and name != "domain":
-                near = likeness(name, ("papers-sync", "domain", "issue"))
-                raise filling.refusal(MistakeKind.UNKNOWN_OPTION, word, near)
+                near = suggest_similar_word(name, ("papers-sync", "domain", "issue"))
+                raise filling.build_error(MistakeKind.UNKNOWN_OPTION, word, near)
             case _:
-                raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
+                raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
     return Research(domain, filling.filled.issue)
 
 
-def _domain(filling: Filling, option: Word) -> Remark:
+def _domain(filling: ArgumentParser, option: Word) -> Remark:
     word = next(iter(filling.words[filling.at :]), None)
     if word is None or word.option:
-        raise filling.refusal(MistakeKind.MISSING_ARGUMENT, option, "--domain <a-few-words>")
+        raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--domain <a-few-words>")
     if not _DOMAIN.fullmatch(word.text):
-        raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
+        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
     filling.at += 1
     return Remark(word.text.replace(" ", "-"), word.start, word.end)
 
 
-def _words(command: Research) -> Words:
+def _words(command: Research) -> CanonicalWords:
     domain = ("--domain", command.domain.words) if command.domain else ()
-    issue = ("--issue", reference(command.issue)) if command.issue else ()
+    issue = ("--issue", format_reference(command.issue)) if command.issue else ()
     return ("--papers-sync", *domain, *issue)
 
 
 RESEARCH = CommandSpec(
     value=Research,
-    group=Group.DRAFTS,
+    group=CommandGroup.DRAFTS,
     permission=Permission.TRIAGE,
     acting=True,
-    slots=(Slot.ISSUE,),
+    slots=(ArgumentSlot.ISSUE,),
     build=lambda _: Research(),
     read=_read,
     words=_words,
@@ -92,12 +97,12 @@ class Split(Command):
     wish: Remark | None = None
 
 
-def _read_split(filling: Filling) -> Split:
+def _read_split(filling: ArgumentParser) -> Split:
     """Read the item, which stands first or after a last `--issue`, and the wish."""
     words = filling.words
     if len(words) > 2 and words[-2].option and words[-2].text.lower() == "issue":
         filling.at = len(words) - 1
-        filling.take_named(Slot.ISSUE, words[-2])
+        filling.parse_named_argument(ArgumentSlot.ISSUE, words[-2])
         before = filling.line.words[: words[-2].start - filling.line.start].rstrip()
         filling.line = Remark(before, filling.line.start, filling.line.start + len(before))
         filling.words = words[:-2]
@@ -105,32 +110,32 @@ def _read_split(filling: Filling) -> Split:
     elif words and words[0].text.lower() == "issue":
         filling.at = 1
         if words[0].option:
-            filling.take_named(Slot.ISSUE, words[0])
-        elif len(words) == 1 or not filling.take_issue():
+            filling.parse_named_argument(ArgumentSlot.ISSUE, words[0])
+        elif len(words) == 1 or not filling.try_parse_bare_issue():
             filling.at = 0  # the first word of a wish
-    filling.take_target()
+    filling.parse_optional_target()
     filled = filling.filled
     rest = filling.words[filling.at :]
     if (filled.issue and filled.target) or (len(rest) == 1 and "#" in rest[0].text):
         kind = MistakeKind.TOO_MANY_ARGUMENTS if filling.at else MistakeKind.BAD_REFERENCE
-        raise filling.refusal(kind, words[-1])
+        raise filling.build_error(kind, words[-1])
     if rest and rest[0].option:
-        near = likeness(rest[0].text, ("issue",))
-        raise filling.refusal(MistakeKind.UNKNOWN_OPTION, rest[0], near)
-    return Split(filled.issue or filled.target, filling.take_rest())
+        near = suggest_similar_word(rest[0].text, ("issue",))
+        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, rest[0], near)
+    return Split(filled.issue or filled.target, filling.consume_rest_of_line())
 
 
-def _write_split(command: Split) -> Words:
-    issue = ("--issue", reference(command.issue)) if command.issue else ()
-    return (*issue, *remark(command.wish))
+def _write_split(command: Split) -> CanonicalWords:
+    issue = ("--issue", format_reference(command.issue)) if command.issue else ()
+    return (*issue, *format_remark_argument(command.wish))
 
 
 SPLIT = CommandSpec(
     value=Split,
-    group=Group.DRAFTS,
+    group=CommandGroup.DRAFTS,
     permission=Permission.TRIAGE,
     acting=True,
-    slots=(Slot.ISSUE,),
+    slots=(ArgumentSlot.ISSUE,),
     build=lambda _: Split(),
     read=_read_split,
     words=_write_split,
@@ -187,14 +192,14 @@ def _docs(filled: Arguments) -> Docs:
     )
 
 
-def _docs_words(command: Docs) -> Words:
-    issue = ("--issue", reference(command.issue)) if command.issue else ()
+def _docs_words(command: Docs) -> CanonicalWords:
+    issue = ("--issue", format_reference(command.issue)) if command.issue else ()
     auto = "--auto-update" if command.auto else None
     stop = "--stop" if command.stop else None
     since = (
         (str(command.since),)
         if isinstance(command.since, date)
-        else duration_words(command.since)[1:]
+        else format_duration_argument(command.since)[1:]
     )
     what = "--tick" if command.tick else f"--{command.purpose}"
     return (what, "--since" if since else None, *since, *issue, auto, stop)
@@ -204,11 +209,18 @@ ROWS = (
     CommandSpec(
         value=Docs,
         common=True,
-        group=Group.DRAFTS,
+        group=CommandGroup.DRAFTS,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.PURPOSE, Slot.ISSUE, Slot.AUTO, Slot.STOP, Slot.SINCE, Slot.TICK),
-        needs=(Slot.PURPOSE,),
+        slots=(
+            ArgumentSlot.PURPOSE,
+            ArgumentSlot.ISSUE,
+            ArgumentSlot.AUTO,
+            ArgumentSlot.STOP,
+            ArgumentSlot.SINCE,
+            ArgumentSlot.TICK,
+        ),
+        needs=(ArgumentSlot.PURPOSE,),
         build=_docs,
         words=_docs_words,
         usage="/ecos docs --link-theory|--findings|--updates|--summary|--changelog|--lines|--tick "
@@ -231,10 +243,10 @@ ROWS = (
     SPLIT,
     CommandSpec(
         value=Approve,
-        group=Group.DRAFTS,
+        group=CommandGroup.DRAFTS,
         permission=Permission.WRITE,
         acting=True,
-        slots=(Slot.DRAFT,),
+        slots=(ArgumentSlot.DRAFT,),
         build=lambda filled: Approve(filled.draft),
         words=lambda command: (command.draft,),
         usage="/ecos approve [<draft>]",
@@ -242,18 +254,18 @@ ROWS = (
     ),
     CommandSpec(
         value=Reject,
-        group=Group.DRAFTS,
+        group=CommandGroup.DRAFTS,
         permission=Permission.WRITE,
         acting=True,
-        slots=(Slot.DRAFT, Slot.REASON),
+        slots=(ArgumentSlot.DRAFT, ArgumentSlot.REASON),
         build=lambda filled: Reject(filled.draft, filled.reason),
-        words=lambda command: (command.draft, *remark(command.reason)),
+        words=lambda command: (command.draft, *format_remark_argument(command.reason)),
         usage="/ecos reject [<draft>] [<reason>]",
         examples=("/ecos reject", "/ecos reject 1f0c7a2e the second item is not done"),
     ),
     CommandSpec(
         value=Drafts,
-        group=Group.DRAFTS,
+        group=CommandGroup.DRAFTS,
         permission=Permission.READ,
         acting=False,
         build=lambda _: Drafts(),

@@ -8,7 +8,7 @@ from datetime import date
 from functools import partial
 from hashlib import sha256
 
-from bot.commands.arguments import Slot
+from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import Remark
 from bot.features.drafts import needs
 from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
@@ -83,7 +83,7 @@ def _locate_words(remark: Remark | None, speaker: Speaker) -> Span | str:
 
 
 def _split(command: Split, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    item = resolve_command_item(command.issue, Slot.ISSUE, command, speaker, situation)
+    item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     known = situation.known.items[item]
@@ -101,7 +101,7 @@ def _docs(
     wish: Span | str = "",
 ) -> CommandAnswer:
     """Ask for a draft, or stop the updates of the section."""
-    item = resolve_command_item(command.issue, Slot.ISSUE, command, speaker, situation)
+    item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     persistent = command.auto or command.stop or command.tick

@@ -2,10 +2,15 @@
 
 from typing import TypeVar
 
-from bot.commands.arguments import Arguments, Slot
-from bot.commands.canonical import Words, reference, relation_as, source_from
+from bot.commands.arguments import Arguments, ArgumentSlot
+from bot.commands.canonical import (
+    CanonicalWords,
+    format_reference,
+    format_relation_argument,
+    format_source_argument,
+)
 from bot.commands.command import Command
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.text.mentions import Mention
 from bot.vocabulary import Permission, Relation
@@ -65,9 +70,9 @@ def _among(value: type[Among], filled: Arguments) -> Among:
     )
 
 
-def _words(command: Link | Unlink | Confirm) -> Words:
-    relation = relation_as(command.relation, command.inverse)
-    return (reference(command.target), *relation, *source_from(command.source))
+def _words(command: Link | Unlink | Confirm) -> CanonicalWords:
+    relation = format_relation_argument(command.relation, command.inverse)
+    return (format_reference(command.target), *relation, *format_source_argument(command.source))
 
 
 def _target(filled: Arguments) -> Mention:
@@ -79,11 +84,11 @@ ROWS = (
     CommandSpec(
         value=Link,
         common=True,
-        group=Group.LINKS,
+        group=CommandGroup.LINKS,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.TARGET, Slot.RELATION, Slot.SOURCE),
-        needs=(Slot.TARGET,),
+        slots=(ArgumentSlot.TARGET, ArgumentSlot.RELATION, ArgumentSlot.SOURCE),
+        needs=(ArgumentSlot.TARGET,),
         build=_link,
         words=_words,
         usage="/ecos link <item> [as <relation>] [from <item>]",
@@ -102,11 +107,11 @@ ROWS = (
     CommandSpec(
         value=Unlink,
         common=True,
-        group=Group.LINKS,
+        group=CommandGroup.LINKS,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.TARGET, Slot.RELATION, Slot.SOURCE),
-        needs=(Slot.TARGET,),
+        slots=(ArgumentSlot.TARGET, ArgumentSlot.RELATION, ArgumentSlot.SOURCE),
+        needs=(ArgumentSlot.TARGET,),
         build=lambda filled: _among(Unlink, filled),
         words=_words,
         usage="/ecos unlink <item> [as <relation>] [from <item>]",
@@ -120,11 +125,11 @@ ROWS = (
     ),
     CommandSpec(
         value=Confirm,
-        group=Group.LINKS,
+        group=CommandGroup.LINKS,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.TARGET, Slot.RELATION, Slot.SOURCE),
-        needs=(Slot.TARGET,),
+        slots=(ArgumentSlot.TARGET, ArgumentSlot.RELATION, ArgumentSlot.SOURCE),
+        needs=(ArgumentSlot.TARGET,),
         build=lambda filled: _among(Confirm, filled),
         words=_words,
         usage="/ecos confirm <item> [as <relation>] [from <item>]",

@@ -2,8 +2,8 @@
 
 from collections.abc import Container, Iterator
 
-from bot.commands.arguments import Slot
-from bot.commands.catalogue import row_of
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.catalogue import get_command_spec
 from bot.features.links import commands as syntax
 from bot.features.links.order import (
     OrderOverruled,
@@ -261,14 +261,14 @@ def _named(
 def _ends(
     command: syntax.Link | syntax.Unlink | syntax.Confirm, speaker: Speaker, situation: Situation
 ) -> tuple[IssueId, IssueId] | MistakeNoted:
-    source = resolve_command_item(command.source, Slot.SOURCE, command, speaker, situation)
+    source = resolve_command_item(command.source, ArgumentSlot.SOURCE, command, speaker, situation)
     if isinstance(source, MistakeNoted):
         return source
-    target = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    target = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(target, MistakeNoted):
         return target
     here = speaker.repository
-    name = row_of(command).name
+    name = get_command_spec(command).name
     if source == target:
         return MistakeNoted(MistakeKind.SELF_LINK, command=name)
     if here and here.id not in (source.repo, target.repo):

@@ -2,9 +2,9 @@
 
 from collections.abc import Iterable
 
-from bot.commands.arguments import Filling
+from bot.commands.arguments import ArgumentParser
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, CommandSpec, Group
+from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.merging.caveats import Caveat
 from bot.features.merging.facts import LASTS, MergeReported, MergeRequested
 from bot.features.merging.listing import LeftOut, Listing, fetch_listing, find_pulls, may_merge
@@ -88,13 +88,13 @@ class MergeCancellable(Detail):
     is_under_way: bool
 
 
-def _read(filling: Filling) -> Merge:
+def _read(filling: ArgumentParser) -> Merge:
     """Take one of the two options. Any other word is a mistake: "merge later" must not merge."""
     words = filling.words[filling.at :]
     options = [word.text.lower() for word in words]
     if options not in ([], [CANCEL], [DESPITE_CHECKS]):
         wrong = words[1] if options[0] in (CANCEL, DESPITE_CHECKS) else words[0]
-        raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, wrong)
+        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, wrong)
     filling.at = len(filling.words)
     return Merge(despite_checks=DESPITE_CHECKS in options, cancel=CANCEL in options)
 
@@ -107,7 +107,7 @@ def _write_words(command: Merge) -> tuple[str, ...]:
 
 ROW = CommandSpec(
     value=Merge,
-    group=Group.CHECKS,
+    group=CommandGroup.CHECKS,
     permission=Permission.WRITE,
     acting=True,
     build=lambda _: Merge(),

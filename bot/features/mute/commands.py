@@ -1,9 +1,9 @@
 """The commands ``/ecos mute`` and ``/ecos unmute``, their replies, and the sentences of `ecos why`."""
 
-from bot.commands.arguments import Slot
-from bot.commands.canonical import duration_words
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.canonical import format_duration_argument
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, CommandSpec, Group
+from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.mute.facts import ThreadMuted, ThreadUnmuted
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
@@ -83,19 +83,19 @@ class Unmute(Command):
 ROWS = (
     CommandSpec(
         value=Mute,
-        group=Group.WRITING,
+        group=CommandGroup.WRITING,
         permission=Permission.MAINTAIN,
         acting=True,
-        slots=(Slot.DURATION,),
+        slots=(ArgumentSlot.DURATION,),
         build=lambda filled: Mute(filled.duration),
-        words=lambda command: duration_words(command.duration),
+        words=lambda command: format_duration_argument(command.duration),
         usage="/ecos mute [for <hours>h|<days>d]",
         examples=("/ecos mute", "/ecos mute for 8h", "/ecos mute for 3d"),
         places=IN_THREADS,
     ),
     CommandSpec(
         value=Unmute,
-        group=Group.WRITING,
+        group=CommandGroup.WRITING,
         permission=Permission.MAINTAIN,
         acting=True,
         build=lambda _: Unmute(),

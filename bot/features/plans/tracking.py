@@ -4,10 +4,10 @@ from collections.abc import Iterator
 from enum import StrEnum
 from typing import Any
 
-from bot.commands.arguments import Slot
-from bot.commands.canonical import item as item_words
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.inputs.command_answer import (
@@ -68,10 +68,10 @@ def _row(value: Any) -> CommandSpec[Any]:
     typed = f"/ecos {value.__name__.lower()}"
     return CommandSpec(
         value=value,
-        group=Group.WORK,
+        group=CommandGroup.WORK,
         permission=RIGHT,
         acting=True,
-        slots=(Slot.TARGET,),
+        slots=(ArgumentSlot.TARGET,),
         build=lambda filled: value(filled.target),
         words=lambda command: item_words(command.target),
         usage=f"{typed} [<item>]",
@@ -81,7 +81,7 @@ def _row(value: Any) -> CommandSpec[Any]:
 
 
 def _answer(command: Track | Untrack, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(RIGHT):

@@ -3,10 +3,10 @@
 import re
 from typing import Any
 
-from bot.commands.arguments import Filling, Slot, likeness
-from bot.commands.canonical import Words, reference, remark
+from bot.commands.arguments import ArgumentParser, ArgumentSlot, suggest_similar_word
+from bot.commands.canonical import CanonicalWords, format_reference, format_remark_argument
 from bot.commands.command import Command, Remark
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.commands.words import Word
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
@@ -44,26 +44,28 @@ class Session(Command):
     text: Remark | None = None
 
 
-def _read(filling: Filling) -> Session:
+def _read(filling: ArgumentParser) -> Session:
     values: dict[str, Any] = {}
     written: dict[str, Word] = {}
     while filling.at < len(filling.words):
         word = filling.words[filling.at]
         found = _take(filling, word)
         if found.keys() & values.keys():
-            raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
+            raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
         values |= found
         written |= dict.fromkeys(found, word)
     command = Session(issue=filling.filled.issue, **values)
     for name, word in written.items():
         if command.verb not in _VERBS_OF.get(name, _VERBS):
-            raise filling.refusal(MistakeKind.TOO_MANY_ARGUMENTS, word)
+            raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
     if command.verb == RESTORE and command.timestamp is None:
-        raise filling.refusal(MistakeKind.MISSING_ARGUMENT, written["verb"], "--timestamp <time>")
+        raise filling.build_error(
+            MistakeKind.MISSING_ARGUMENT, written["verb"], "--timestamp <time>"
+        )
     return command
 
 
-def _take(filling: Filling, word: Word) -> dict[str, object]:
+def _take(filling: ArgumentParser, word: Word) -> dict[str, object]:
     """The fields that ``word`` and its value give. An issue goes into its slot."""
     name = word.text.lower().removesuffix(":")
     name = _SHORT.get(name, name)
@@ -71,22 +73,22 @@ def _take(filling: Filling, word: Word) -> dict[str, object]:
     if not is_reference:
         filling.at += 1
     if is_reference or name == "issue":
-        filling.take_named(Slot.ISSUE, word)
+        filling.parse_named_argument(ArgumentSlot.ISSUE, word)
         return {}
     if name in _VERBS:
         return {"verb": name, "text": _text(filling) if name in NOTING else None}
     if _ID.fullmatch(name):
         return {"id": name}
     if name not in _VALUES:
-        near = likeness(name, (*_VERBS, *_SHORT, *_VALUES, "issue"))
-        raise filling.refusal(MistakeKind.UNKNOWN_OPTION, word, near)
+        near = suggest_similar_word(name, (*_VERBS, *_SHORT, *_VALUES, "issue"))
+        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, word, near)
     if filling.at == len(filling.words):
-        raise filling.refusal(MistakeKind.MISSING_ARGUMENT, word, f"--{name} {_VALUES[name]}")
+        raise filling.build_error(MistakeKind.MISSING_ARGUMENT, word, f"--{name} {_VALUES[name]}")
     filling.at += 1
     return {name.replace("-", "_"): filling.words[filling.at - 1].text}
 
 
-def _text(filling: Filling) -> Remark | None:
+def _text(filling: ArgumentParser) -> Remark | None:
     """The rest of the line as it was typed, without ``--issue <item>`` at either end, and without quotes around it."""
     words = filling.words[filling.at :]
     line = filling.line
@@ -111,21 +113,21 @@ def _is_issue(word: Word) -> bool:
     return word.option and word.text.lower() == "issue"
 
 
-def _words(command: Session) -> Words:
-    issue = reference(command.issue) if command.issue else None
+def _words(command: Session) -> CanonicalWords:
+    issue = format_reference(command.issue) if command.issue else None
     values = zip(_VALUES, (command.replicas, command.sync_strategy, command.timestamp), strict=True)
     options = (f'--{name} "{value}"' for name, value in values if value is not None)
-    return (issue, command.id, *options, f"--{command.verb}", *remark(command.text))
+    return (issue, command.id, *options, f"--{command.verb}", *format_remark_argument(command.text))
 
 
 ROW = CommandSpec(
     value=Session,
-    group=Group.WORK,
+    group=CommandGroup.WORK,
     permission=Permission.TRIAGE,
     acting=True,
     only_asks=lambda command: command.verb in ASKING,
     has_more=True,
-    slots=(Slot.ISSUE,),
+    slots=(ArgumentSlot.ISSUE,),
     build=lambda _: Session(),
     read=_read,
     words=_words,

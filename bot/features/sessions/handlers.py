@@ -2,7 +2,7 @@
 
 from hashlib import sha256
 
-from bot.commands.arguments import Slot
+from bot.commands.arguments import ArgumentSlot
 from bot.features.sessions.commands import ASKING, CREATE, NOTING, Session
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.sessions.limits import ends_soon, nearly_full
@@ -43,7 +43,7 @@ from bot.vocabulary import IssueId, Permission
 def _answer(command: Session, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:  # `ecos session` calls the tools
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="session"))
-    item = resolve_command_item(command.issue, Slot.ISSUE, command, speaker, situation)
+    item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     needed = Permission.READ if command.verb in ASKING else Permission.TRIAGE

@@ -1,7 +1,7 @@
 """The command ``/ecos related`` and its reply."""
 
 from bot.commands.command import Command
-from bot.commands.row import IN_THREADS, CommandSpec, Group
+from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.suggestions.search import Found, Reason, Search
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker
@@ -69,7 +69,7 @@ def _render(message: RelatedShown, audience: Audience) -> str:
 
 SPEC = CommandSpec(
     value=Related,
-    group=Group.VIEWS,
+    group=CommandGroup.VIEWS,
     permission=Permission.READ,
     acting=False,
     build=lambda _: Related(),

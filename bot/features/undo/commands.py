@@ -5,10 +5,10 @@ from collections.abc import Iterator
 from operator import attrgetter
 from typing import ClassVar
 
-from bot.commands.arguments import Arguments, Slot
-from bot.commands.canonical import item, source_from
+from bot.commands.arguments import Arguments, ArgumentSlot
+from bot.commands.canonical import format_item_argument, format_source_argument
 from bot.commands.command import Command
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -102,12 +102,16 @@ def _built(filled: Arguments) -> Undo:
 ROWS = (
     CommandSpec(
         value=Undo,
-        group=Group.WRITING,
+        group=CommandGroup.WRITING,
         permission=Permission.TRIAGE,
         acting=True,
-        slots=(Slot.WHAT, Slot.TARGET, Slot.SOURCE),
+        slots=(ArgumentSlot.WHAT, ArgumentSlot.TARGET, ArgumentSlot.SOURCE),
         build=_built,
-        words=lambda command: (command.what, *item(command.target), *source_from(command.source)),
+        words=lambda command: (
+            command.what,
+            *format_item_argument(command.target),
+            *format_source_argument(command.source),
+        ),
         usage="/ecos undo [link|label|section|updates|summary|changelog|findings|bibliography|lines|split|sub-issue"
         "|dependency|adopt] [<item>] [from <item>]",
         has_more=True,
@@ -117,14 +121,16 @@ ROWS = (
 
 
 def _undo(command: Undo, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    here = resolve_command_item(command.source, Slot.SOURCE, command, speaker, situation)
+    here = resolve_command_item(command.source, ArgumentSlot.SOURCE, command, speaker, situation)
     if isinstance(here, MistakeNoted):
         return CommandAnswer(here)
     if speaker.repository is not None and speaker.repository.id != here.repo:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="undo"))
     other: IssueId | MistakeNoted | None = None
     if command.target is not None:
-        other = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+        other = resolve_command_item(
+            command.target, ArgumentSlot.TARGET, command, speaker, situation
+        )
     if isinstance(other, MistakeNoted):
         return CommandAnswer(other)
     acts = _acts(here, speaker, situation)

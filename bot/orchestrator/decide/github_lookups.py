@@ -6,8 +6,8 @@ the state that is read.
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
-from bot.commands.command import Command, Mistake, mentions_of
-from bot.commands.parser import parse_line
+from bot.commands.command import Command, Mistake, list_command_mentions
+from bot.commands.parser import parse_terminal_command
 from bot.frozen import dataclass, replace
 from bot.github import reader
 from bot.github.comment import comment_call, read_comment
@@ -123,10 +123,14 @@ class GitHubLookups:
             if need.people:
                 self._actors |= dict.fromkeys(need.people(inbound, state))
         if isinstance(inbound, OperatorSpoke):
-            command = parse_line(inbound.words, name_lookup.get_thread_grammar(state, app, None))
+            command = parse_terminal_command(
+                inbound.words, name_lookup.get_thread_grammar(state, app, None)
+            )
             self._add_command_lookups(command, None, None)
         if isinstance(inbound, CommandSubmitted):
-            command = parse_line(inbound.words, name_lookup.get_thread_grammar(state, app, None))
+            command = parse_terminal_command(
+                inbound.words, name_lookup.get_thread_grammar(state, app, None)
+            )
             self._add_command_lookups(command, inbound.item, inbound.by)
             self._actors[inbound.by] = None
         self._actors.pop(DASHBOARD_OPERATOR, None)  # GitHub has no such account
@@ -412,7 +416,7 @@ class GitHubLookups:
         """Note what must be looked up for a ``command`` by ``writer`` in ``thread``. Both are ``None`` on the
         terminal.
         """
-        self._add_mentions(mentions_of(command), None, FOREVER)
+        self._add_mentions(list_command_mentions(command), None, FOREVER)
         if isinstance(command, Mistake):
             return
         self.commands.append((command, thread))

@@ -3,8 +3,8 @@
 from collections.abc import Callable, Iterable, Iterator
 from typing import Generic, TypeVar
 
-from bot.commands.arguments import Slot
-from bot.commands.catalogue import row_of
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import name_lookup
@@ -187,7 +187,11 @@ def predict_command_item(
 
 
 def resolve_command_item(
-    mention: Mention | None, slot: Slot, command: Command, speaker: Speaker, situation: Situation
+    mention: Mention | None,
+    slot: ArgumentSlot,
+    command: Command,
+    speaker: Speaker,
+    situation: Situation,
 ) -> IssueId | MistakeNoted:
     """Return the item that ``command`` names in ``slot``, or the mistake to report. The default is the thread's item.
 
@@ -197,7 +201,7 @@ def resolve_command_item(
     """
     if mention is None:
         missing_argument = MistakeNoted(
-            MistakeKind.MISSING_ARGUMENT, None, row_of(command).name, slot.value
+            MistakeKind.MISSING_ARGUMENT, None, get_command_spec(command).name, slot.value
         )
         return speaker.origin.item if speaker.origin else missing_argument
     resolved = name_lookup.look_up_mention(mention, speaker.repository, situation.known)

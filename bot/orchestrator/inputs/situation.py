@@ -5,9 +5,9 @@ The leader builds it after gathering, and a replay builds it from the log.
 
 from collections.abc import Mapping
 
-from bot.commands.added import added
+from bot.commands.added import find_added_commands
 from bot.commands.command import Mistake
-from bot.commands.parser import Placed
+from bot.commands.parser import ParsedLine
 from bot.frozen import dataclass, field, replace
 from bot.orchestrator.inputs import edit_conflict
 from bot.orchestrator.inputs.incoming_text import (
@@ -43,7 +43,7 @@ class ParsedText:
 
     claims: tuple[LinkStatement, ...] = ()
     """The links that the text states."""
-    placed: tuple[Placed, ...] = ()
+    placed: tuple[ParsedLine, ...] = ()
     """The commands of the text, each with its position."""
     whole: bool = True
     """Whether the text was read to its end. This is false for a text that is too long."""
@@ -333,7 +333,7 @@ def find_text_update(
 
 def _find_added_commands(
     incoming: IncomingText, reading: ParsedText, parsed_texts: ParsedTexts
-) -> tuple[Placed, ...]:
+) -> tuple[ParsedLine, ...]:
     """Return the commands that the writer added. An edit adds none if the text before it is unknown.
 
     An old line that only becomes a command because the text around it changed is reported as a mistake, since
@@ -352,7 +352,7 @@ def _find_added_commands(
     )
     if new_content is None or old_content is None or incoming.replaced is None:
         return ()
-    added_commands = added(reading.placed, new_content, old_content)
+    added_commands = find_added_commands(reading.placed, new_content, old_content)
     old_keys = {placed.key for placed in parsed_texts.readings[incoming.replaced].placed}
     return tuple(
         placed
@@ -363,7 +363,7 @@ def _find_added_commands(
     )
 
 
-def _build_not_added_mistake(placed: Placed) -> Mistake:
+def _build_not_added_mistake(placed: ParsedLine) -> Mistake:
     """Return the mistake for an old line that became a command only because an edit changed the text around it."""
     return Mistake(MistakeKind.NOT_ADDED, placed.start, min(placed.end, placed.start + QUOTE_LIMIT))
 

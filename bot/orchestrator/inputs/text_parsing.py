@@ -7,7 +7,7 @@ state: everything that the result depends on besides the words is in the :class:
 import re
 from collections.abc import Callable, Mapping
 
-from bot.commands.parser import parse
+from bot.commands.parser import parse_commands
 from bot.orchestrator.inputs.situation import (
     EMPTY_PARSED_TEXT,
     ParsedText,
@@ -112,7 +112,7 @@ def parse_content(
     unknown_blockers = tuple(find_unknown_blockers(statements.unread, content, outline))
     return ParsedText(
         claims=statements.claims,
-        placed=parse(document, grammar),
+        placed=parse_commands(document, grammar),
         whole=whole,
         outline=outline,
         unread=has_unread_dependency,

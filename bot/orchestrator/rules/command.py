@@ -6,9 +6,9 @@ Each command is answered once, and all commands of one text are answered in a si
 from collections.abc import Iterator, Sequence
 
 from bot.commands import command as syntax
-from bot.commands.catalogue import row_of
-from bot.commands.parser import Placed, parse_line
-from bot.commands.row import Group
+from bot.commands.catalogue import get_command_spec
+from bot.commands.parser import ParsedLine, parse_terminal_command
+from bot.commands.row import CommandGroup
 from bot.frozen import replace
 from bot.orchestrator.inputs import correction, name_lookup, reply_limit
 from bot.orchestrator.inputs.command_answer import (
@@ -198,17 +198,17 @@ def _has_failed(answered: CommandAnswer) -> bool:
     return answered.failed or (answered.message is not None and answered.message.failed)
 
 
-def _has_effect(placed: Placed) -> bool:
+def _has_effect(placed: ParsedLine) -> bool:
     """Return whether the command changes something, so that a reaction is enough of an answer."""
     if isinstance(placed.command, syntax.Mistake):
         return False
-    row = row_of(placed.command)
+    row = get_command_spec(placed.command)
     return row.acting and not row.only_asks(placed.command)
 
 
 def _handle_terminal_command(inbound: OperatorSpoke, situation: Situation) -> Decision:
     grammar = name_lookup.get_thread_grammar(situation.known, situation.observed.app, None)
-    parsed_command = parse_line(inbound.words, grammar)
+    parsed_command = parse_terminal_command(inbound.words, grammar)
     if isinstance(parsed_command, syntax.Mistake):
         return Decision(
             (OperatorAnswered((build_mistake_message(parsed_command, TERMINAL_LINE_ID),)),)
@@ -236,7 +236,7 @@ def _handle_dashboard_command(inbound: CommandSubmitted, situation: Situation) -
         repository=where,
         shown=inbound.shown,
     )
-    parsed_command = parse_line(
+    parsed_command = parse_terminal_command(
         inbound.words, name_lookup.get_thread_grammar(state, situation.observed.app, None)
     )
     answered = _check_and_run_command(parsed_command, speaker, situation)
@@ -244,7 +244,7 @@ def _handle_dashboard_command(inbound: CommandSubmitted, situation: Situation) -
 
 
 def _answer_commands(
-    commands: Sequence[Placed], digests: Sequence[str], writer: Speaker, situation: Situation
+    commands: Sequence[ParsedLine], digests: Sequence[str], writer: Speaker, situation: Situation
 ) -> Iterator[CommandAnswer]:
     """Yield the answer to each of ``commands``. An ``in_order`` command sees the effects of earlier such commands."""
     updated_situation = situation
@@ -267,14 +267,14 @@ def _check_and_run_command(
         return CommandAnswer(
             _EDITED_UNREAD if is_unread else build_mistake_message(parsed_command, speaker.text)
         )
-    row = row_of(parsed_command)
+    row = get_command_spec(parsed_command)
     required_right = Permission.READ if row.only_asks(parsed_command) else row.permission
     if not speaker.provenance.right.is_at_least(required_right):
         return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED, None, row.name, required_right.name.lower())
         )
     is_left_to_rival = speaker.origin is not None and is_standing_back(situation.known)
-    if is_left_to_rival and row.group is Group.DRAFTS:  # A draft would be made twice.
+    if is_left_to_rival and row.group is CommandGroup.DRAFTS:  # A draft would be made twice.
         return CommandAnswer(NotRun(Hindrance.STOOD_BACK, row.name))
     if (refusal := late_command.find_refusal(parsed_command, speaker, situation)) is not None:
         return CommandAnswer(refusal)

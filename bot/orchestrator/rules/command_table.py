@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any
 
 from bot.commands import command as syntax
-from bot.commands.arguments import Slot
+from bot.commands.arguments import ArgumentSlot
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -151,12 +151,12 @@ def _handle_help(command: syntax.Help, speaker: Speaker, situation: Situation) -
 
 
 def _handle_status(command: syntax.Status, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     return CommandAnswer(item if isinstance(item, MistakeNoted) else StatusShown(item))
 
 
 def _handle_graph(command: syntax.Graph, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     return CommandAnswer(item if isinstance(item, MistakeNoted) else GraphShown(item))
 
 
@@ -169,7 +169,7 @@ def _handle_doctor(command: syntax.Doctor, speaker: Speaker, situation: Situatio
 def _handle_why(command: syntax.Why, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if isinstance(command.subject, str):
         return CommandAnswer(MistakeNoted(MistakeKind.NOTHING_KNOWN, command="why"))
-    item = resolve_command_item(command.subject, Slot.TARGET, command, speaker, situation)
+    item = resolve_command_item(command.subject, ArgumentSlot.TARGET, command, speaker, situation)
     return CommandAnswer(item if isinstance(item, MistakeNoted) else WhyShown(item))
 
 

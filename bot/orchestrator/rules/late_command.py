@@ -5,8 +5,8 @@ All functions are pure. ``decide/late_lookups.py`` asks GitHub what has changed.
 
 from hashlib import sha256
 
-from bot.commands.arguments import Slot
-from bot.commands.catalogue import row_of
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command, Mistake
 from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import CommandSubject, Speaker, resolve_command_item
@@ -43,10 +43,10 @@ def find_refusal(command: Command, speaker: Speaker, situation: Situation) -> No
     """
     late = speaker.late
     subject = get_command_subject(command)
-    name = row_of(command).name
+    name = get_command_spec(command).name
     if late is None:
         return None
-    if late.earlier is EarlierAnswer.FAILED and row_of(command).acting:
+    if late.earlier is EarlierAnswer.FAILED and get_command_spec(command).acting:
         return NotRun(Hindrance.OVERRULED, name)  # by the answer that it got
     if late.age >= MAX_COMMAND_AGE and not speaker.has_run:
         return NotRun(Hindrance.TOO_OLD, name)
@@ -106,7 +106,7 @@ def _resolve_subject_items(
     """
     items = []
     for mention in get_command_subject(command).items:
-        item = resolve_command_item(mention, Slot.TARGET, command, speaker, situation)
+        item = resolve_command_item(mention, ArgumentSlot.TARGET, command, speaker, situation)
         if not isinstance(item, IssueId):
             return None
         items.append(item)

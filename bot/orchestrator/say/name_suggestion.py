@@ -5,7 +5,7 @@ A hidden repository is treated as nonexistent, so that nobody can probe for it. 
 
 import re
 
-from bot.commands.arguments import likeness
+from bot.commands.arguments import suggest_similar_word
 from bot.orchestrator.inputs.name_lookup import build_name_resolver, is_in_ecosystem
 from bot.orchestrator.say.audience import Audience
 from bot.state.repo_settings import resolve_settings
@@ -31,7 +31,7 @@ def suggest_reference(written: str, audience: Audience) -> str | None:
     )
     if exact_repository is not None and audience.can_name_repo(exact_repository.snapshot.id):
         return None
-    similar_name = likeness(name, _list_visible_repo_names(audience))
+    similar_name = suggest_similar_word(name, _list_visible_repo_names(audience))
     suggested_name = resolver.resolve_name(similar_name) if similar_name is not None else None
     suggested_repository = (
         audience.state.find_repository_by_name(suggested_name)

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import fields, is_dataclass, replace
 from typing import Any
 
-from bot.commands.catalogue import catalogue, row_named
+from bot.commands.catalogue import find_command_spec, list_command_specs
 from bot.commands.row import CommandSpec
 from bot.github.writes.classify import REASON_LENGTH
 from bot.orchestrator.inputs import adoption
@@ -112,26 +112,30 @@ def _find_items_in(value: object) -> Iterator[IssueId]:
 
 def _render_help(message: HelpShown, audience: Audience) -> str:
     language = audience.language
-    row = row_named(message.topic) if message.topic else None
+    row = find_command_spec(message.topic) if message.topic else None
     if row is None and audience.where is None:
-        commands = [{"usage": row.usage, "help": row.help(language)} for row in catalogue()]
+        commands = [
+            {"usage": row.usage, "help": row.render_help(language)} for row in list_command_specs()
+        ]
         return TEXTS[language].help_list(commands=commands)
     if row is None:
-        common = [_build_help_line(spec, language) for spec in catalogue() if spec.common]
-        others = [_build_help_line(spec, language) for spec in catalogue() if not spec.common]
+        common = [_build_help_line(spec, language) for spec in list_command_specs() if spec.common]
+        others = [
+            _build_help_line(spec, language) for spec in list_command_specs() if not spec.common
+        ]
         return TEXTS[language].help_folded(common=common, others=others)
     return TEXTS[language].help_one(
         usage=row.usage,
-        help=row.help(language),
+        help=row.render_help(language),
         right=row.permission.name.lower(),
-        more=row.more(language),
+        more=row.render_permission_note(language),
         examples=Markdown("\n".join((*row.natural, *row.examples))),
     )
 
 
 def _build_help_line(row: CommandSpec[Any], language: Language) -> dict[str, str]:
     natural = row.natural[0] if row.aliases or row.nameless else ""
-    return {"form": row.shortest, "natural": natural, "help": row.help(language)}
+    return {"form": row.minimal_usage, "natural": natural, "help": row.render_help(language)}
 
 
 def _render_doctor(message: DoctorShown, audience: Audience) -> str:
@@ -490,7 +494,7 @@ def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
     wrong_words = (
         words[mistake.words.start : mistake.words.end] if words and mistake.words else None
     )
-    row = row_named(mistake.command) if mistake.command else None
+    row = find_command_spec(mistake.command) if mistake.command else None
     suggestion = mistake.suggestion
     usage = row.usage if row else ""
     if wrong_words and mistake.kind in (MistakeKind.BAD_REFERENCE, MistakeKind.NO_SUCH_ITEM):

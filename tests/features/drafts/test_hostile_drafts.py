@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.commands.parser import parse
+from bot.commands.parser import parse_commands
 from bot.crews.brief import Pair
 from bot.crews.port import Finished, Job, Step
 from bot.features.drafts.facts import DraftApproved
@@ -36,7 +36,7 @@ def acts_of(text: str) -> list[str]:
     """What a draft would do where it stands: commands, links by words, and what GitHub would make of it."""
     words = grammar(aliases=("FLUENCE", "WAZAA", "DevTools"))
     document = read(text)
-    acts = [placed.key for placed in parse(document, words)]
+    acts = [placed.key for placed in parse_commands(document, words)]
     acts += [
         str(claim.mention) for claim in find_links(document, words) if claim.mention.owner is None
     ]

@@ -132,8 +132,8 @@ def _(patch: Patch) -> None:
         row = before(said)
         return replace(row, permission=Permission.NONE) if isinstance(said, Approve) else row
 
-    before = catalogue.row_of
-    patch.setattr(command, "row_of", row_of)
+    before = catalogue.get_command_spec
+    patch.setattr(command, "get_command_spec", row_of)
     patch.setattr(handlers, "JUDGING", Permission.NONE)
 
 

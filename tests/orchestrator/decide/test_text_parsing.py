@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from bot.commands.parser import parse
+from bot.commands.parser import parse_commands
 from bot.orchestrator.inputs import text_parsing
 from bot.orchestrator.inputs.situation import ParsedText, TextRequest
 from bot.text.links import read_links
@@ -28,7 +28,9 @@ def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed
     said, found = read_links(document, words), text_parsing.parse_content(text, words, plan=False)
 
     assert found.whole
-    assert (found.claims, found.placed) == (said.claims, parse(document, words)) == ((), ())
+    assert (
+        (found.claims, found.placed) == (said.claims, parse_commands(document, words)) == ((), ())
+    )
     assert found.unread == any(not one.inverse for one in said.unread)
 
 

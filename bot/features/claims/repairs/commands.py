@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from typing import ClassVar
 
-from bot.commands.arguments import Filling, Slot
-from bot.commands.canonical import item as item_words
-from bot.commands.canonical import remark
+from bot.commands.arguments import ArgumentParser, ArgumentSlot
+from bot.commands.canonical import format_item_argument as item_words
+from bot.commands.canonical import format_remark_argument
 from bot.commands.command import Command, Remark
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.features.claims.repairs.counting import count_from_request, store_count
 from bot.features.claims.repairs.facts import RepairNoted
 from bot.features.claims.repairs.lifting import SPENT, lift_for_request
@@ -88,21 +88,21 @@ class RepairWaits(Message):
     item: IssueId
 
 
-def _read(filling: Filling) -> Repair:
+def _read(filling: ArgumentParser) -> Repair:
     """Only the first word can name the item. A reference further on is part of the wish."""
-    filling.take_target()
-    return Repair(filling.filled.target, filling.take_rest())
+    filling.parse_optional_target()
+    return Repair(filling.filled.target, filling.consume_rest_of_line())
 
 
 ROW = CommandSpec(
     value=Repair,
-    group=Group.WORK,
+    group=CommandGroup.WORK,
     permission=Permission.TRIAGE,
     acting=True,
-    slots=(Slot.TARGET,),
+    slots=(ArgumentSlot.TARGET,),
     build=lambda _: Repair(),
     read=_read,
-    words=lambda command: (*item_words(command.target), *remark(command.wish)),
+    words=lambda command: (*item_words(command.target), *format_remark_argument(command.wish)),
     usage="/ecos repair [<item>] [<words>]",
     examples=("/ecos repair", "/ecos repair WAZAA#30", "/ecos repair WAZAA#30 round half to even"),
 )
@@ -118,7 +118,7 @@ def _pulls(item: IssueId, state: State) -> list[IssueId]:
 
 def _ask(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
     state = situation.known
-    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.TRIAGE):

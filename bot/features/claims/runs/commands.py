@@ -2,10 +2,10 @@
 
 from collections.abc import Iterator
 
-from bot.commands.arguments import Slot
-from bot.commands.canonical import item as item_words
+from bot.commands.arguments import ArgumentSlot
+from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
-from bot.commands.row import CommandSpec, Group
+from bot.commands.row import CommandGroup, CommandSpec
 from bot.features.claims.facts import ClaimEnded, End
 from bot.features.claims.messages import Reason, WorkRefused
 from bot.features.claims.runs.facts import RunHeld
@@ -45,10 +45,10 @@ class RunStopped(Message):
 
 ROW = CommandSpec(
     value=Stop,
-    group=Group.WORK,
+    group=CommandGroup.WORK,
     permission=Permission.TRIAGE,
     acting=True,
-    slots=(Slot.TARGET,),
+    slots=(ArgumentSlot.TARGET,),
     build=lambda filled: Stop(filled.target),
     words=lambda command: item_words(command.target),
     usage="/ecos stop [<item>]",
@@ -67,7 +67,7 @@ def _issue(item: IssueId, state: State) -> IssueId:
 
 def _stop(command: Stop, speaker: Speaker, situation: Situation) -> CommandAnswer:
     state = situation.known
-    item = resolve_command_item(command.target, Slot.TARGET, command, speaker, situation)
+    item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.TRIAGE):
