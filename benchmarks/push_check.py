@@ -14,17 +14,17 @@ from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import Size
 from bot.lab.runs.repositories import Repositories, plain_environment
 from bot.lab.sandbox.model.git import Signature
-from bot.runner.git.check import Problem, Rules, check_changes
+from bot.runner.git.check import PathProblem, PublishRules, check_changes
 from bot.runner.git.diff import read_diff
 from bot.runner.git.program import Git
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import Workspaces
-from bot.runner.pulls import Pulls, Remote
+from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.text.secrets import Secrets
 from bot.vocabulary import Instant, IssueRef, RepoId, RepoName
 
 SECRET = "q7Zk2-key-of-the-model-9Xw4"
-RULES = Rules(Secrets([SECRET]))
+RULES = PublishRules(Secrets([SECRET]))
 REPO = RepoId(1)
 LINES = 60
 MEASURES = ("check_ms", "collect_ms")
@@ -34,9 +34,9 @@ MEASURES = ("check_ms", "collect_ms")
 class LocalPulls:
     """Stands in for GitHub's API: the repository is a folder, and has no pull requests."""
 
-    origin: Remote
+    origin: RemoteRepository
 
-    async def remote(self, _repo: RepoName) -> Remote:
+    async def remote(self, _repo: RepoName) -> RemoteRepository:
         return self.origin
 
     async def newest(self, _repo: RepoName, _branch: str) -> None:
@@ -95,11 +95,13 @@ async def _prepare_case(folder: Path, changed: int, files: int) -> Case:
     contents = {_name_file(number): _invent_source(number) for number in range(files)}
     base = origin.commit(REPO, None, contents, Signature("ann", Instant(0), "Begin"))
     origin.set_branches(REPO, {"main": base})
-    remote = Remote(id=REPO, clone_url=origin.path(REPO).as_uri(), default_branch="main")
+    remote = RemoteRepository(id=REPO, clone_url=origin.path(REPO).as_uri(), default_branch="main")
     workspaces = Workspaces(
-        folder / "runner", cast("Pulls", LocalPulls(remote)), plain_environment()
+        folder / "runner", cast("PullRequestClient", LocalPulls(remote)), plain_environment()
     )
-    workspace = await workspaces.of(IssueRef(RepoName("acme", "api"), 1), "Edit", rules=RULES)
+    workspace = await workspaces.open_for_issue(
+        IssueRef(RepoName("acme", "api"), 1), "Edit", rules=RULES
+    )
     await workspace.prepare()
     _run_git(folder, "clone", "--quiet", str(origin.path(REPO)), "checkout")
     return Case(
@@ -116,11 +118,11 @@ async def _measure_ecos(case: Case, repetition: int) -> Measures:
     measures: Measures = {}
     _edit_files(case.workspace.path, case.changed, repetition)
     with _record_time(measures, "collect_ms"):
-        changes = await case.workspace.collect()
+        changes = await case.workspace.collect_changes()
     with _record_time(measures, "check_ms"):
         diff = await read_diff(case.clone, case.base, changes.commit)
         findings = await check_changes(case.clone, [diff], {}, RULES)
-    expected = {_name_file(case.changed[-1]): Problem.SECRET}
+    expected = {_name_file(case.changed[-1]): PathProblem.SECRET}
     if not (findings == changes.findings == expected and len(diff) == len(case.changed)):
         raise SystemExit(f"the check found {findings} in {len(diff)} files")
     return measures

@@ -1,7 +1,7 @@
-"""One attempt, from its claim to its pull request: prepare, run the agent, judge, push.
+"""Runs one attempt from its claim to its pull request: it prepares, runs the agent, judges the work and pushes.
 
-``judge.py`` tests and pushes, and ``claim.py`` renews the claim meanwhile. Each stage is saved when it begins,
-so that a killed runner goes on from there.
+``judge.py`` tests and pushes, and ``claim.py`` renews the claim meanwhile. Each stage is saved when it
+begins, so that a runner that was killed resumes from there.
 """
 
 import asyncio
@@ -18,274 +18,323 @@ from bot.features.claims.tools.arguments import Context
 from bot.record.clients import INTERRUPTIONS, MACHINE_FAULTS, NOT_STARTED_ENDINGS, AttemptEnding
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
-from bot.runner.blame.owner import Blame
+from bot.runner.blame.owner import FailureJudge
 from bot.runner.blame.trial import prepare_trial
-from bot.runner.claim import Claim
-from bot.runner.delivery import forget_summary
-from bot.runner.folder import Saved, Stage
+from bot.runner.claim import AttemptClaim
+from bot.runner.delivery import clear_agent_summary
+from bot.runner.folder import SavedAttempt, Stage
 from bot.runner.git.author import SigningFailed
-from bot.runner.git.obstacles import ForeignCommits, JointConflict, NeedsPerson, PullClosed
+from bot.runner.git.obstacles import (
+    ForeignCommitsConflict,
+    NeedsPerson,
+    PlanBranchConflict,
+    PullClosed,
+)
 from bot.runner.git.workspace import Workspace
-from bot.runner.judge import Judge
-from bot.runner.parts import Event, Parts
-from bot.runner.prompt import Entry
+from bot.runner.judge import WorkJudge
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.prompt import ContextEntry
 from bot.runner.question import post_question
-from bot.runner.result import Result
+from bot.runner.result import AttemptResult
 from bot.runner.siblings import SiblingsUnavailable
 from bot.system.tasks import cancel
 
-GRACE_SECONDS = 20
-"""For an agent that gave its issue back, to exit and report its cost. Else it is charged all that it was allowed."""
-_INTERRUPTED = "the agent was interrupted"
-_CUT_SHORT = {
+COST_REPORT_GRACE_SECONDS = 20
+"""How long an agent that gave its issue back may take to exit and report its cost.
+
+An agent that does not report it is charged all that it was allowed to spend.
+"""
+_INTERRUPTED_MESSAGE = "the agent was interrupted"
+_ENDINGS_BY_INTERRUPTION = {
     "limit": AttemptEnding.LIMIT,
     "sign-in": AttemptEnding.SIGN_IN,
     "quota": AttemptEnding.QUOTA,
 }
-_NEEDS_NO_AGENT = {"conflicts", "base-fixed", "dependency-changed"}
-"""Merging the base, or testing again, may be all that these repairs need."""
-_ENDINGS: dict[type[Exception], AttemptEnding] = {
+_REPAIRS_POSSIBLE_WITHOUT_AGENT = {"conflicts", "base-fixed", "dependency-changed"}
+"""The reasons for a repair for which merging the base, or testing again, may be enough."""
+_ENDINGS_BY_EXCEPTION: dict[type[Exception], AttemptEnding] = {
     launch.CannotStart: AttemptEnding.NO_PROGRAM,
-    ForeignCommits: AttemptEnding.FOREIGN_COMMITS,
-    JointConflict: AttemptEnding.STOPPED,
+    ForeignCommitsConflict: AttemptEnding.FOREIGN_COMMITS,
+    PlanBranchConflict: AttemptEnding.STOPPED,
     SiblingsUnavailable: AttemptEnding.CLONE_FAILED,
     NeedsPerson: AttemptEnding.WORKFLOW_FILES,
     PullClosed: AttemptEnding.STOPPED,
     SigningFailed: AttemptEnding.SIGNING,
 }
-_FAULTS: dict[Stage, AttemptEnding] = {
+_OUTAGE_ENDINGS_BY_STAGE: dict[Stage, AttemptEnding] = {
     "prepare": AttemptEnding.CLONE_FAILED,
     "agent": AttemptEnding.NO_PROGRAM,
     "judge": AttemptEnding.CRASHED,
     "push": AttemptEnding.PUSH_FAILED,
 }
-"""For an error of git, GitHub or the disk. One while judging uses an attempt: the agent may have caused it."""
+"""How an attempt ends after an error of git, GitHub or the disk, by the stage in which the error occurred.
+
+An error while judging uses up an attempt, since the agent may have caused it.
+"""
 
 
 class Attempt:
-    """Runs the stages of one attempt. ``resize`` hears how many slots the bot wants."""
+    """Runs the stages of one attempt to solve an issue.
+
+    ``resize`` is called with the number of slots that the bot wants.
+    """
 
     def __init__(
-        self, parts: Parts, slot: int, job: runs.Job, resize: Callable[[int | None], None]
+        self, parts: RunnerParts, slot: int, job: runs.Job, resize: Callable[[int | None], None]
     ) -> None:
         self.job = job
-        self.began = time.monotonic()
-        self.claim = Claim(parts, slot, job, resize)
+        self.started_at = time.monotonic()
+        self.claim = AttemptClaim(parts, slot, job, resize)
         self._parts = parts
-        self._files = parts.folder.issue(job.item)
-        self._blame = Blame(parts, job, self.claim.trial)
-        self._judge = Judge(parts, self.claim, self._blame)
+        self._files = parts.folder.get_issue_files(job.item)
+        self._blame = FailureJudge(parts, job, self.claim.trial_progress)
+        self._judge = WorkJudge(parts, self.claim, self._blame)
 
-    async def run(self) -> Result:
-        """Returns when no process is left. End the claim then."""
-        self.claim.report(Event(event="resumed" if self.job.resumed else "claimed"))
-        work = asyncio.create_task(self._guarded())
-        beats = asyncio.create_task(self.claim.keep_renewing())
+    async def run(self) -> AttemptResult:
+        """Run the attempt while renewing its claim, and return its result once no process is left.
+
+        The caller must then end the claim.
+        """
+        self.claim.report_event(RunnerEvent(event="resumed" if self.job.resumed else "claimed"))
+        work_task = asyncio.create_task(self._run_with_issue_lock())
+        renewal_task = asyncio.create_task(self.claim.renew_forever())
         try:
-            ends: list[asyncio.Future[Any]] = [work, beats, self.claim.stopped]
-            await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
-            if beats.done():
-                beats.result()
-            if not work.done() and self.claim.may_report_cost():
-                await asyncio.wait([work], timeout=GRACE_SECONDS)
+            futures: list[asyncio.Future[Any]] = [work_task, renewal_task, self.claim.stopped]
+            await asyncio.wait(futures, return_when=asyncio.FIRST_COMPLETED)
+            if renewal_task.done():
+                renewal_task.result()
+            if not work_task.done() and self.claim.should_wait_for_cost():
+                await asyncio.wait([work_task], timeout=COST_REPORT_GRACE_SECONDS)
         finally:
             self.claim.activity = "ending"
-            await cancel(work, beats, again=5)
-        result = self.claim.stopped.result() if work.cancelled() else work.result()
+            await cancel(work_task, renewal_task, again=5)
+        result = self.claim.stopped.result() if work_task.cancelled() else work_task.result()
         return self.claim.stopped.result() if self.claim.stopped.done() else result
 
-    async def _guarded(self) -> Result:
-        """With the issue's lock: the attempt before this one may still be ending its processes."""
+    async def _run_with_issue_lock(self) -> AttemptResult:
+        """Run the attempt while holding the issue's lock, then mask secrets in the result and save it.
+
+        The lock is needed because the attempt before this one may still be ending its processes.
+        """
         try:
-            while (lock := self._files.lock()) is None:  # noqa: ASYNC110 another process may hold it
+            while (lock := self._files.try_lock()) is None:  # noqa: ASYNC110 another process may hold it
                 await asyncio.sleep(0.05)
             with closing(lock):
                 add_to_log(self._files.log, f"=== attempt {self.job.attempt}")
-                result = await self._outcome()
-                result = result._replace(detail=self._parts.secrets(self.job).mask(result.detail))
+                result = await self._run_catching_errors()
+                result = result._replace(
+                    detail=self._parts.gather_secrets(self.job).mask(result.detail)
+                )
                 # A failure to save must not hide a pull request, and the next stage reports it.
                 with suppress(OSError):
-                    self._remember(result)
+                    self._save_result(result)
                 return result
         except OSError as error:
-            return Result(_FAULTS[self.claim.stage], str(error))
+            return AttemptResult(_OUTAGE_ENDINGS_BY_STAGE[self.claim.stage], str(error))
 
-    async def _outcome(self) -> Result:
+    async def _run_catching_errors(self) -> AttemptResult:
+        """Run the stages, and turn an expected exception into the result that it stands for."""
         try:
-            return await self._attempt()
-        except tuple(_ENDINGS) as error:
-            ending = next(_ENDINGS[kind] for kind in _ENDINGS if isinstance(error, kind))
-            return Result(ending, str(error))
+            return await self._run_stages()
+        except tuple(_ENDINGS_BY_EXCEPTION) as error:
+            ending = next(
+                _ENDINGS_BY_EXCEPTION[kind]
+                for kind in _ENDINGS_BY_EXCEPTION
+                if isinstance(error, kind)
+            )
+            return AttemptResult(ending, str(error))
         except Outage as error:
-            return Result(_FAULTS[self.claim.stage], str(error))
+            return AttemptResult(_OUTAGE_ENDINGS_BY_STAGE[self.claim.stage], str(error))
 
-    def _remember(self, result: Result) -> None:
+    def _save_result(self, result: AttemptResult) -> None:
+        """Save what the next attempt must know about ``result``, and add a fault or a refusal to the issue's log."""
         is_fault = result.ending in MACHINE_FAULTS or result.ending is AttemptEnding.SIGNING
         if is_fault or result.ending is AttemptEnding.REFUSED:
             add_to_log(self._files.log, result.detail)
-        held_up = is_fault and self.claim.stage in ("judge", "push")
-        if result.ending in NOT_STARTED_ENDINGS | INTERRUPTIONS and not held_up:
+        is_work_held_up = is_fault and self.claim.stage in ("judge", "push")
+        if result.ending in NOT_STARTED_ENDINGS | INTERRUPTIONS and not is_work_held_up:
             return
         failure = "" if result.ending is AttemptEnding.PULL_REQUEST else result.detail
-        saved = replace(self._files.read(), failure=failure, output=result.output)
+        saved = replace(self._files.read_saved_attempt(), failure=failure, output=result.output)
         if result.ending is AttemptEnding.PULL_REQUEST:
             saved = replace(saved, broke_off=False, text_digest="", misses_edit=False)
-        self._files.write(replace(saved, unpushed_turn=self.job.turn if held_up else None))
+        self._files.save_attempt(
+            replace(saved, unpushed_turn=self.job.turn if is_work_held_up else None)
+        )
 
-    async def _attempt(self) -> Result:
-        saved = self._files.read()
+    async def _run_stages(self) -> AttemptResult:
+        """Prepare the workspace and run the agent, or skip the agent if the work only needs to be tested and pushed."""
+        saved = self._files.read_saved_attempt()
         job = self.job
         was_judging = saved.token == job.token and saved.stage in ("judge", "push")
-        context = asyncio.create_task(self._context())
+        context_task = asyncio.create_task(self._fetch_issue_context())
         try:
-            workspace = await self._parts.workspace(job)
-            await supervise.end_leftovers(self._launch(workspace))
-            await supervise.end_leftovers(prepare_trial(self._launch(workspace)))
+            workspace = await self._parts.get_workspace(job)
+            await supervise.end_leftover_processes(self._build_launch_job(workspace))
+            await supervise.end_leftover_processes(prepare_trial(self._build_launch_job(workspace)))
             if was_judging:
                 self.claim.stage = saved.stage
-            elif self.claim.dollars is None and job.dollars_left is not None:
-                return Result(
+            elif self.claim.dollars_spent is None and job.dollars_left is not None:
+                return AttemptResult(
                     AttemptEnding.CRASHED, "its runner was killed, and the cost is not known"
                 )
             unfinished = (
-                await self._assess(workspace) if saved.before and workspace.commit else None
+                await self._detect_unfinished_work(workspace)
+                if saved.before and workspace.commit
+                else None
             )
             if unfinished and was_judging:
                 return unfinished
-            conflicts = await self._prepare(workspace)
+            conflicts = await self._prepare_workspace(workspace)
             if was_judging:
                 return await self._judge.judge_work(
-                    workspace, await context, passed_before=saved.stage == "push"
+                    workspace, await context_task, passed_before=saved.stage == "push"
                 )
-            if failure := await self._judge.set_up(workspace):
+            if failure := await self._judge.set_up_workspace(workspace):
                 if failure.ending in NOT_STARTED_ENDINGS:
                     return failure
-                self._remember(failure)
-            elif not conflicts and self._may_need_no_agent(saved, workspace):
-                result = await self._judge.judge_work(workspace, await context, passed_before=True)
+                self._save_result(failure)
+            elif not conflicts and self._may_skip_agent(saved, workspace):
+                result = await self._judge.judge_work(
+                    workspace, await context_task, passed_before=True
+                )
                 if result.ending not in (AttemptEnding.TESTS_FAILED, AttemptEnding.REFUSED):
                     return result
-                self._remember(result)
-            return await self._work(workspace, await context, conflicts)
+                self._save_result(result)
+            return await self._run_agent_and_judge(workspace, await context_task, conflicts)
         finally:
-            await cancel(context)
+            await cancel(context_task)
 
-    def _may_need_no_agent(self, saved: Saved, workspace: Workspace) -> bool:
-        """Whether finished work only waits for its push, or merging the base may be the whole repair."""
+    def _may_skip_agent(self, saved: SavedAttempt, workspace: Workspace) -> bool:
+        """Return whether finished work only waits for its push, or merging the base may be the whole repair."""
         if saved.is_outdated(self.job.text_digest):
             return False
-        if saved.unpushed_turn == self.job.turn and not workspace.set_aside:
+        if saved.unpushed_turn == self.job.turn and not workspace.set_aside_location:
             return True
-        if not self.job.turn and self.job.number in workspace.joined:
+        if not self.job.turn and self.job.number in workspace.joined_issues:
             return True
         reasons = {*self.job.needs_repair}
         if "base-fixed" in reasons and not workspace.merges_base:
             return False
-        return bool(reasons) and reasons <= _NEEDS_NO_AGENT
+        return bool(reasons) and reasons <= _REPAIRS_POSSIBLE_WITHOUT_AGENT
 
-    async def _prepare(self, workspace: Workspace) -> tuple[str, ...]:
+    async def _prepare_workspace(self, workspace: Workspace) -> tuple[str, ...]:
+        """Prepare the workspace, and return the files in which a merge left conflicts."""
         branch = workspace.branch
         conflicts = await workspace.prepare()
-        if workspace.set_aside:
-            detail = f"Unpublished work on {self.job.item} is kept in {workspace.set_aside}"
-            self.claim.report(Event(event="notice", detail=detail))
+        if workspace.set_aside_location:
+            detail = (
+                f"Unpublished work on {self.job.item} is kept in {workspace.set_aside_location}"
+            )
+            self.claim.report_event(RunnerEvent(event="notice", detail=detail))
         # A new branch lacks the work of earlier attempts, unless it is the next round of a plan's branch.
         if workspace.branch != branch and not self.job.joint:
-            self._update(failure="", output="", broke_off=False, text_digest="", misses_edit=False)
+            self._update_saved_state(
+                failure="", output="", broke_off=False, text_digest="", misses_edit=False
+            )
         return conflicts
 
-    def _update(self, **fields: Any) -> None:
-        self._files.write(replace(self._files.read(), **fields))
+    def _update_saved_state(self, **fields: Any) -> None:
+        self._files.save_attempt(replace(self._files.read_saved_attempt(), **fields))
 
-    async def _context(self) -> Entry:
-        """The agent's own token sees only what the issue's readers may. It ends with the claim."""
-        asked = Context(self.job.item, runs.CONTEXT_SIZE)
+    async def _fetch_issue_context(self) -> ContextEntry:
+        """Fetch the issue's context for the prompt from the bot, using the agent's own token.
+
+        That token sees only what the issue's readers may see, and it expires with the claim.
+        """
+        request = Context(self.job.item, runs.CONTEXT_SIZE)
         try:
-            return await self._parts.bot.insist(CONTEXT, asked, self.job.issue_token)
+            return await self._parts.bot.call_with_retry(CONTEXT, request, self.job.issue_token)
         except (Misconfigured, UserMistake) as refusal:
-            await self.claim.check()
+            await self.claim.ensure_still_valid()
             raise Outage(f"cannot read {self.job.item}: {refusal}") from None
 
-    def _launch(self, workspace: Workspace) -> launch.Job:
+    def _build_launch_job(self, workspace: Workspace) -> launch.LaunchJob:
         return self._parts.launch(self.job, workspace)
 
-    async def _work(self, workspace: Workspace, context: Entry, conflicts: Sequence[str]) -> Result:
+    async def _run_agent_and_judge(
+        self, workspace: Workspace, context: ContextEntry, conflicts: Sequence[str]
+    ) -> AttemptResult:
         """Run the agent, then check, test and push its changes."""
         # This heartbeat gives the bot the fingerprints of the secrets before the agent's first call.
-        await self.claim.check()
-        before = workspace.commit
-        ended = await self._run_agent(workspace, context, conflicts)
+        await self.claim.ensure_still_valid()
+        commit_before = workspace.commit
+        agent_exit = await self._run_agent(workspace, context, conflicts)
         if self.claim.stopped.done():
             return self.claim.stopped.result()
-        if ended.kind in _CUT_SHORT:
-            return Result(_CUT_SHORT[ended.kind], ended.detail)
+        if agent_exit.kind in _ENDINGS_BY_INTERRUPTION:
+            return AttemptResult(_ENDINGS_BY_INTERRUPTION[agent_exit.kind], agent_exit.detail)
         if await post_question(self._parts, self.job, workspace):
-            return Result(AttemptEnding.ASKED, "it asked a person")
-        if ended.kind != "silent":
+            return AttemptResult(AttemptEnding.ASKED, "it asked a person")
+        if agent_exit.kind != "silent":
             self.claim.begin_stage("judge", "testing")
-        changes = await workspace.collect()
-        did_work = changes.edited and changes.commit != before
+        changes = await workspace.collect_changes()
+        did_work = changes.edited and changes.commit != commit_before
         if not (changes.edited or changes.findings):
-            self.claim.kept_in = ""
-        if fault := await self._blame_profile(workspace, ended, did_work=did_work):
+            self.claim.unpublished_work_path = ""
+        if fault := await self._detect_profile_fault(workspace, agent_exit, did_work=did_work):
             return fault
-        if ended.kind == "silent":
-            return Result(AttemptEnding.SILENT, ended.detail)
-        if unfinished := await self._assess(workspace):
-            await self.claim.check()
+        if agent_exit.kind == "silent":
+            return AttemptResult(AttemptEnding.SILENT, agent_exit.detail)
+        if unfinished := await self._detect_unfinished_work(workspace):
+            await self.claim.ensure_still_valid()
             return unfinished
-        if ended.kind == "exited":
-            self._update(misses_edit=False)
-        elif self._files.read().misses_edit:
-            detail = f"{ended.detail}, so the work may not fit the edited issue"
-            return Result(AttemptEnding.CRASHED, detail)
-        may_merge = ended.kind == "exited"
+        if agent_exit.kind == "exited":
+            self._update_saved_state(misses_edit=False)
+        elif self._files.read_saved_attempt().misses_edit:
+            detail = f"{agent_exit.detail}, so the work may not fit the edited issue"
+            return AttemptResult(AttemptEnding.CRASHED, detail)
+        may_merge = agent_exit.kind == "exited"
         result = await self._judge.judge_work(workspace, context, changes, may_merge=may_merge)
-        if ended.kind == "crashed" and result.ending in (
+        if agent_exit.kind == "crashed" and result.ending in (
             AttemptEnding.NO_CHANGE,
             AttemptEnding.TESTS_FAILED,
         ):
-            return Result(
-                AttemptEnding.CRASHED, f"{ended.detail}, and {result.detail}", result.output
+            return AttemptResult(
+                AttemptEnding.CRASHED, f"{agent_exit.detail}, and {result.detail}", result.output
             )
         return result
 
     async def _run_agent(
-        self, workspace: Workspace, context: Entry, conflicts: Sequence[str]
-    ) -> supervise.Ending:
-        """Run the agent. Until it has finished, what is saved says that it broke off."""
+        self, workspace: Workspace, context: ContextEntry, conflicts: Sequence[str]
+    ) -> supervise.ProgramEnding:
+        """Run the agent, and return how it ended. Until it has finished, the saved state says that it was
+        interrupted.
+        """
         siblings = [path.name for path in workspace.siblings]
-        prompt = self._parts.prompt(self.job, context, conflicts, siblings)
-        forget_summary(self._parts, self.job)
-        self._update(
+        prompt = self._parts.build_prompt(self.job, context, conflicts, siblings)
+        clear_agent_summary(self._parts, self.job)
+        self._update_saved_state(
             before=workspace.commit,
-            error=_INTERRUPTED,
+            error=_INTERRUPTED_MESSAGE,
             unpushed_turn=None,
             text_digest=self.job.text_digest,
-            misses_edit=self._files.read().is_outdated(self.job.text_digest),
+            misses_edit=self._files.read_saved_attempt().is_outdated(self.job.text_digest),
         )
-        self.claim.kept_in = str(workspace.path)
+        self.claim.unpublished_work_path = str(workspace.path)
         self.claim.begin_stage("agent", "working")
-        ended = await supervise.run_agent(self._launch(workspace), prompt, self.claim.progress)
-        self._update(error="" if ended.kind == "exited" else ended.detail)
-        return ended
+        agent_exit = await supervise.run_agent(
+            self._build_launch_job(workspace), prompt, self.claim.progress
+        )
+        self._update_saved_state(error="" if agent_exit.kind == "exited" else agent_exit.detail)
+        return agent_exit
 
-    async def _blame_profile(
-        self, workspace: Workspace, ended: supervise.Ending, *, did_work: bool
-    ) -> Result | None:
-        """Return a result if the agent has failed for a fault of its profile."""
+    async def _detect_profile_fault(
+        self, workspace: Workspace, agent_exit: supervise.ProgramEnding, *, did_work: bool
+    ) -> AttemptResult | None:
+        """Return a result if the agent has failed because of a fault of its profile, and None otherwise."""
         if not did_work:
-            await self.claim.check()  # It may have asked a question.
-        job = self._launch(workspace)
+            await self.claim.ensure_still_valid()  # It may have asked a question.
+        job = self._build_launch_job(workspace)
         progress = self.claim.progress
         if job.minutes is not None:
             job = replace(job, minutes=job.minutes - progress.alive / 60)
         if job.dollars is not None:
             job = replace(job, dollars=job.dollars - (progress.dollars or 0))
         # Some agents exit normally in an outage. That must not count as having handled an edit of the issue.
-        accepts_edit = ended.kind == "exited" and self._files.read().misses_edit
+        accepts_edit = agent_exit.kind == "exited" and self._files.read_saved_attempt().misses_edit
         fault = await self._blame.judge_agent(
-            job, ended, did_work=did_work, is_decisive=self._is_last or accepts_edit
+            job, agent_exit, did_work=did_work, is_decisive=self._is_last_attempt or accepts_edit
         )
         if fault and not did_work and progress.dollars is None:
             # It did not reach its model, and must not be charged its whole allowance.
@@ -293,23 +342,32 @@ class Attempt:
         return fault
 
     @property
-    def _is_last(self) -> bool:
-        """An agent that reports no cost is charged all that the issue has left."""
+    def _is_last_attempt(self) -> bool:
+        """Whether no further attempt can follow this one.
+
+        That is also so if the agent reports no cost, since it is then charged the whole budget that the issue
+        has left.
+        """
         return self.job.is_last or (
-            self.claim.dollars is None and self.job.dollars_left is not None
+            self.claim.dollars_spent is None and self.job.dollars_left is not None
         )
 
-    async def _assess(self, workspace: Workspace) -> Result | None:
-        """Note whether the last agent left the work unfinished. Returns a result if the next attempt goes on with it.
+    async def _detect_unfinished_work(self, workspace: Workspace) -> AttemptResult | None:
+        """Record whether the last agent left its work unfinished, and return a result if the next attempt
+        must continue it.
 
         That is so after an agent that changed something and broke off, unless no attempt is left.
         """
-        saved = self._files.read()
+        saved = self._files.read_saved_attempt()
         # Usually neither this agent nor an earlier one broke off. Then there is no need to look for changes.
         has_changed = (saved.error or saved.broke_off) and await workspace.has_changed_since(
             saved.before
         )
-        self._update(before="", broke_off=bool(saved.error) if has_changed else saved.broke_off)
-        if saved.error and has_changed and not self._is_last:
-            return Result(AttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished")
+        self._update_saved_state(
+            before="", broke_off=bool(saved.error) if has_changed else saved.broke_off
+        )
+        if saved.error and has_changed and not self._is_last_attempt:
+            return AttemptResult(
+                AttemptEnding.CRASHED, f"{saved.error}, so the work may be unfinished"
+            )
         return None

@@ -1,4 +1,4 @@
-"""The claim of a running attempt: renews it, tells the bot what the agent has used, and hears when to stop."""
+"""Keeps the claim of a running attempt: renews it, reports the agent's time and cost, and learns when to stop."""
 
 import asyncio
 import time
@@ -11,155 +11,185 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import BEAT, END
 from bot.record.clients import AttemptEnding
 from bot.runner.agents import supervise
-from bot.runner.agents.log import end_of
-from bot.runner.folder import Saved, Stage
-from bot.runner.parts import Event, Parts
-from bot.runner.result import Result
+from bot.runner.agents.log import read_log_tail
+from bot.runner.folder import SavedAttempt, Stage
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.result import AttemptResult
 from bot.system.tasks import wait_for
 
-BEAT_SECONDS = 2.0
-STALE_SECONDS = 1.0
-"""Between two questions whether the bot has caught up."""
-CLAIM_SECONDS = 300
-"""A claim expires so long after the last beat that the bot has stored, which may be a fifth of this old."""
-UNRENEWED = 0.7
-"""The part of that time without an answer after which the agent is stopped. A last beat and its end need the rest."""
+HEARTBEAT_INTERVAL_SECONDS = 2.0
+STALE_POLL_INTERVAL_SECONDS = 1.0
+"""The pause between two requests that ask whether the bot has caught up with GitHub."""
+CLAIM_LIFETIME_SECONDS = 300
+"""A claim expires this long after the last heartbeat that the bot has stored.
+
+That stored heartbeat may already be a fifth of this time old.
+"""
+MAX_UNRENEWED_FRACTION = 0.7
+"""The agent is stopped once the bot has not answered for this fraction of the claim's lifetime.
+
+The rest of the time is needed for a last heartbeat and for ending the agent.
+"""
 
 
-def _read_earlier_use(job: runs.Job, saved: Saved) -> tuple[float, float | None]:
-    """Seconds and dollars, before this runner took the attempt. The bot does not store each beat."""
+def _compute_earlier_usage(job: runs.Job, saved: SavedAttempt) -> tuple[float, float | None]:
+    """Return the seconds and dollars that the attempt had used before this runner took it.
+
+    The saved state counts too, since the bot does not store each heartbeat.
+    """
     if saved.token != job.token:
         return job.seconds, job.dollars
     dollars = None if saved.dollars is None else max(job.dollars or 0, saved.dollars)
-    unsaved = BEAT_SECONDS if saved.stage == "agent" else 0  # so even the shortest run is charged
-    return max(job.seconds, saved.seconds + unsaved), dollars
+    unsaved_seconds = (
+        HEARTBEAT_INTERVAL_SECONDS if saved.stage == "agent" else 0
+    )  # so even the shortest run is charged
+    return max(job.seconds, saved.seconds + unsaved_seconds), dollars
 
 
-class Claim:
-    """``resize`` hears how many slots the bot wants."""
+class AttemptClaim:
+    """The runner's side of the claim on an issue. It sends heartbeats, and tracks the attempt's stage, time and cost.
+
+    ``resize`` is called with the number of slots that the bot wants.
+    """
 
     def __init__(
-        self, parts: Parts, slot: int, job: runs.Job, resize: Callable[[int | None], None]
+        self, parts: RunnerParts, slot: int, job: runs.Job, resize: Callable[[int | None], None]
     ) -> None:
         self.job = job
         self.stage: Stage = "prepare"
         self.activity = "preparing"
-        """What the table of slots shows."""
-        self.progress = supervise.Progress(self._note_start)
-        self.trial = supervise.Progress()
-        """Of the trivial task, whose time and cost count for this attempt."""
+        """What the attempt is doing now, as the table of slots shows it."""
+        self.progress = supervise.ProgramProgress(self._on_agent_started)
+        self.trial_progress = supervise.ProgramProgress()
+        """The progress of the trivial task that tests the profile. Its time and cost count for this attempt."""
         self.is_publishing = False
-        self.kept_in = ""
-        """The workspace, once it may have unpublished work."""
-        self.stopped: asyncio.Future[Result] = asyncio.get_running_loop().create_future()
+        self.unpublished_work_path = ""
+        """The path of the workspace once it may have unpublished work, and empty otherwise."""
+        self.stopped: asyncio.Future[AttemptResult] = asyncio.get_running_loop().create_future()
+        """A future that gets the attempt's result when the attempt is told to stop."""
         self._parts = parts
         self._slot = slot
         self._resize = resize
-        self._secrets = parts.secrets(job)
-        self._files = parts.folder.issue(job.item)
-        self._seconds_before, self._dollars_before = _read_earlier_use(job, self._files.read())
-        self._ran = False
-        self._beat_now = asyncio.Event()
+        self._secrets = parts.gather_secrets(job)
+        self._files = parts.folder.get_issue_files(job.item)
+        self._seconds_before, self._dollars_before = _compute_earlier_usage(
+            job, self._files.read_saved_attempt()
+        )
+        self._has_agent_started = False
+        self._heartbeat_requested = asyncio.Event()
 
     @property
-    def seconds(self) -> float:
-        """Above 0 once an agent has started, so that even a silent one is charged."""
-        own = max(self.progress.alive, 0.001 if self._ran else 0)
-        return self._seconds_before + own + self.trial.alive
+    def seconds_used(self) -> float:
+        """The time that the attempt has used. It is above 0 once an agent has started, so even a silent one
+        is charged.
+        """
+        agent_seconds = max(self.progress.alive, 0.001 if self._has_agent_started else 0)
+        return self._seconds_before + agent_seconds + self.trial_progress.alive
 
     @property
-    def dollars(self) -> float | None:
-        """``None``: an agent ran, and has not said what it cost."""
-        if not self._ran:
+    def dollars_spent(self) -> float | None:
+        """The cost of the attempt so far, or None if an agent ran and has not reported its cost."""
+        if not self._has_agent_started:
             return self._dollars_before
         spent = self.progress.dollars
         if spent is None:
             return None
-        return spent + (self._dollars_before or 0) + (self.trial.dollars or 0)
+        return spent + (self._dollars_before or 0) + (self.trial_progress.dollars or 0)
 
     def stop(self, ending: AttemptEnding, detail: str) -> None:
-        """A push that has begun is finished, with its pull request."""
-        if not (self.stopped.done() or self.is_publishing):
-            self.stopped.set_result(Result(ending, detail))
+        """Tell the attempt to stop with this ending, unless it is publishing.
 
-    async def end(self, result: Result) -> None:
-        """Tell the bot, which takes the issue back, or waits for its pull request."""
-        name = self._parts.profile.name
+        A push that has begun is finished, together with its pull request.
+        """
+        if not (self.stopped.done() or self.is_publishing):
+            self.stopped.set_result(AttemptResult(ending, detail))
+
+    async def end(self, result: AttemptResult) -> None:
+        """Report the attempt's result to the bot, which then takes the issue back or waits for its pull request."""
+        profile_name = self._parts.profile.name
         token = self.job.token
         pull = result.pull_request
-        end = runs.End(
-            name,
+        request = runs.End(
+            profile_name,
             token,
             result.ending,
-            self.seconds,
-            self.dollars,
+            self.seconds_used,
+            self.dollars_spent,
             pull,
-            self._output(),
+            self._read_log_tail(),
             result.broke_off,
             result.give_back,
             result.delivered if self.job.takes_delivery else None,
         )
-        answer = await self._parts.bot.insist(END, end)
+        answer = await self._parts.bot.call_with_retry(END, request)
         detail = f"{result.detail}. {answer.message.rstrip('.')}" if answer.asked else result.detail
-        if self.kept_in and pull is None and self.kept_in not in detail:
-            detail += f". The work is kept in {self.kept_in}"
-        self.report(Event(event="ended", ending=result.ending, detail=detail))
+        if self.unpublished_work_path and pull is None and self.unpublished_work_path not in detail:
+            detail += f". The work is kept in {self.unpublished_work_path}"
+        self.report_event(RunnerEvent(event="ended", ending=result.ending, detail=detail))
 
-    def _output(self) -> str:
-        return self._secrets.mask(end_of(self._files.log, runs.OUTPUT_SIZE))
+    def _read_log_tail(self) -> str:
+        """Return the end of the issue's log, with secrets masked."""
+        return self._secrets.mask(read_log_tail(self._files.log, runs.OUTPUT_SIZE))
 
-    def report(self, event: Event) -> None:
+    def report_event(self, event: RunnerEvent) -> None:
+        """Report ``event`` to the user, with this attempt's slot, item and number, and with secrets masked."""
         job = self.job
         event = replace(event, detail=self._secrets.mask(event.detail))
         self._parts.report(replace(event, slot=self._slot, item=job.item, attempt=job.attempt))
 
-    def _note_start(self) -> None:
-        self._ran = True
-        self._beat_now.set()  # the bot charges a lost runner only if it knows that the agent started
+    def _on_agent_started(self) -> None:
+        self._has_agent_started = True
+        self._heartbeat_requested.set()  # the bot charges a lost runner only if it knows that the agent started
         # A closed output is no fault of the agent: the next report raises it.
         with suppress(OSError):
-            self.report(Event(event="started"))
+            self.report_event(RunnerEvent(event="started"))
 
-    def may_report_cost(self) -> bool:
+    def should_wait_for_cost(self) -> bool:
+        """Return whether the stopped agent gave its issue back, has a budget, and has not reported its cost yet."""
         gave_back = self.stopped.result().ending in (AttemptEnding.ASKED, AttemptEnding.BLOCKED)
-        return gave_back and self.dollars is None and self.job.dollars_left is not None
+        return gave_back and self.dollars_spent is None and self.job.dollars_left is not None
 
-    async def keep_renewing(self) -> None:
-        renewed = time.monotonic()
+    async def renew_forever(self) -> None:
+        """Send heartbeats until cancelled, and stop the attempt if the claim cannot be renewed for too long."""
+        renewed_at = time.monotonic()
         while True:
             with suppress(TimeoutError):
-                await wait_for(self._beat_now.wait(), BEAT_SECONDS)
-            self._beat_now.clear()
+                await wait_for(self._heartbeat_requested.wait(), HEARTBEAT_INTERVAL_SECONDS)
+            self._heartbeat_requested.clear()
             if self.stage == "agent":
                 with suppress(OSError):  # the next stage reports it
-                    self._save()
-            sent = time.monotonic()
+                    self._save_progress()
+            sent_at = time.monotonic()
             try:
-                await wait_for(self._beat(), CLAIM_SECONDS / 20)
-                renewed = sent
+                await wait_for(self._send_heartbeat(), CLAIM_LIFETIME_SECONDS / 20)
+                renewed_at = sent_at
             except (Outage, TimeoutError):
-                if time.monotonic() - renewed > UNRENEWED * CLAIM_SECONDS:
+                if time.monotonic() - renewed_at > MAX_UNRENEWED_FRACTION * CLAIM_LIFETIME_SECONDS:
                     self.stop(AttemptEnding.STOPPED, "the claim could not be renewed")
 
-    async def _beat(self, *, insist: bool = False, text_digest: str = "") -> str:
-        """Returns why the bot is stale, if so. An agent that has finished is judged, even if it ended at its limit."""
+    async def _send_heartbeat(self, *, retry: bool = False, text_digest: str = "") -> str:
+        """Send one heartbeat, and apply the limits or the order to stop that the bot answers with.
+
+        Return the reason why the bot's state is stale, or an empty string if it is not. An agent that has
+        finished is judged, even if it ended at its limit.
+        """
         bot = self._parts.bot
         progress = self.progress
-        beat = runs.Beat(
+        heartbeat = runs.Beat(
             self._parts.profile.name,
             self.job.token,
-            self.seconds,
-            self.dollars or None,
-            self._output(),
+            self.seconds_used,
+            self.dollars_spent or None,
+            self._read_log_tail(),
             self._secrets.take_fingerprints() if self.job.takes_fingerprints else (),
             text_digest,
         )
-        alive = progress.alive
+        seconds_alive = progress.alive
         spent = progress.dollars or 0
-        answer = await (bot.insist if insist else bot.call)(BEAT, beat)
+        answer = await (bot.call_with_retry if retry else bot.call)(BEAT, heartbeat)
         self._resize(answer.slots)
         if not answer.stop:  # a person may have raised a limit
-            progress.most_seconds = answer.seconds_left and alive + answer.seconds_left
+            progress.most_seconds = answer.seconds_left and seconds_alive + answer.seconds_left
             progress.most_dollars = answer.dollars_left and spent + answer.dollars_left
         if answer.stop is AttemptEnding.PUSH_FAILED:
             if self.stage == "push":
@@ -170,29 +200,35 @@ class Claim:
             self.stop(answer.stop, answer.message)
         return answer.stale
 
-    async def check(self) -> None:
-        """Stop if the claim has ended, or the issue has changed since the work was done.
+    async def ensure_still_valid(self) -> None:
+        """Raise CancelledError if the claim has ended, or the issue has changed since the work was done.
 
-        It first waits until the bot has caught up. Raises Outage before a push if GitHub does not show the issue.
+        This first waits until the bot has caught up with GitHub. Before a push, it raises Outage if GitHub
+        does not show the issue.
         """
         text_digest = ""
         if self.job.text_digest and self.stage in ("judge", "push"):
-            text_digest = self._files.read().text_digest or self.job.text_digest
-        stale = await self._beat(insist=True, text_digest=text_digest)
-        if stale and not self.stopped.done():
-            self.report(Event(event="notice", detail=f"{self.job.item} waits, since {stale}"))
-        while stale and not self.stopped.done():
-            await asyncio.sleep(STALE_SECONDS)
-            stale = await self._beat(insist=True, text_digest=text_digest)
+            text_digest = self._files.read_saved_attempt().text_digest or self.job.text_digest
+        stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest)
+        if stale_reason and not self.stopped.done():
+            self.report_event(
+                RunnerEvent(event="notice", detail=f"{self.job.item} waits, since {stale_reason}")
+            )
+        while stale_reason and not self.stopped.done():
+            await asyncio.sleep(STALE_POLL_INTERVAL_SECONDS)
+            stale_reason = await self._send_heartbeat(retry=True, text_digest=text_digest)
         if self.stopped.done():
             raise asyncio.CancelledError
 
     def begin_stage(self, stage: Stage, activity: str) -> None:
+        """Enter ``stage`` and save it, so that a runner that is killed can resume there."""
         self.stage = stage
         self.activity = activity
-        self._save()
+        self._save_progress()
 
-    def _save(self) -> None:
-        dollars = None if self.stage == "agent" and not self._ran else self.dollars
-        saved = replace(self._files.read(), token=self.job.token, stage=self.stage)
-        self._files.write(replace(saved, seconds=self.seconds, dollars=dollars))
+    def _save_progress(self) -> None:
+        dollars = (
+            None if self.stage == "agent" and not self._has_agent_started else self.dollars_spent
+        )
+        saved = replace(self._files.read_saved_attempt(), token=self.job.token, stage=self.stage)
+        self._files.save_attempt(replace(saved, seconds=self.seconds_used, dollars=dollars))

@@ -1,4 +1,4 @@
-"""Comments on a pull request with the user's token, without saying anything twice."""
+"""Comments on a pull request with the user's token, without posting the same comment twice."""
 
 from bot.errors import Outage
 from bot.github.objects import Shape
@@ -7,18 +7,18 @@ from bot.github.reader import next_page, parsed, repository_path, spoken
 from bot.vocabulary import IssueRef
 
 
-class _Text(Shape):
+class _BodyResponse(Shape):
     body: str | None = None
 
 
-async def comment_once(github: GitHub, pull: IssueRef, body: str, mark: str) -> None:
-    """Post ``body``, unless the description or a comment has its ``mark``. Raises Outage."""
+async def post_comment_once(github: GitHub, pull: IssueRef, body: str, mark: str) -> None:
+    """Post ``body`` on ``pull``, unless its description or one of its comments contains ``mark``. Raises Outage."""
     path = f"{repository_path(pull.repo)}/issues/{pull.number}"
-    texts = [parsed(await github.send(Call(None, "GET", path)), _Text, str(pull))]
+    texts = [parsed(await github.send(Call(None, "GET", path)), _BodyResponse, str(pull))]
     page: Call | None = Call(None, "GET", f"{path}/comments", (("per_page", "100"),))
     while page:
         outcome = await github.send(page)
-        texts += parsed(outcome, list[_Text], f"the comments on {pull}")
+        texts += parsed(outcome, list[_BodyResponse], f"the comments on {pull}")
         page = next_page(page, outcome)
     if not any(mark in (text.body or "") for text in texts):
         outcome = await github.send(Call(None, "POST", f"{path}/comments", body={"body": body}))

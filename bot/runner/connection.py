@@ -1,4 +1,4 @@
-"""Calls the bot. Its address is looked up for each call, since it may have another port after a restart."""
+"""Calls the bot's operations. The bot's address is looked up for each call, since a restart may change its port."""
 
 import asyncio
 from collections.abc import Callable
@@ -10,21 +10,25 @@ from bot.api.rpc.client import Client
 from bot.errors import Outage
 from bot.vocabulary import Duration
 
-FIRST_PAUSE = 0.1
-LONGEST_PAUSE = 5.0
-"""Seconds between tries."""
+INITIAL_BACKOFF_SECONDS = 0.1
+MAX_BACKOFF_SECONDS = 5.0
+"""The longest pause between two tries of a call."""
 
 
-class Connection:
-    """``find`` raises Outage if no bot runs. ``changed`` gets the first error of an outage, and ``None`` at its end."""
+class BotConnection:
+    """The runner's connection to the bot.
 
-    def __init__(self, find: Callable[[], Address], deadline: Duration) -> None:
-        self._find = find
+    ``find_address`` returns the bot's current address, and raises Outage if no bot is running.
+    """
+
+    def __init__(self, find_address: Callable[[], Address], deadline: Duration) -> None:
+        self._find_address = find_address
         self._deadline = deadline
-        self.url = find().url
-        self.changed: Callable[[Outage | None], None] = lambda _: None
+        self.url = find_address().url
+        self.on_outage_change: Callable[[Outage | None], None] = lambda _: None
+        """A callback that gets the first error of an outage, and None when the outage ends."""
         self._clients: dict[Address, Client] = {}
-        self._down = False
+        self._is_down = False
 
     async def aclose(self) -> None:
         for client in self._clients.values():
@@ -33,33 +37,33 @@ class Connection:
     async def call(
         self, operation: Operation[Params, Result], params: Params, token: str = ""
     ) -> Result:
-        """With the runner's own token, unless one is given. Raises as ``Caller.call`` does."""
+        """Call ``operation`` once, with ``token`` or else the runner's own token. Raises as ``Caller.call`` does."""
         try:
             result = await self._send(operation, params, token)
         except Outage as outage:
-            self._note(outage)
+            self._track_outage(outage)
             raise
-        self._note(None)
+        self._track_outage(None)
         return result
 
-    async def insist(
+    async def call_with_retry(
         self, operation: Operation[Params, Result], params: Params, token: str = ""
     ) -> Result:
-        """Try until the bot answers."""
-        pause = FIRST_PAUSE
+        """Call ``operation``, and retry with exponential backoff until the bot answers."""
+        pause = INITIAL_BACKOFF_SECONDS
         while True:
             try:
                 return await self.call(operation, params, token)
             except Outage:
                 await asyncio.sleep(pause)
-                pause = min(2 * pause, LONGEST_PAUSE)
+                pause = min(2 * pause, MAX_BACKOFF_SECONDS)
 
     async def _send(
         self, operation: Operation[Params, Result], params: Params, token: str
     ) -> Result:
-        found = self._find()
-        self.url = found.url
-        address = Address(found.url, token or found.token)
+        bot_address = self._find_address()
+        self.url = bot_address.url
+        address = Address(bot_address.url, token or bot_address.token)
         if token or operation.slow:
             deadline = self._deadline
             if operation.slow:
@@ -70,7 +74,8 @@ class Connection:
             self._clients[address] = Client(address, self._deadline)
         return await self._clients[address].call(operation, params)
 
-    def _note(self, outage: Outage | None) -> None:
-        if self._down != (outage is not None):
-            self._down = not self._down
-            self.changed(outage)
+    def _track_outage(self, outage: Outage | None) -> None:
+        """Record whether the last call failed, and call ``on_outage_change`` if an outage has begun or ended."""
+        if self._is_down != (outage is not None):
+            self._is_down = not self._is_down
+            self.on_outage_change(outage)

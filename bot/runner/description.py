@@ -1,6 +1,7 @@
-"""Words what the runner posts in the user's name: titles, commit subjects, descriptions and reports of repairs.
+"""Renders what the runner posts in the user's name: titles, commit subjects, descriptions and reports of repairs.
 
-Only the last lines of a description state links. What an agent, the issue or the repository supplies is disarmed.
+Only the last lines of a description state links. Text that an agent, the issue or the repository supplies is
+disarmed, so that it triggers nothing on GitHub.
 """
 
 import re
@@ -22,12 +23,15 @@ from bot.text.relations import grammar
 from bot.text.templates import Macros, Texts
 from bot.vocabulary import Language
 
-TITLE_LENGTH = 256
-PART_LENGTH = 8_000
-"""Characters of each part of a description. All parts together stay below GitHub's limit of 65,536."""
-_ENTRY_LENGTH = 500
-_SECTION_SHARE = 20
-"""A section takes at most this part of the room that a description has left, so that later issues fit too."""
+MAX_TITLE_LENGTH = 256
+MAX_PART_LENGTH = 8_000
+"""The maximum number of characters in each part of a description.
+
+All parts together stay below GitHub's limit of 65,536.
+"""
+_MAX_LIST_ENTRY_LENGTH = 500
+_SECTION_ROOM_DIVISOR = 20
+"""A section may take at most the description's remaining room divided by this, so that later issues fit too."""
 _TEXTS = Texts(__file__)
 _BULLET = r"(?:[-+*]|[0-9]{1,9}[.)])[ \t]+"
 _LIST_ENTRY = re.compile(
@@ -39,175 +43,189 @@ _LIST_ENTRY = re.compile(
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Report:
-    """What a reviewer is told about one push. Its texts must have no secrets."""
+    """What a reviewer is told about one push. Its texts must not contain secrets."""
 
     profile: str
     summary: str = ""
     tests: Sequence[str] = ()
-    """The commands that passed."""
+    """The test commands that passed."""
     ignored: Sequence[str] = ()
+    """New source files that git ignores."""
     broke_off: bool = False
 
 
-def write_title(job: Job) -> str:
+def render_pull_title(job: Job) -> str:
     """Return the issue's title as one line, in which "Fixes #3" closes nothing."""
     line = " ".join(without_invisible(job.title).split()) or f"Issue {job.number}"
-    return disarm_words(line)[:TITLE_LENGTH]
+    return disarm_words(line)[:MAX_TITLE_LENGTH]
 
 
-def write_subject(job: Job) -> str:
-    """Return the subject of a commit. It has no words of the agent, which could not be marked there."""
+def render_commit_subject(job: Job) -> str:
+    """Return the subject of a commit. It contains no words of the agent, since they could not be marked as
+    such there.
+    """
     if not job.turn:
-        return write_title(job)
-    return f"{_get_texts(job).repair_subject(reasons=job.needs_repair)} {write_title(job)}"
+        return render_pull_title(job)
+    return f"{_get_texts(job).repair_subject(reasons=job.needs_repair)} {render_pull_title(job)}"
 
 
-def write_mark(job: Job, report: Report) -> str:
-    """Return the hidden line of the description or comment that has this report."""
+def render_report_marker(job: Job, report: Report) -> str:
+    """Return the hidden marker line that identifies the description or comment with this report."""
     return write_agent_mark(digest(f"{job.turn} {report}"))
 
 
-def write_comment(job: Job, report: Report) -> str:
-    """Return the report on a push to a pull request that was open already."""
+def render_update_comment(job: Job, report: Report) -> str:
+    """Return the comment that reports a push to a pull request that was open already."""
     texts = _get_texts(job)
     return _join_blocks(
         texts.repair_broke_off() if report.broke_off else "",
         texts.updated_by(profile=report.profile),
-        _write_report(job, report),
+        _render_report(job, report),
     )
 
 
-def write_description(job: Job, report: Report, issue: str = "", template: str = "") -> str:
+def render_pull_description(job: Job, report: Report, issue: str = "", template: str = "") -> str:
     """Return the description of a new pull request. ``issue`` is the text of its issue."""
     texts = _get_texts(job)
-    criteria = "\n".join(f"- {criterion}" for criterion in _find_criteria(issue))
+    criteria = "\n".join(f"- {criterion}" for criterion in _find_acceptance_criteria(issue))
     # GitHub knows its keywords only in English.
     trailers = (f"Closes #{job.number}", *(f"Depends-On: {item}" for item in job.depends_on))
     ending = _join_blocks(texts.issue_heading(), "\n".join(trailers))
-    length = PART_LENGTH
+    length = MAX_PART_LENGTH
     while True:
         description = _join_blocks(
             texts.broke_off() if report.broke_off else "",
             texts.written_by(profile=report.profile),
-            _write_report(job, report, length),
-            _write_quote(texts.criteria(), criteria, length),
-            _write_template(template, ending, length),
+            _render_report(job, report, length),
+            _render_quote(texts.criteria(), criteria, length),
+            _render_pull_template(template, ending, length),
             ending,
         )
         # ecos stops reading after many lines or much markup, and would miss the trailers.
-        if length == 1 or _read_statements(description) == _read_statements(ending):
+        if length == 1 or _parse_link_statements(description) == _parse_link_statements(ending):
             return description
         length //= 2
 
 
-def write_joint_title(job: Job, joint: Joint) -> str:
-    """Return the title of a plan's pull request."""
+def render_joint_pull_title(job: Job, joint: Joint) -> str:
+    """Return the title of the joint pull request that collects the work on a plan's issues."""
     line = " ".join(without_invisible(joint.title).split()) or _get_texts(job).joint_title()
-    return disarm_words(line)[:TITLE_LENGTH]
+    return disarm_words(line)[:MAX_TITLE_LENGTH]
 
 
-def write_joint_opening(job: Job, joint: Joint, template: str) -> str:
-    """Return what a plan's pull request says before the sections of its issues."""
+def render_joint_pull_opening(job: Job, joint: Joint, template: str) -> str:
+    """Return the text with which a plan's joint pull request begins, before the sections of its issues."""
     return _join_blocks(
         write_agent_mark(digest(joint.branch)),
         _get_texts(job).joint_opening(),
-        _write_template(template, f"Closes #{job.number}", PART_LENGTH),
+        _render_pull_template(template, f"Closes #{job.number}", MAX_PART_LENGTH),
     )
 
 
-def add_section(description: str, job: Job, report: Report, issue: str) -> str:
-    """Return the description of a plan's pull request with the section of ``job``, unless it has that.
+def add_issue_section(description: str, job: Job, report: Report, issue: str) -> str:
+    """Return the description of a plan's joint pull request with a section for ``job`` added, unless it has one.
 
     ``issue`` is the issue's text. Raises Outage if not even the lines that close the issue fit.
     """
     mark = write_agent_mark(digest(f"section {job.number}"))
     if mark in description:
         return description
-    elsewhere = (item for item in job.depends_on if not item.startswith(f"{job.repository}#"))
-    trailers = "\n".join((f"Closes #{job.number}", *(f"Depends-On: {item}" for item in elsewhere)))
+    external_dependencies = (
+        item for item in job.depends_on if not item.startswith(f"{job.repository}#")
+    )
+    trailers = "\n".join(
+        (f"Closes #{job.number}", *(f"Depends-On: {item}" for item in external_dependencies))
+    )
     ending = _join_blocks(mark, trailers)
-    for length in (PART_LENGTH, 2_000, 500, 120):
-        section = _write_section(job, report, issue, length)
-        if _is_read(ending, _join_blocks(description, *[section] * _SECTION_SHARE, ending)):
+    for length in (MAX_PART_LENGTH, 2_000, 500, 120):
+        section = _render_issue_section(job, report, issue, length)
+        if _is_ending_readable(
+            ending, _join_blocks(description, *[section] * _SECTION_ROOM_DIVISOR, ending)
+        ):
             return _join_blocks(description, section, ending)
     # What people wrote may hide all that follows it, as an open code block does.
     for shortest in (_join_blocks(description, ending), _join_blocks(ending, description)):
-        if _is_read(ending, shortest):
+        if _is_ending_readable(ending, shortest):
             return shortest
     raise Outage(f"the description of the pull request has no room for {job.item}: shorten it")
 
 
-def _write_section(job: Job, report: Report, issue: str, length: int) -> str:
+def _render_issue_section(job: Job, report: Report, issue: str, length: int) -> str:
     texts = _get_texts(job)
-    criteria = "\n".join(f"- {criterion}" for criterion in _find_criteria(issue))
+    criteria = "\n".join(f"- {criterion}" for criterion in _find_acceptance_criteria(issue))
     return _join_blocks(
-        f"# {quoted(write_title(job), TITLE_LENGTH)}",
+        f"# {quoted(render_pull_title(job), MAX_TITLE_LENGTH)}",
         texts.broke_off() if report.broke_off else "",
         texts.section_by(profile=report.profile),
-        _write_report(job, report, length),
-        _write_quote(texts.criteria(), criteria, length),
+        _render_report(job, report, length),
+        _render_quote(texts.criteria(), criteria, length),
         texts.issue_heading(),
     )
 
 
-def _is_read(ending: str, description: str) -> bool:
-    """Tell whether GitHub takes ``description``, and ecos finds the links of ``ending`` in it."""
+def _is_ending_readable(ending: str, description: str) -> bool:
+    """Return whether ``description`` is short enough for GitHub, and ecos finds the links of ``ending`` in it."""
     if len(description) > LENGTH_LIMIT:
         return False
-    found = _read_statements(description)
-    return all(link in found for link in _read_statements(ending)[:-1])
+    statements = _parse_link_statements(description)
+    return all(link in statements for link in _parse_link_statements(ending)[:-1])
 
 
-def _write_report(job: Job, report: Report, length: int = PART_LENGTH) -> str:
+def _render_report(job: Job, report: Report, length: int = MAX_PART_LENGTH) -> str:
     texts = _get_texts(job)
     return _join_blocks(
-        write_mark(job, report),
-        _write_quote(texts.summary(), report.summary, length) or texts.no_summary(),
+        render_report_marker(job, report),
+        _render_quote(texts.summary(), report.summary, length) or texts.no_summary(),
         texts.tests_heading(),
-        _write_list(texts.tests_passed(), report.tests, length) or texts.no_tests(),
-        _write_list(texts.ignored(), report.ignored, length),
+        _render_code_list(texts.tests_passed(), report.tests, length) or texts.no_tests(),
+        _render_code_list(texts.ignored(), report.ignored, length),
     )
 
 
-def _find_criteria(issue: str) -> list[str]:
-    """Find the entries under a heading such as "Acceptance criteria", with or without a box."""
-    boxed = _LIST_ENTRY.sub(_write_as_box, issue)
-    entries = outline(read(boxed), grammar(), _ENTRY_LENGTH)
+def _find_acceptance_criteria(issue: str) -> list[str]:
+    """Return the list entries under a heading such as "Acceptance criteria", with or without a checkbox."""
+    boxed = _LIST_ENTRY.sub(_format_as_checkbox, issue)
+    entries = outline(read(boxed), grammar(), _MAX_LIST_ENTRY_LENGTH)
     return [boxed[entry.start : entry.end] for entry in entries if entry.criterion]
 
 
-def _write_as_box(entry: re.Match[str]) -> str:
+def _format_as_checkbox(entry: re.Match[str]) -> str:
     return f"{entry['bullet']}[ ] {' '.join(entry['words'].split())}"
 
 
-def _write_template(template: str, ending: str, length: int) -> str:
-    """Return the template ready to be filled in, or quoted if it would change what the description states.
+def _render_pull_template(template: str, ending: str, length: int) -> str:
+    """Return the repository's pull request template ready to be filled in, or quoted if it would change the links.
 
-    A placeholder such as "Depends on: TBD" would hold the pull request, and an open code block would hide ``ending``.
+    A placeholder such as "Depends on: TBD" would block the pull request, and an open code block would hide
+    ``ending``.
     """
     text = shortened(disarm_text(without_hidden(template)).strip(), length)
-    if text and _read_statements(_join_blocks(text, ending)) != _read_statements(ending):
-        return _write_quote("", text, length)
+    if text and _parse_link_statements(_join_blocks(text, ending)) != _parse_link_statements(
+        ending
+    ):
+        return _render_quote("", text, length)
     return text
 
 
-def _read_statements(text: str) -> list[object]:
-    """Return the links that ``text`` states, and last the number of statements that ecos cannot read."""
+def _parse_link_statements(text: str) -> list[object]:
+    """Return the links that ``text`` states, followed by the number of statements that ecos cannot read."""
     statements = read_links(read(text), grammar(), description=True)
     links = [(claim.relation, claim.inverse, claim.mention) for claim in statements.claims]
     return [*links, len(statements.unread)]
 
 
-def _write_list(introduction: str, entries: Sequence[str], length: int) -> str:
+def _render_code_list(introduction: str, entries: Sequence[str], length: int) -> str:
     """Return ``entries`` as code below their introduction, or nothing if there are none."""
-    text = "\n".join(f"- {quoted(disarm_words(entry), _ENTRY_LENGTH)}" for entry in entries)
+    text = "\n".join(
+        f"- {quoted(disarm_words(entry), _MAX_LIST_ENTRY_LENGTH)}" for entry in entries
+    )
     if len(text) > length:
         # A cut inside a line would leave its words outside of code.
         text = text[:length].rpartition("\n")[0] + "\n- …"
     return text and _join_blocks(introduction, text)
 
 
-def _write_quote(introduction: str, text: str, length: int) -> str:
+def _render_quote(introduction: str, text: str, length: int) -> str:
     """Return ``text`` quoted below its introduction, or nothing if it is empty."""
     return text and _join_blocks(introduction, shortened(quote_disarmed(text), length))
 

@@ -1,7 +1,7 @@
-"""The runner's private folder, which all runners of a user share. Methods raise OSError.
+"""Manages the runner's private folder, which all runners of a user share. The methods raise OSError.
 
-``runners/`` has a name and a lock for each process, ``issues/`` what is kept between attempts, ``logs/`` the
-output, and ``work/`` the clones and workspaces.
+``runners/`` has a name and a lock for each process, ``issues/`` has what is kept between attempts, ``logs/``
+has the output, and ``work/`` has the clones and workspaces.
 """
 
 import re
@@ -22,81 +22,93 @@ from bot.system.private_files import make_private_folder, write_private
 
 Stage = Literal["prepare", "agent", "judge", "push"]
 
-LOG_DAYS = 30
-"""A log is removed when nothing was added for so long."""
-_LOG = re.compile(r"(.+)\+(.+)\+([0-9]+)\.log")
+LOG_RETENTION_DAYS = 30
+"""A log is removed when nothing was added to it for this many days."""
+_LOG_FILE_NAME_PATTERN = re.compile(r"(.+)\+(.+)\+([0-9]+)\.log")
 
 
 @dataclass(slots=True)
-class Saved:
-    """The newest attempt on an issue. ``token``: its claim's. ``stage``: what it began last.
-
-    ``failure`` and ``output`` are for the next prompt. ``unpushed_turn``: the turn whose agent was done when
-    this machine failed to test or push; it needs no agent again.
-    """
+class SavedAttempt:
+    """The state of the newest attempt on an issue, which is saved on disk for a restart and for the next attempt."""
 
     token: int = 0
+    """The token of the attempt's claim."""
     stage: Stage = "prepare"
+    """The stage that the attempt began last."""
     seconds: float = 0
     dollars: float | None = 0
     failure: str = ""
+    """Why the attempt failed, for the next prompt."""
     output: str = ""
+    """The output that explains the failure, for the next prompt."""
     unpushed_turn: int | None = None
+    """The turn whose agent had finished when this machine failed to test or push. That turn needs no agent again."""
     before: str = ""
     """The workspace's commit when the last agent started; empty once that agent's work was looked at."""
     error: str = ""
     """Why the last agent did not finish. It is set while the agent runs, since the runner may be killed."""
     broke_off: bool = False
-    """The last agent that changed anything did not finish."""
+    """Whether the last agent that changed anything did not finish."""
     text_digest: str = ""
-    """Of the issue as the last agent got it, until its work is published."""
+    """The digest of the issue's text as the last agent got it. It is kept until that agent's work is published."""
     misses_edit: bool = False
-    """The issue was edited after the work was done, and no agent has finished since."""
+    """Whether the issue was edited after the work was done, and no agent has finished since."""
 
     def is_outdated(self, text_digest: str) -> bool:
-        """Whether the unpublished work was done for another text of the issue than that with this digest."""
+        """Return whether the unpublished work was done for another text of the issue than the one with this digest."""
         return self.misses_edit or self.text_digest not in ("", text_digest)
 
 
 class IssueFiles:
-    """The agent may write in ``scratch``, and in nothing else of these."""
+    """The files that the runner keeps for one issue: its saved attempt, its lock, its log and a scratch folder.
+
+    The agent may write in ``scratch``, and in none of the others.
+    """
 
     def __init__(self, root: Path, item: str) -> None:
         name = re.sub("[/#]", "+", item.lower())
         self.scratch = root / "issues" / name
         self.log = root / "logs" / f"{name}.log"
-        self._saved = root / "issues" / f"{name}.json"
-        self._new = root / "issues" / f"{name}.new"
-        self._lock = root / "issues" / f"{name}.lock"
+        self._saved_path = root / "issues" / f"{name}.json"
+        self._temporary_path = root / "issues" / f"{name}.new"
+        self._lock_path = root / "issues" / f"{name}.lock"
 
-    def lock(self) -> FileLock | None:
-        """``None`` while another slot or runner uses the issue's workspace."""
+    def try_lock(self) -> FileLock | None:
+        """Take the issue's lock and return it, or return None while another slot or runner uses the issue's
+        workspace.
+        """
         with suppress(BlockingIOError):
-            return FileLock(self._lock)
+            return FileLock(self._lock_path)
         return None
 
-    def read(self) -> Saved:
-        """A file that is missing or damaged costs only the work of resuming."""
-        with suppress(OSError, msgspec.DecodeError):
-            return msgspec.json.decode(self._saved.read_bytes(), type=Saved)
-        return Saved()
+    def read_saved_attempt(self) -> SavedAttempt:
+        """Return the saved attempt, or an empty one if its file is missing or damaged.
 
-    def write(self, saved: Saved) -> None:
-        self._new.write_bytes(msgspec.json.encode(saved))
-        replace_file(self._new, self._saved)
+        Losing the file only means that the attempt cannot be resumed.
+        """
+        with suppress(OSError, msgspec.DecodeError):
+            return msgspec.json.decode(self._saved_path.read_bytes(), type=SavedAttempt)
+        return SavedAttempt()
+
+    def save_attempt(self, saved: SavedAttempt) -> None:
+        self._temporary_path.write_bytes(msgspec.json.encode(saved))
+        replace_file(self._temporary_path, self._saved_path)
 
     def remove(self) -> None:
-        """The log stays."""
+        """Remove the scratch folder and the saved attempt. The log stays."""
         remove_tree(self.scratch)
-        remove_file(self._saved)
+        remove_file(self._saved_path)
 
 
 @dataclass(frozen=True, slots=True)
 class Folder:
+    """The private folder that all runners of a user share."""
+
     root: Path
 
     @property
-    def work(self) -> Path:
+    def work_folder(self) -> Path:
+        """The folder that holds the clones and workspaces."""
         return self.root / "work"
 
     def create(self) -> "Folder":
@@ -107,27 +119,30 @@ class Folder:
         make_private_folder(self.root)
         return Folder(self.root.resolve())
 
-    def issue(self, item: str) -> IssueFiles:
-        """``item``: ``owner/name#12``."""
+    def get_issue_files(self, item: str) -> IssueFiles:
+        """Return the files of the issue ``item``, which is written as ``owner/name#12``."""
         return IssueFiles(self.root, item)
 
-    def base(self, repository: str) -> IssueFiles:
-        """Return the files for trying the base branch of ``owner/name``."""
+    def get_base_branch_files(self, repository: str) -> IssueFiles:
+        """Return the files for testing the base branch of ``repository``, which is written as ``owner/name``."""
         return IssueFiles(self.root, f"{repository}#base")
 
-    def locate_failures(self, profile: str) -> Path:
+    def get_failures_path(self, profile: str) -> Path:
         return self.root / "runners" / f"{profile}.failures.json"
 
     @contextmanager
-    def named(self, profile: str) -> Iterator[str]:
-        """A name that no other runner has. After a restart it is the same, so the runner gets its attempts back."""
+    def reserve_runner_name(self, profile: str) -> Iterator[str]:
+        """Reserve a name that no other runner has, for the duration of the block.
+
+        After a restart the name is the same, so the runner gets its attempts back.
+        """
         for folder in (
             self.root,
             *(self.root / name for name in ("runners", "issues", "logs", "work")),
         ):
             make_private_folder(folder)
-        for nth in count(1):
-            path = self.root / "runners" / f"{profile}-{nth}"
+        for number in count(1):
+            path = self.root / "runners" / f"{profile}-{number}"
             try:
                 lock = FileLock(Path(f"{path}.lock"))
             except BlockingIOError:
@@ -139,20 +154,25 @@ class Folder:
                 yield name
             return
 
-    def note_warning(self, profile: str) -> bool:
-        """Records that the user is warned of a profile without a wrapper. True the first time."""
+    def record_wrapper_warning(self, profile: str) -> bool:
+        """Record that the user was warned about a profile without a wrapper, and return whether this is the
+        first time.
+        """
         path = self.root / "runners" / f"{profile}.warned"
-        first = not path.exists()
+        is_first_time = not path.exists()
         path.touch()
-        return first
+        return is_first_time
 
-    def logged(self) -> list[str]:
-        """The issues that have a log."""
-        names = (_LOG.fullmatch(path.name) for path in sorted(self.root.glob("logs/*.log")))
+    def list_issues_with_logs(self) -> list[str]:
+        """Return the issues that have a log, each as ``owner/name#12``."""
+        names = (
+            _LOG_FILE_NAME_PATTERN.fullmatch(path.name)
+            for path in sorted(self.root.glob("logs/*.log"))
+        )
         return [f"{name[1]}/{name[2]}#{name[3]}" for name in names if name]
 
     def remove_old_logs(self) -> None:
         for path in self.root.glob("logs/*"):
             with suppress(FileNotFoundError):  # another runner was faster
-                if time.time() - path.stat().st_mtime > LOG_DAYS * 86_400:
+                if time.time() - path.stat().st_mtime > LOG_RETENTION_DAYS * 86_400:
                     remove_file(path)

@@ -26,20 +26,23 @@ from bot.system.network.clients import create_transport
 from bot.system.network.failures import describe_failure
 
 TIMEOUT_SECONDS = 30.0
-MOST_CONCURRENT_REQUESTS = 10
-MOST_RETRIES = 2
-UNNAMED_LIMIT_SECONDS = 60
-"""GitHub asks for this wait after a rate limit that names no time."""
+MAX_CONCURRENT_REQUESTS = 10
+MAX_RETRIES = 2
+DEFAULT_RATE_LIMIT_SECONDS = 60
+"""The wait that GitHub asks for after a rate limit that does not say when it ends."""
 LONGEST_WAIT_SECONDS = 120
-"""During a longer rate limit, calls fail without a request, so that the runner gives its issues back."""
-LONGEST_LIMIT_SECONDS = 3600
+"""The longest rate limit that the runner waits for.
+
+During a longer one, calls fail without a request, so that the runner gives its issues back.
+"""
+MAX_RATE_LIMIT_SECONDS = 3600
 
 
 class RedirectToOtherHost(Exception):
-    """The request was not sent there."""
+    """Raised instead of following a redirect to another host, which must not get the token."""
 
 
-class _StillLimited(Exception):
+class _RateLimitTooLong(Exception):
     """The request was not sent, since a rate limit lasts too long to wait for."""
 
 
@@ -56,35 +59,40 @@ class _Throttler(LocalThrottler):
         async with super().async_acquire(request):
             while (seconds := self._limited_until - time.monotonic()) > 0:
                 if seconds > LONGEST_WAIT_SECONDS:
-                    raise _StillLimited
+                    raise _RateLimitTooLong
                 await asyncio.sleep(seconds)
             async with asyncio.timeout(TIMEOUT_SECONDS):
                 yield
 
 
 class RunnerGitHub:
-    """GitHub, called as the user. Open it with ``async with`` before starting the tasks that share it."""
+    """A GitHub client that uses the user's token. Open it with ``async with`` before starting the tasks that
+    share it.
+    """
 
     def __init__(self, api_url: str, auth: UserAuth) -> None:
         self._url = httpx.URL(api_url)
         self._auth = auth
-        self._throttler = _Throttler(MOST_CONCURRENT_REQUESTS)
-        self._kit = GitHubCore(
+        self._throttler = _Throttler(MAX_CONCURRENT_REQUESTS)
+        self._githubkit = GitHubCore(
             base_url=api_url,
             user_agent="ecos",
             async_transport=create_transport(self._url),
-            async_event_hooks={"request": [self._authorize], "response": [_repair_limit_headers]},
+            async_event_hooks={
+                "request": [self._authorize],
+                "response": [_repair_rate_limit_headers],
+            },
             http_cache=False,
             throttler=self._throttler,
             auto_retry=self._decide_retry,
         )
 
     async def __aenter__(self) -> Self:
-        await self._kit.__aenter__()  # type: ignore[no-untyped-call]
+        await self._githubkit.__aenter__()  # type: ignore[no-untyped-call]
         return self
 
     async def __aexit__(self, *_: object) -> None:
-        await self._kit.__aexit__()
+        await self._githubkit.__aexit__()
 
     async def send(self, call: Call) -> Outcome:
         """Send a call. It is repeated only if it had no effect: after a rate limit, or with a renewed token."""
@@ -96,7 +104,7 @@ class RunnerGitHub:
 
     async def _send_request(self, call: Call) -> Outcome:
         try:
-            response = await self._kit.arequest(
+            response = await self._githubkit.arequest(
                 call.method,
                 call.path,
                 params=call.query or None,
@@ -111,18 +119,18 @@ class RunnerGitHub:
             return NoAnswer(describe_failure(error.exc), sent=True)
         except TimeoutError:
             return NoAnswer(f"no answer within {TIMEOUT_SECONDS:g} s", sent=True)
-        except _StillLimited:
+        except _RateLimitTooLong:
             return Answer(429)
-        return self._read_answer(response.raw_response)
+        return self._parse_response(response.raw_response)
 
-    def _read_answer(self, response: httpx.Response) -> Answer:
+    def _parse_response(self, response: httpx.Response) -> Answer:
         content: bytes | None = response.content
         if not response.is_success:
             content = remove_token(self._auth.token.value, content)
         return Answer(response.status_code, dict(response.headers), decode_json(content))
 
     async def _authorize(self, request: httpx.Request) -> None:
-        """Add the current token. This also runs for each redirect."""
+        """Add the current token to ``request``, unless it goes to another host. This also runs for each redirect."""
         if not is_same_origin(request.url, self._url):
             raise RedirectToOtherHost
         request.headers["Authorization"] = f"Bearer {self._auth.token.value}"
@@ -131,21 +139,23 @@ class RunnerGitHub:
         """Retry after rate limits only. After an error of the server, a write may have had its effect."""
         if isinstance(error, RateLimitExceeded):
             # githubkit would take 0 for a minute.
-            seconds = min(max(error.retry_after.total_seconds(), 1), LONGEST_LIMIT_SECONDS)
-        elif isinstance(error, RequestFailed) and is_limit(self._read_answer(error.exc.response)):
-            seconds = UNNAMED_LIMIT_SECONDS  # githubkit knows a limit only by its headers
+            seconds = min(max(error.retry_after.total_seconds(), 1), MAX_RATE_LIMIT_SECONDS)
+        elif isinstance(error, RequestFailed) and is_limit(
+            self._parse_response(error.exc.response)
+        ):
+            seconds = DEFAULT_RATE_LIMIT_SECONDS  # githubkit knows a limit only by its headers
         else:
             return RetryOption(do_retry=False)
         self._throttler.hold_requests(seconds)
-        may_retry = retries < MOST_RETRIES and seconds <= LONGEST_WAIT_SECONDS
+        may_retry = retries < MAX_RETRIES and seconds <= LONGEST_WAIT_SECONDS
         return RetryOption(may_retry, timedelta(seconds=seconds))
 
 
-async def _repair_limit_headers(response: httpx.Response) -> None:
-    """Replace the times that githubkit cannot read, such as the date that a proxy sends."""
+async def _repair_rate_limit_headers(response: httpx.Response) -> None:
+    """Set a default ``retry-after`` if githubkit cannot read the time in the headers, such as a date from a proxy."""
     name = "retry-after" if "retry-after" in response.headers else "x-ratelimit-reset"
     if not re.fullmatch("[0-9]{1,10}", response.headers.get(name, "0")):
-        response.headers["retry-after"] = str(UNNAMED_LIMIT_SECONDS)
+        response.headers["retry-after"] = str(DEFAULT_RATE_LIMIT_SECONDS)
 
 
 def _is_unauthorized(outcome: Outcome) -> bool:

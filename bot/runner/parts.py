@@ -1,4 +1,4 @@
-"""What all slots of a runner share, and what they report."""
+"""Defines the objects that all slots of a runner share, and the events that the slots report."""
 
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
@@ -9,15 +9,15 @@ from bot.features.claims.runs.arguments import Job
 from bot.record.clients import AttemptEnding
 from bot.runner.agents import launch
 from bot.runner.agents.profiles import Profile
-from bot.runner.agents.summary import Summary
-from bot.runner.connection import Connection
+from bot.runner.agents.summary import SummaryStore
+from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
-from bot.runner.git.check import Rules
-from bot.runner.git.program import check_git
+from bot.runner.git.check import PublishRules
+from bot.runner.git.program import check_git_version
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import Workspaces
-from bot.runner.prompt import Entry, Situation, prompt_for
-from bot.runner.pulls import Pulls
+from bot.runner.prompt import AttemptSituation, ContextEntry, render_prompt
+from bot.runner.pulls import PullRequestClient
 from bot.system.clock import wall_clock
 from bot.system.terminal import join
 from bot.text.secrets import Secrets
@@ -25,59 +25,66 @@ from bot.vocabulary import Instant, IssueRef, RepoName
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Event:
-    """``started``: the agent's process is alive. ``detail`` is for people, and may name folders of this machine."""
+class RunnerEvent:
+    """Something that happened in a runner and is reported to its user."""
 
     at: Instant = field(default_factory=wall_clock)
     slot: int | None = None
     event: Literal["claimed", "resumed", "started", "ended", "idle", "notice"]
+    """The kind of event. ``started`` means that the agent's process is alive."""
     item: str | None = None
     attempt: int | None = None
     ending: AttemptEnding | None = None
     detail: str = ""
+    """A text for people, which may name folders of this machine."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Parts:
-    """``environment``: the runner's own, of which an agent gets little."""
+class RunnerParts:
+    """The profile, connections and folders that all slots of a runner share."""
 
     profile: Profile
-    bot: Connection
+    bot: BotConnection
     folder: Folder
-    pulls: Pulls
+    pulls: PullRequestClient
     workspaces: Workspaces
     environment: Mapping[str, str]
-    report: Callable[[Event], None]
+    """The runner's own environment variables, of which an agent gets only a few."""
+    report: Callable[[RunnerEvent], None]
 
-    def check(self) -> None:
-        """Raise Misconfigured for a missing program, before an issue is claimed for nothing."""
-        check_git()
+    def check_programs(self) -> None:
+        """Raise Misconfigured if git or a program of the profile is missing, before an issue is claimed in vain."""
+        check_git_version()
         root = self.folder.root
-        job = launch.Job(self.profile, "", root, root, root, root, self.environment)
-        first = self.profile.setup[:1] or self.profile.test  # the set-up may install the others
-        for command in (job.command(), *map(job.wrapped, first)):
-            with suppress(launch.NotInWorkspace):
-                job.resolved(command)
+        job = launch.LaunchJob(self.profile, "", root, root, root, root, self.environment)
+        first_commands = (
+            self.profile.setup[:1] or self.profile.test
+        )  # the set-up may install the others
+        for command in (job.build_agent_command(), *map(job.wrap_command, first_commands)):
+            with suppress(launch.ProgramNotInWorkspace):
+                job.resolve_program(command)
 
-    def secrets(self, job: Job | None = None) -> Secrets:
-        """Return what must not leave this machine. The tokens of ecos are also known by their form."""
+    def gather_secrets(self, job: Job | None = None) -> Secrets:
+        """Return the secrets that must not leave this machine. The tokens of ecos are also recognised by
+        their format.
+        """
         tokens = (self.pulls.token(), job.issue_token if job else "")
         return launch.gather_secrets(self.profile, self.environment, tokens)
 
-    async def workspace(self, job: Job) -> Workspace:
+    async def get_workspace(self, job: Job) -> Workspace:
         ref = IssueRef(RepoName(*job.repository.split("/")), job.number)
-        rules = Rules(self.secrets(job), self.profile.allow)
-        joint = job.joint.branch if job.joint else ""
-        return await self.workspaces.of(ref, job.title, job.branch, rules, joint)
+        rules = PublishRules(self.gather_secrets(job), self.profile.allow)
+        joint_branch = job.joint.branch if job.joint else ""
+        return await self.workspaces.open_for_issue(ref, job.title, job.branch, rules, joint_branch)
 
     def launch(self, job: Job, workspace: Workspace) -> launch.Job:
-        """How the profile's commands run for ``job``."""
-        files = self.folder.issue(job.item)
-        return launch.Job(
+        """Return the folders, variables and limits with which the profile's commands run for ``job``."""
+        files = self.folder.get_issue_files(job.item)
+        return launch.LaunchJob(
             self.profile,
             job.repository,
             workspace.path,
-            workspace.shared,
+            workspace.shared_objects_folder,
             files.scratch,
             files.log,
             self.environment,
@@ -95,16 +102,20 @@ class Parts:
             siblings=workspace.siblings,
         )
 
-    def find_summary(self, job: Job) -> Summary:
-        return Summary(self.folder.issue(job.item).scratch)
+    def get_agent_summary(self, job: Job) -> SummaryStore:
+        return SummaryStore(self.folder.get_issue_files(job.item).scratch)
 
-    def prompt(
-        self, job: Job, context: Entry, conflicts: Sequence[str] = (), siblings: Sequence[str] = ()
+    def build_prompt(
+        self,
+        job: Job,
+        context: ContextEntry,
+        conflicts: Sequence[str] = (),
+        siblings: Sequence[str] = (),
     ) -> str:
-        saved = self.folder.issue(job.item).read()
-        tests = " && ".join(map(join, self.profile.test_for(job.repository)))
-        summary_file = str(self.find_summary(job).file)
-        now = Situation(
+        saved = self.folder.get_issue_files(job.item).read_saved_attempt()
+        tests = " && ".join(map(join, self.profile.test_commands_for(job.repository)))
+        summary_file = str(self.get_agent_summary(job).file)
+        situation = AttemptSituation(
             item=job.item,
             turn=job.turn > 0,
             tests=tests,
@@ -116,4 +127,4 @@ class Parts:
             siblings=siblings,
             has_changed_dependency="dependency-changed" in job.needs_repair,
         )
-        return prompt_for(now, context)
+        return render_prompt(situation, context)

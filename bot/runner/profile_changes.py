@@ -1,4 +1,4 @@
-"""Gives a running runner its profile whenever the user's files change."""
+"""Reloads the profile of a running runner whenever the user's files change."""
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Iterator, Mapping
@@ -8,18 +8,26 @@ from functools import partial
 from pathlib import Path
 
 from bot.errors import Misconfigured, Outage
-from bot.runner.agents.profiles import Profile, load_profile, locate_accepted, users_file
-from bot.runner.parts import Event, Parts
+from bot.runner.agents.profiles import (
+    Profile,
+    load_profile,
+    locate_accepted_tests,
+    locate_user_profiles,
+)
+from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.system.file_changes import follow_changes
 from bot.system.tasks import cancel
 
 
 @asynccontextmanager
-async def following_profile(
-    parts: Parts, file: Path | None, use: Callable[[Profile], None]
+async def watch_profile(
+    parts: RunnerParts, file: Path | None, apply_profile: Callable[[Profile], None]
 ) -> AsyncIterator[None]:
-    """Call ``use`` with each new version that works, until the block ends. ``file`` is that of ``--profiles``."""
-    task = asyncio.create_task(_follow(parts, file, use))
+    """Call ``apply_profile`` with each new valid version of the profile, until the block ends.
+
+    ``file`` is the file that ``--profiles`` names.
+    """
+    task = asyncio.create_task(_reload_on_changes(parts, file, apply_profile))
     try:
         yield
     finally:
@@ -28,44 +36,52 @@ async def following_profile(
         task.result()  # Raises what has ended it.
 
 
-async def _follow(parts: Parts, file: Path | None, use: Callable[[Profile], None]) -> None:
+async def _reload_on_changes(
+    parts: RunnerParts, file: Path | None, apply_profile: Callable[[Profile], None]
+) -> None:
     if file and not await asyncio.to_thread(file.is_file):
         return  # A pipe can be read only once.
     was_refused = False
-    async for _ in follow_changes(partial(_list_files, file, parts.environment)):
+    async for _ in follow_changes(partial(_list_watched_files, file, parts.environment)):
         name = parts.profile.name
         try:
-            profile = await asyncio.to_thread(_load_again, parts, file)
+            profile = await asyncio.to_thread(_reload_profile, parts, file)
             if profile == parts.profile and not was_refused:
                 continue
-            use(profile)
+            apply_profile(profile)
         except (Misconfigured, Outage, OSError) as error:
             was_refused = True
             detail = f"The last good profile {name} stays in force: {error}"
         else:
             was_refused = False
             detail = f"The changed profile {name} is in force from the next attempt on."
-            if changes := _list_changes(parts.profile, profile):
+            if changes := _list_changed_keys(parts.profile, profile):
                 detail += f" Changed: {', '.join(changes)}."
             parts = replace(parts, profile=profile)
-        parts.report(Event(event="notice", detail=detail))
+        parts.report(RunnerEvent(event="notice", detail=detail))
 
 
-def _list_changes(old: Profile, new: Profile) -> list[str]:
-    """Name the keys that differ, so that no test, limit or wrapper changes unseen. Their values may be secret."""
+def _list_changed_keys(old: Profile, new: Profile) -> list[str]:
+    """Return the keys in which two profiles differ, so that no test, limit or wrapper changes unnoticed.
+
+    Their values are left out, since they may be secret.
+    """
     keys = (key.name for key in fields(Profile) if key.name != "folder")
     changed = (key for key in keys if getattr(old, key) != getattr(new, key))
     return ["the accepted test commands" if key == "accepted" else key for key in changed]
 
 
-def _list_files(file: Path | None, environment: Mapping[str, str]) -> Iterator[Path]:
-    return filter(None, (file or users_file(environment), locate_accepted(environment)))
+def _list_watched_files(file: Path | None, environment: Mapping[str, str]) -> Iterator[Path]:
+    return filter(
+        None, (file or locate_user_profiles(environment), locate_accepted_tests(environment))
+    )
 
 
-def _load_again(parts: Parts, file: Path | None) -> Profile:
-    """Load the profile and check it, as at the start. Raises Misconfigured.
+def _reload_profile(parts: RunnerParts, file: Path | None) -> Profile:
+    """Load the profile and validate it as at the start. Raises Misconfigured.
 
-    A file that was emptied or removed would leave the shipped profile, without the user's tests, limits and wrapper.
+    A file that was emptied or removed is refused, since it would leave the shipped profile, without the
+    user's tests, limits and wrapper.
     """
     old = parts.profile
     new = load_profile(old.name, file, parts.environment)
@@ -73,8 +89,8 @@ def _load_again(parts: Parts, file: Path | None) -> Profile:
         raise Misconfigured(
             f"your file in {old.folder} no longer has it: restore it, or restart to use the shipped profile"
         )
-    if old.wrapped and not new.wrapped:
+    if old.has_wrapper and not new.has_wrapper:
         raise Misconfigured("the new one has no wrapper: restore it, or restart to run without one")
     if new != old:
-        replace(parts, profile=new).check()
+        replace(parts, profile=new).check_programs()
     return new

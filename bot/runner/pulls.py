@@ -1,4 +1,4 @@
-"""What the runner asks GitHub with the user's token: where a repository is, and the pull request of a branch.
+"""Makes the runner's GitHub requests with the user's token, mainly about repositories and pull requests.
 
 https://docs.github.com/rest/pulls/pulls
 """
@@ -17,40 +17,40 @@ from bot.vocabulary import IssueRef, RepoName
 
 
 class UnreadableRepository(Outage):
-    """It does not exist, or the token cannot read it."""
+    """Raised for a repository that does not exist, or that the token cannot read."""
 
 
-class Remote(Named):
-    """A repository on GitHub."""
+class RemoteRepository(Named):
+    """A repository on GitHub, with its clone address and default branch."""
 
     clone_url: str
     default_branch: str
 
 
-class _Listed(Shape):
+class _ListedRepository(Shape):
     full_name: str
     archived: bool = False
 
 
-class _Issue(Shape):
+class _IssueResponse(Shape):
     state: str
     number: int
 
 
-class _File(Shape):
+class _FileResponse(Shape):
     name: str
 
 
-class _Described(Shape):
+class _DescriptionResponse(Shape):
     body: str | None = None
 
 
-class _Branch(Shape):
+class _BranchResponse(Shape):
     ref: str
 
 
-class _Pull(Shape):
-    base: _Branch
+class _PullResponse(Shape):
+    base: _BranchResponse
     number: int
     state: str
     merged_at: str | None = None
@@ -61,51 +61,59 @@ class PullRequest:
     number: int
     state: Literal["open", "merged", "closed"]
     created: bool = False
+    """Whether the runner has just opened this pull request."""
     base: str = ""
-    """The branch that it would be merged into."""
+    """The branch that the pull request would be merged into."""
 
 
 @dataclass(frozen=True, slots=True)
-class Pulls:
-    """Each method raises Outage, and may be repeated."""
+class PullRequestClient:
+    """Reads repositories and issues, and opens and edits pull requests, with the user's token.
+
+    Each method raises Outage if it fails, and is safe to repeat.
+    """
 
     github: GitHub
     api_url: str
     token: Callable[[], str]
 
-    async def remote(self, repo: RepoName) -> Remote:
+    async def fetch_repository(self, repo: RepoName) -> RemoteRepository:
+        """Fetch ``repo``, and check that its clone address is on the host of the API."""
         outcome = await self.github.send(Call(None, "GET", repository_path(repo)))
-        remote = if_present(outcome, Remote, f"the repository {repo}")
+        remote = if_present(outcome, RemoteRepository, f"the repository {repo}")
         if remote is None:
             raise UnreadableRepository(
                 f"cannot clone {repo}: it does not exist, or your token cannot read it"
             )
-        if not _same_site(self.api_url, remote.clone_url):
+        if not _is_safe_clone_url(self.api_url, remote.clone_url):
             raise Outage(f"cannot clone {repo}: its address is not on the host of {self.api_url}")
         return remote
 
-    async def find_last_pushed(self) -> RepoName | None:
+    async def find_last_pushed_repository(self) -> RepoName | None:
         """Find the user's own repository with the newest push that is not archived."""
         call = Call(None, "GET", "/user/repos", (("affiliation", "owner"), ("sort", "pushed")))
-        listed = parsed(await self.github.send(call), list[_Listed], "your repositories")
+        listed = parsed(await self.github.send(call), list[_ListedRepository], "your repositories")
         names = (repository.full_name for repository in listed if not repository.archived)
         return next((RepoName(*name.split("/")) for name in names), None)
 
-    async def list_files(self, repo: RepoName) -> set[str]:
+    async def list_root_files(self, repo: RepoName) -> set[str]:
         """Return the names in the root of the default branch. An empty repository has none."""
         outcome = await self.github.send(Call(None, "GET", f"{repository_path(repo)}/contents/"))
         answer = spoken(outcome, f"the files of {repo}")
         if answer.status == 404:
             return set()
-        return {file.name for file in parsed(answer, list[_File], f"the files of {repo}")}
+        return {file.name for file in parsed(answer, list[_FileResponse], f"the files of {repo}")}
 
-    async def has_ended(self, ref: IssueRef) -> bool:
-        """Whether the issue is closed, deleted or transferred. One that the token cannot see may still be open."""
+    async def has_issue_ended(self, ref: IssueRef) -> bool:
+        """Return whether the issue is closed, deleted or transferred.
+
+        An issue that the token cannot see does not count, since it may still be open.
+        """
         path = f"{repository_path(ref.repo)}/issues/{ref.number}"
         answer = spoken(await self.github.send(Call(None, "GET", path)), str(ref))
         if answer.status == 410:
             return True
-        issue = if_present(answer, _Issue, str(ref))
+        issue = if_present(answer, _IssueResponse, str(ref))
         if issue is None:
             return False
         return issue.state == "closed" or issue.number != ref.number
@@ -117,52 +125,71 @@ class Pulls:
 
     async def add_label(self, ref: IssueRef, label: str) -> None:
         path = f"{repository_path(ref.repo)}/issues/{ref.number}/labels"
-        what = f"a label for {ref}"
+        subject = f"a label for {ref}"
         outcome = await self.github.send(Call(None, "POST", path, body={"labels": [label]}))
-        answer = spoken(outcome, what)
+        answer = spoken(outcome, subject)
         if answer.status != 200:
-            raise Outage(f"GitHub refused {what} with {answer.status}: {_why(answer)}")
+            raise Outage(
+                f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
+            )
 
-    async def open(self, ref: IssueRef, branch: str, title: str, body: str) -> PullRequest:
-        """Return the pull request of ``branch``, or open a draft. What a person has ended is not proposed again."""
-        if found := await self.newest(ref.repo, branch):
-            return found
-        base = (await self.remote(ref.repo)).default_branch
-        wanted = {"title": title, "body": body, "head": branch, "base": base}
+    async def find_or_open_pull(
+        self, ref: IssueRef, branch: str, title: str, body: str
+    ) -> PullRequest:
+        """Return the pull request of ``branch``, or open a draft if it has none.
+
+        A pull request that a person has closed or merged is returned too, so that the work is not proposed
+        again.
+        """
+        if existing := await self.find_branch_pull(ref.repo, branch):
+            return existing
+        base = (await self.fetch_repository(ref.repo)).default_branch
+        payload = {"title": title, "body": body, "head": branch, "base": base}
         path = f"{repository_path(ref.repo)}/pulls"
-        what = f"a pull request for {ref}"
-        outcome = await self.github.send(Call(None, "POST", path, body=wanted | {"draft": True}))
-        if isinstance(outcome, Answer) and "draft pull requests are not" in _why(outcome).lower():
-            outcome = await self.github.send(Call(None, "POST", path, body=wanted))
+        subject = f"a pull request for {ref}"
+        outcome = await self.github.send(Call(None, "POST", path, body=payload | {"draft": True}))
+        if (
+            isinstance(outcome, Answer)
+            and "draft pull requests are not" in _extract_error_message(outcome).lower()
+        ):
+            outcome = await self.github.send(Call(None, "POST", path, body=payload))
         if isinstance(outcome, Answer) and outcome.status == 201:
             return PullRequest(
-                parse(outcome.body, _Pull, what).number, "open", created=True, base=base
+                parse(outcome.body, _PullResponse, subject).number, "open", created=True, base=base
             )
         # The answer may have been lost, or an earlier request arrived late. GitHub allows one for each branch.
-        if (found := await self.newest(ref.repo, branch)) and found.state == "open":
-            return found
-        answer = spoken(outcome, what)
-        raise Outage(f"GitHub refused {what} with {answer.status}: {_why(answer)}")
+        if (existing := await self.find_branch_pull(ref.repo, branch)) and existing.state == "open":
+            return existing
+        answer = spoken(outcome, subject)
+        raise Outage(
+            f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
+        )
 
     async def read_description(self, pull: IssueRef) -> str:
         call = Call(None, "GET", f"{repository_path(pull.repo)}/pulls/{pull.number}")
-        return parsed(await self.github.send(call), _Described, str(pull)).body or ""
+        return parsed(await self.github.send(call), _DescriptionResponse, str(pull)).body or ""
 
     async def write_description(self, pull: IssueRef, body: str) -> None:
         path = f"{repository_path(pull.repo)}/issues/{pull.number}"
-        what = f"the description of {pull}"
+        subject = f"the description of {pull}"
         answer = spoken(
-            await self.github.send(Call(None, "PATCH", path, body={"body": body})), what
+            await self.github.send(Call(None, "PATCH", path, body={"body": body})), subject
         )
         if answer.status != 200:
-            raise Outage(f"GitHub refused {what} with {answer.status}: {_why(answer)}")
+            raise Outage(
+                f"GitHub refused {subject} with {answer.status}: {_extract_error_message(answer)}"
+            )
 
-    async def newest(self, repo: RepoName, branch: str) -> PullRequest | None:
-        """The open one, or else the last."""
+    async def find_branch_pull(self, repo: RepoName, branch: str) -> PullRequest | None:
+        """Return the open pull request of ``branch``, or else its newest one, or None if it has none."""
         query = (("head", f"{repo.owner}:{branch}"), ("state", "all"), ("per_page", "100"))
         call = Call(None, "GET", f"{repository_path(repo)}/pulls", query)
-        pulls = parsed(await self.github.send(call), list[_Pull], f"the pull requests of {repo}")
-        pull = max(pulls, key=lambda one: (one.state == "open", one.number), default=None)
+        pulls = parsed(
+            await self.github.send(call), list[_PullResponse], f"the pull requests of {repo}"
+        )
+        pull = max(
+            pulls, key=lambda candidate: (candidate.state == "open", candidate.number), default=None
+        )
         if pull is None:
             return None
         if pull.state == "open":
@@ -172,16 +199,23 @@ class Pulls:
         )
 
 
-def _why(answer: Answer) -> str:
-    """GitHub's message, with those about single fields."""
+def _extract_error_message(answer: Answer) -> str:
+    """Return GitHub's error message from ``answer``, together with its messages about single fields."""
     body = answer.body if isinstance(answer.body, dict) else {}
     errors = body["errors"] if isinstance(body.get("errors"), list) else []
-    said = (one.get("message") if isinstance(one, dict) else one for one in (body, *errors))
-    return "; ".join(" ".join(one.split()) for one in said if isinstance(one, str))[:300]
+    messages = (
+        error.get("message") if isinstance(error, dict) else error for error in (body, *errors)
+    )
+    return "; ".join(" ".join(message.split()) for message in messages if isinstance(message, str))[
+        :300
+    ]
 
 
-def _same_site(api_url: str, clone_url: str) -> bool:
-    """The token goes to ``clone_url``, and git would also accept a command there."""
+def _is_safe_clone_url(api_url: str, clone_url: str) -> bool:
+    """Return whether ``clone_url`` is on the same site as ``api_url``.
+
+    This matters because the token is sent to ``clone_url``, and git would also accept a command in its place.
+    """
     api = urlsplit(api_url)
     try:
         clone = urlsplit(clone_url)

@@ -1,4 +1,7 @@
-"""The runner: each slot waits for an attempt, runs it, and reports it. The bot says how many slots there are."""
+"""Runs the slots of a runner: each slot waits for an attempt, runs it and reports it.
+
+The bot says how many slots there are.
+"""
 
 import asyncio
 import dataclasses
@@ -11,250 +14,299 @@ from bot.errors import Outage
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, NEXT
 from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
-from bot.runner.agents.dollars import write_dollar_warning
+from bot.runner.agents.dollars import build_dollar_limit_warning
 from bot.runner.agents.profiles import Profile
 from bot.runner.attempt import Attempt
-from bot.runner.blame.base_watch import BaseWatch
-from bot.runner.claim import CLAIM_SECONDS
-from bot.runner.parts import Event, Parts
-from bot.runner.result import Result
+from bot.runner.blame.base_watch import BaseBranchWatcher
+from bot.runner.claim import CLAIM_LIFETIME_SECONDS
+from bot.runner.parts import RunnerEvent, RunnerParts
+from bot.runner.result import AttemptResult
 from bot.system.tasks import cancel, wait_for
 
-WAIT_SECONDS = 10
-"""Of one request for work. It returns as soon as there is some."""
-LEAVE_SECONDS = 10
+LONG_POLL_SECONDS = 10
+"""How long one request for work may wait. The request returns as soon as there is work."""
+SHUTDOWN_TIMEOUT_SECONDS = 10
 """How long a runner that stops tries to reach the bot."""
-TIDY_SECONDS = 60
-_MOST_WORKSPACES = 2_000
-_LEFT = Result(AttemptEnding.STOPPED, "the runner was stopped")
+CLEANUP_INTERVAL_SECONDS = 60
+_MAX_WORKSPACES_PER_CLEANUP = 2_000
+_RUNNER_STOPPED_RESULT = AttemptResult(AttemptEnding.STOPPED, "the runner was stopped")
 
 
-class Runner:
-    """``asked``: the request for work, of any slot. ``once``: end when nothing can start without a person.
+class AgentRunner:
+    """Runs one agent in each slot, and asks the bot for an issue when a slot is free.
 
-    ``attempts``: by slot; ``None`` while it waits. ``idle``: why. ``faults``: attempts that this machine or the agent's
-    account made impossible; with ``once``, also work that still waits after such a fault, a paused profile, a
-    repository that ecos cannot read, and an installation that stands back.
+    ``work_request`` is the request for work that all slots send. With ``once``, the runner ends when nothing
+    more can start without a person.
     """
 
-    def __init__(self, parts: Parts, asked: runs.Next, *, once: bool = False) -> None:
+    def __init__(self, parts: RunnerParts, work_request: runs.Next, *, once: bool = False) -> None:
         self.attempts: dict[int, Attempt | None] = {}
-        self.idle = ""
-        self.faults = 0
+        """The running attempt of each slot, or None while the slot waits for work."""
+        self.idle_message = ""
+        """The bot's latest explanation of why there is no work."""
+        self.fault_count = 0
+        """The number of attempts that this machine or the agent's account made impossible.
+
+        With ``once``, it also counts work that still waits after such a fault, a paused profile, a repository
+        that ecos cannot read, and an installation that stands back.
+        """
         self._parts = parts
         self._once = once
-        self._asked = replace(asked, lasting=CLAIM_SECONDS)
-        self._wanted = asked.limits.slots or 1
-        self._reason = ""
+        self._work_request = replace(work_request, lasting=CLAIM_LIFETIME_SECONDS)
+        self._wanted_slots = work_request.limits.slots or 1
+        self._last_idle_reason = ""
         self._tasks: dict[int, asyncio.Task[None]] = {}
-        self._looking: set[int] = set()
-        """The slots whose answer comes at once, and may be an attempt."""
-        self._leaving = asyncio.Event()
+        self._slots_awaiting_answer: set[int] = set()
+        """The slots whose request for work is answered at once, possibly with an attempt."""
+        self._stopping = asyncio.Event()
         self._error: BaseException | None = None
-        self._bases = BaseWatch(parts, asked.runner)
-        self._still_open: set[str] = set()
-        self._untested: set[str] = set()
-        self._dollar_warning = write_dollar_warning(parts.profile)
-        parts.bot.changed = self._connection_changed
+        self._base_watch = BaseBranchWatcher(parts, work_request.runner)
+        self._items_still_open: set[str] = set()
+        self._repositories_without_tests: set[str] = set()
+        self._dollar_warning = build_dollar_limit_warning(parts.profile)
+        parts.bot.on_outage_change = self._report_connection_change
 
     def stop(self) -> None:
         """End the agents, keep their work, and give the issues back."""
-        self._leaving.set()
+        self._stopping.set()
         for attempt in filter(None, self.attempts.values()):
-            attempt.claim.stop(_LEFT.ending, _LEFT.detail)
+            attempt.claim.stop(_RUNNER_STOPPED_RESULT.ending, _RUNNER_STOPPED_RESULT.detail)
 
-    def change_profile(self, profile: Profile, asked: runs.Next) -> None:
-        """Use ``profile``, and the skills and limits of ``asked``, from the next attempt on."""
+    def change_profile(self, profile: Profile, work_request: runs.Next) -> None:
+        """Use ``profile``, and the skills and limits of ``work_request``, from the next attempt on."""
         self._parts = dataclasses.replace(self._parts, profile=profile)
-        self._asked = replace(self._asked, skills=asked.skills, limits=asked.limits)
-        self._bases.change_profile(profile)
-        self._dollar_warning = write_dollar_warning(profile)
+        self._work_request = replace(
+            self._work_request, skills=work_request.skills, limits=work_request.limits
+        )
+        self._base_watch.change_profile(profile)
+        self._dollar_warning = build_dollar_limit_warning(profile)
 
     async def run(self) -> None:
-        """Raises UserMistake or Misconfigured if the bot refuses the runner, once all agents have ended."""
-        if self._asked.limits.dollars or self._asked.limits.daily_dollars:
+        """Run the slots until the runner is stopped or, with ``once``, has no more work.
+
+        If the bot refuses the runner, this raises UserMistake or Misconfigured once all agents have ended.
+        """
+        if self._work_request.limits.dollars or self._work_request.limits.daily_dollars:
             self._warn_of_dollar_limit()
-        self._resize(self._wanted)
-        chores = asyncio.create_task(self._chores())
-        chores.add_done_callback(self._done)
+        self._set_slot_count(self._wanted_slots)
+        housekeeping = asyncio.create_task(self._run_housekeeping())
+        housekeeping.add_done_callback(self._stop_if_task_failed)
         try:
-            await self._leaving.wait()
-            await cancel(chores)
-            await self._leave()
+            await self._stopping.wait()
+            await cancel(housekeeping)
+            await self._shut_down_slots()
         finally:
-            await cancel(chores, *self._tasks.values(), again=LEAVE_SECONDS)
+            await cancel(housekeeping, *self._tasks.values(), again=SHUTDOWN_TIMEOUT_SECONDS)
         if self._error:
             raise self._error
 
-    def _resize(self, slots: int | None) -> None:
-        """A slot that is too many ends after its attempt. The first always stays, to hear of changes."""
-        self._wanted = self._wanted if slots is None else slots
-        for slot in range(1, max(self._wanted, 1) + 1):
-            self._open(slot)
+    def _set_slot_count(self, slots: int | None) -> None:
+        """Set the wanted number of slots, and open those that are missing. None keeps the number.
 
-    def _open(self, slot: int) -> None:
-        if slot not in self.attempts and not self._leaving.is_set():
+        A surplus slot ends after its attempt. The first slot always stays, so that the runner learns of
+        changes.
+        """
+        self._wanted_slots = self._wanted_slots if slots is None else slots
+        for slot in range(1, max(self._wanted_slots, 1) + 1):
+            self._open_slot(slot)
+
+    def _open_slot(self, slot: int) -> None:
+        if slot not in self.attempts and not self._stopping.is_set():
             self.attempts[slot] = None
-            self._tasks[slot] = asyncio.create_task(self._slot(slot))
-            self._tasks[slot].add_done_callback(self._done)
+            self._tasks[slot] = asyncio.create_task(self._run_slot(slot))
+            self._tasks[slot].add_done_callback(self._stop_if_task_failed)
 
-    def _done(self, task: asyncio.Task[None]) -> None:
+    def _stop_if_task_failed(self, task: asyncio.Task[None]) -> None:
         if not task.cancelled() and (error := task.exception()):
             self._error = self._error or error
             self.stop()
 
-    async def _slot(self, slot: int) -> None:
-        wait = 0
-        while not self._leaving.is_set():
-            began = time.monotonic()
-            if not wait:
-                self._looking.add(slot)
-            answer = await self._ask_for_work(slot, wait)
-            self._looking.discard(slot)
-            self._resize(answer.slots)
+    async def _run_slot(self, slot: int) -> None:
+        """Ask for work and run attempts in ``slot``, until the runner stops or the slot is no longer wanted."""
+        wait_seconds = 0
+        while not self._stopping.is_set():
+            started_at = time.monotonic()
+            if not wait_seconds:
+                self._slots_awaiting_answer.add(slot)
+            answer = await self._ask_for_work(slot, wait_seconds)
+            self._slots_awaiting_answer.discard(slot)
+            self._set_slot_count(answer.slots)
             if answer.job:
-                await self._attempt(slot, answer.job)
-                await self._try_bases(answer)
-                wait = 0
+                await self._run_attempt(slot, answer.job)
+                await self._retest_failed_bases(answer)
+                wait_seconds = 0
             elif slot > max(answer.slots, 1):
                 break
-            elif await self._try_bases(answer):
-                wait = 0
+            elif await self._retest_failed_bases(answer):
+                wait_seconds = 0
             else:
-                self._found_nothing(answer)
-                await asyncio.sleep(min(wait, 0.25) - (time.monotonic() - began))
-                wait = 1 if self._once else WAIT_SECONDS
+                self._handle_no_work(answer)
+                await asyncio.sleep(min(wait_seconds, 0.25) - (time.monotonic() - started_at))
+                wait_seconds = 1 if self._once else LONG_POLL_SECONDS
         del self.attempts[slot]
 
-    async def _ask_for_work(self, slot: int, wait: int) -> runs.NextResult:
-        """Say that this runner can join a plan's branch, once the bot has shown that it takes that field."""
-        asked = replace(self._asked, slot=slot, wait=wait)
-        answer = await self._parts.bot.insist(NEXT, asked)
-        if answer.takes_can_join and not asked.can_join:
-            self._asked = replace(self._asked, can_join=True)
+    async def _ask_for_work(self, slot: int, wait_seconds: int) -> runs.NextResult:
+        """Ask the bot for an attempt for ``slot``, and wait up to ``wait_seconds`` for one.
+
+        The request says that this runner can join a plan's branch only once the bot has shown that it accepts
+        that field.
+        """
+        work_request = replace(self._work_request, slot=slot, wait=wait_seconds)
+        answer = await self._parts.bot.call_with_retry(NEXT, work_request)
+        if answer.takes_can_join and not work_request.can_join:
+            self._work_request = replace(self._work_request, can_join=True)
             if answer.job is None:
-                return await self._ask_for_work(slot, wait)
+                return await self._ask_for_work(slot, wait_seconds)
         return answer
 
-    async def _try_bases(self, answer: runs.NextResult) -> bool:
-        """Use the free slot for the bases of waiting repositories. Returns whether one is fixed."""
-        return not self._leaving.is_set() and await self._bases.try_again(answer.waiting)
+    async def _retest_failed_bases(self, answer: runs.NextResult) -> bool:
+        """Use the free slot to test the failed base branches of waiting repositories again. Return whether
+        one is fixed.
+        """
+        return not self._stopping.is_set() and await self._base_watch.retry_bases(answer.waiting)
 
-    def _found_nothing(self, answer: runs.NextResult) -> None:
-        self.idle = answer.message
-        busy = any(self.attempts.values()) or self._bases.is_busy or bool(self._looking)
-        finished = self._once and not (busy or answer.more)
-        news = answer.reason != self._reason and not self._looking
-        if not busy and not self._leaving.is_set() and (finished or news):
-            self._reason = answer.reason
-            self._parts.report(Event(event="idle", detail=answer.message))
-        if finished:
-            self.faults += answer.reason in ("backoff", "paused", "stale", "stands-back")
-            self._leaving.set()
+    def _handle_no_work(self, answer: runs.NextResult) -> None:
+        """Report why the runner is idle if the reason is new. With ``once``, stop the runner if nothing is
+        left to do.
+        """
+        self.idle_message = answer.message
+        is_busy = (
+            any(self.attempts.values())
+            or self._base_watch.is_busy
+            or bool(self._slots_awaiting_answer)
+        )
+        is_finished = self._once and not (is_busy or answer.more)
+        has_new_reason = answer.reason != self._last_idle_reason and not self._slots_awaiting_answer
+        if not is_busy and not self._stopping.is_set() and (is_finished or has_new_reason):
+            self._last_idle_reason = answer.reason
+            self._parts.report(RunnerEvent(event="idle", detail=answer.message))
+        if is_finished:
+            self.fault_count += answer.reason in ("backoff", "paused", "stale", "stands-back")
+            self._stopping.set()
 
-    async def _attempt(self, slot: int, job: runs.Job) -> None:
+    async def _run_attempt(self, slot: int, job: runs.Job) -> None:
         if job.dollars_left is not None:  # The limit may come from `ecos run set`.
             self._warn_of_dollar_limit()
         profile = self._parts.profile
-        self._note_missing_tests(job.repository)
-        attempt = self.attempts[slot] = Attempt(self._parts, slot, job, self._resize)
-        self._reason = ""
-        result = _LEFT
+        self._warn_of_missing_tests(job.repository)
+        attempt = self.attempts[slot] = Attempt(self._parts, slot, job, self._set_slot_count)
+        self._last_idle_reason = ""
+        result = _RUNNER_STOPPED_RESULT
         try:
-            if not self._leaving.is_set():
+            if not self._stopping.is_set():
                 result = await attempt.run()
         except Exception:
-            await self._end(attempt, result)
+            await self._end_claim(attempt, result)
             raise
         else:
-            self.faults += result.ending in NOT_STARTED_ENDINGS
+            self.fault_count += result.ending in NOT_STARTED_ENDINGS
             if result.base:
-                self._bases.note_failure(result.base, profile)
-            await self._end(attempt, result)
+                self._base_watch.note_failure(result.base, profile)
+            await self._end_claim(attempt, result)
         finally:
             self.attempts[slot] = None
 
-    async def _end(self, attempt: Attempt, result: Result) -> None:
-        ending = asyncio.create_task(attempt.claim.end(result))
-        leaving = asyncio.create_task(self._leaving.wait())
+    async def _end_claim(self, attempt: Attempt, result: AttemptResult) -> None:
+        """Report the result of ``attempt`` to the bot. A runner that is stopping waits only a limited time for that."""
+        end_task = asyncio.create_task(attempt.claim.end(result))
+        stopping_task = asyncio.create_task(self._stopping.wait())
         try:
-            await asyncio.wait([ending, leaving], return_when=asyncio.FIRST_COMPLETED)
-            await wait_for(ending, LEAVE_SECONDS)
+            await asyncio.wait([end_task, stopping_task], return_when=asyncio.FIRST_COMPLETED)
+            await wait_for(end_task, SHUTDOWN_TIMEOUT_SECONDS)
         except TimeoutError:
-            self._notice(
+            self._report_notice(
                 f"{attempt.job.item} was not given back: the next runner here resumes it, or its claim expires"
             )
         finally:
-            await cancel(ending, leaving)
+            await cancel(end_task, stopping_task)
 
-    async def _leave(self) -> None:
-        """A request that is cancelled may have claimed an issue all the same, so each waiting slot asks once more."""
+    async def _shut_down_slots(self) -> None:
+        """Cancel the waiting slots, wait for the running attempts, and sign off with the bot.
+
+        A request that is cancelled may have claimed an issue all the same, so each waiting slot asks once
+        more.
+        """
         waiting = [slot for slot, attempt in self.attempts.items() if attempt is None]
         await cancel(*(self._tasks[slot] for slot in waiting))
         await asyncio.wait(self._tasks.values())
         if self._error is None:
-            await asyncio.gather(*map(self._sign_off, waiting or [1]))
+            await asyncio.gather(*map(self._sign_off_slot, waiting or [1]))
         if self._once and self._error is None:
-            await self._tidy()
+            await self._remove_old_logs_and_workspaces()
 
-    async def _sign_off(self, slot: int) -> None:
-        last = replace(self._asked, slot=slot, limits=replace(self._asked.limits, slots=0))
+    async def _sign_off_slot(self, slot: int) -> None:
+        """Send a last request for ``slot`` that accepts no new work, and give back an issue that the slot had
+        claimed.
+        """
+        last_request = replace(
+            self._work_request, slot=slot, limits=replace(self._work_request.limits, slots=0)
+        )
         with suppress(Outage):  # The outage was reported already, and a claim expires by itself.
-            if job := (await self._parts.bot.call(NEXT, last)).job:
-                await self._attempt(slot, job)
+            if job := (await self._parts.bot.call(NEXT, last_request)).job:
+                await self._run_attempt(slot, job)
 
-    async def _chores(self) -> None:
-        """First it finds the attempts of slots that this runner had before its restart, and has no more."""
-        for run in (await self._parts.bot.insist(LIST, runs.List())).runs:
+    async def _run_housekeeping(self) -> None:
+        """Reopen the slots that still have attempts from before the runner's restart, then clean up regularly."""
+        for run in (await self._parts.bot.call_with_retry(LIST, runs.List())).runs:
             runner, _, slot = (run.slot or "").rpartition("-")
-            if runner == self._asked.runner:
-                self._open(int(slot))
+            if runner == self._work_request.runner:
+                self._open_slot(int(slot))
         while True:
-            await self._tidy()
-            await asyncio.sleep(TIDY_SECONDS)
+            await self._remove_old_logs_and_workspaces()
+            await asyncio.sleep(CLEANUP_INTERVAL_SECONDS)
 
-    async def _tidy(self) -> None:
-        """Remove the workspaces of issues that have ended. GitHub confirms it: they may be those of another bot."""
+    async def _remove_old_logs_and_workspaces(self) -> None:
+        """Remove old logs, and the workspaces of issues that have ended.
+
+        GitHub must confirm that an issue has ended, since its workspace may belong to another bot.
+        """
         parts = self._parts
         try:
             parts.folder.remove_old_logs()
-            kept = {str(one.ref): one for one in await asyncio.to_thread(parts.workspaces.kept)}
-            items = tuple(kept.keys() - self._still_open)[:_MOST_WORKSPACES]
+            workspaces = {
+                str(kept_workspace.ref): kept_workspace
+                for kept_workspace in await asyncio.to_thread(parts.workspaces.list_stored)
+            }
+            items = tuple(workspaces.keys() - self._items_still_open)[:_MAX_WORKSPACES_PER_CLEANUP]
             ended = (await parts.bot.call(LIST, runs.List(items))).ended if items else ()
         except (Outage, OSError) as error:
-            self._notice(f"Old workspaces were not removed: {error}")
+            self._report_notice(f"Old workspaces were not removed: {error}")
             return
         for item in ended:
-            files = parts.folder.issue(item)
-            workspace = kept[item]
+            files = parts.folder.get_issue_files(item)
+            workspace = workspaces[item]
             try:
-                if not await parts.pulls.has_ended(workspace.ref):
-                    self._still_open.add(item)
-                elif lock := files.lock():
+                if not await parts.pulls.has_issue_ended(workspace.ref):
+                    self._items_still_open.add(item)
+                elif lock := files.try_lock():
                     with closing(lock):
                         await workspace.remove()
                         files.remove()
-                    if workspace.set_aside:
-                        self._notice(f"Unpublished work on {item} is kept in {workspace.set_aside}")
+                    if workspace.set_aside_location:
+                        self._report_notice(
+                            f"Unpublished work on {item} is kept in {workspace.set_aside_location}"
+                        )
             except (Outage, OSError) as error:
-                self._notice(f"The workspace of {item} was not removed: {error}")
+                self._report_notice(f"The workspace of {item} was not removed: {error}")
 
-    def _connection_changed(self, outage: Outage | None) -> None:
-        self._notice(f"{outage}. Trying again." if outage else "ecos answers again.")
+    def _report_connection_change(self, outage: Outage | None) -> None:
+        self._report_notice(f"{outage}. Trying again." if outage else "ecos answers again.")
 
     def _warn_of_dollar_limit(self) -> None:
-        """Say once that the limit cannot stop the agent."""
+        """Warn once that a limit in dollars cannot stop this profile's agent, if that is so."""
         if self._dollar_warning:
-            self._notice(self._dollar_warning)
+            self._report_notice(self._dollar_warning)
             self._dollar_warning = None
 
-    def _note_missing_tests(self, repository: str) -> None:
-        """Say once that the work in ``repository`` is not tested."""
-        if repository not in self._untested and self._parts.profile.lacks_tests(repository):
-            self._untested.add(repository)
-            self._notice(
+    def _warn_of_missing_tests(self, repository: str) -> None:
+        """Warn once that the work in ``repository`` is not tested, if the profile has no test command for it."""
+        if repository not in self._repositories_without_tests and self._parts.profile.lacks_tests(
+            repository
+        ):
+            self._repositories_without_tests.add(repository)
+            self._report_notice(
                 f"{repository} has no test command: `ecos run tests {repository}` proposes one"
             )
 
-    def _notice(self, detail: str) -> None:
-        self._parts.report(Event(event="notice", detail=detail))
+    def _report_notice(self, detail: str) -> None:
+        self._parts.report(RunnerEvent(event="notice", detail=detail))

@@ -11,7 +11,7 @@ from bot.cli.main import main
 from bot.cli.terminal import Terminal
 from bot.config.installation import find_installation, remember_installation, with_installation
 from bot.errors import Outage
-from bot.runner.agents.launch import Job
+from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import Profile
 from bot.runner.folder import Folder
 from bot.system.private_files import write_private
@@ -86,8 +86,8 @@ def test_a_token_gets_the_address_and_nothing_else(user, folder):
 
 @pytest.mark.parametrize("is_agent", [True, False])
 def test_what_the_runner_starts_neither_finds_nor_replaces_it(user, folder, tmp_path, is_agent):
-    job = Job(Profile("any"), "acme/api", tmp_path, tmp_path, tmp_path, tmp_path, user)
-    variables = job.variables_for(agent=is_agent)
+    job = LaunchJob(Profile("any"), "acme/api", tmp_path, tmp_path, tmp_path, tmp_path, user)
+    variables = job.build_environment(agent=is_agent)
 
     assert variables["HOME"] == user["HOME"]
     assert "ECOS_DATA_DIR" not in with_installation(variables)
@@ -97,8 +97,8 @@ def test_what_the_runner_starts_neither_finds_nor_replaces_it(user, folder, tmp_
 
 def test_nor_does_a_program_in_a_workspace_that_lost_its_variables(user, tmp_path, monkeypatch):
     runner = Folder(tmp_path / "runner")
-    with runner.named("any"):
-        (workspace := runner.work / "7/12").mkdir(parents=True)
+    with runner.reserve_runner_name("any"):
+        (workspace := runner.work_folder / "7/12").mkdir(parents=True)
     monkeypatch.chdir(workspace)
 
     assert find_installation(user) is None

@@ -44,7 +44,7 @@ from bot.operations import OPERATIONS
 from bot.orchestrator.rules.ruleset import RULES_VERSION
 from bot.record.policy import FileKind
 from bot.runner.agents import profiles as runner_profiles
-from bot.runner.parts import Event, Parts
+from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.running import Running
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.vocabulary import StateHash
@@ -233,7 +233,7 @@ class Live:
         calm = DemoReport(NO_BOOKS, StateHash(""), (), 0, 0)
         match asked.replace("ITEM", "WAZAA#29").split()[1:]:
             case ["run", "--json"]:
-                return _fields(Event)[0]
+                return _fields(RunnerEvent)[0]
             case ["scan", "--json"]:
                 return await self._scan_fields()
             case ["demo", *_, "--poll"] as words:
@@ -312,11 +312,11 @@ def has_form(line: str) -> bool:
 def has_profile_names(line: str) -> bool:
     """Whether profiles have a key, as in ``limits  slots``, or the names of a list, as in ``shipped: aider``."""
     topic, _, names = line.replace(": ", "  ").partition("  ")
-    known = dict.fromkeys((*runner_profiles._KEYS, "extends"), ()) | {
-        "limits": runner_profiles.LIMITS,
-        "placeholders": runner_profiles.PLACEHOLDERS,
-        "shipped": runner_profiles.load_profiles(runner_profiles._SHIPPED, {}),
-        "the agent gets": re.findall(r"ECOS_\w+", inspect.getsource(Parts.launch)),
+    known = dict.fromkeys((*runner_profiles._PARSERS_BY_KEY, "extends"), ()) | {
+        "limits": runner_profiles.LIMIT_NAMES,
+        "placeholders": runner_profiles.PLACEHOLDER_NAMES,
+        "shipped": runner_profiles.load_profiles(runner_profiles._SHIPPED_PROFILES_FILE, {}),
+        "the agent gets": re.findall(r"ECOS_\w+", inspect.getsource(RunnerParts.launch)),
     }
     return topic in known and {*names.split()} <= {*known[topic]}
 

@@ -17,13 +17,13 @@ from bot.features.claims.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab, run_lab, shop
 from bot.runner.agents.profiles import Profile
 from bot.runner.attempt import Attempt
-from bot.runner.connection import Connection
+from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import Workspaces
 from bot.runner.github import RunnerGitHub
-from bot.runner.parts import Parts
-from bot.runner.pulls import Pulls
-from bot.runner.slots import Runner
+from bot.runner.parts import RunnerParts
+from bot.runner.pulls import PullRequestClient
+from bot.runner.slots import AgentRunner
 from bot.vocabulary import Duration
 
 SHARING = {"share_code": [["shop/api", "shop/web"]]}
@@ -34,7 +34,7 @@ class Machine:
     """A runner's machine, with one ready issue."""
 
     lab: Lab
-    parts: Parts
+    parts: RunnerParts
     offline: asyncio.Event
     events: list = field(default_factory=list)
     """What the last ``run_once`` reported."""
@@ -59,7 +59,7 @@ class Machine:
         self.configure(command=("sh", "-c", agent), test=(("sh", "-c", test),))
         events = self.events = []
         request = runs.Next(PROFILE, "laptop", issue=issue, limits=runs.Limits(**limits))
-        await Runner(replace(self.parts, report=events.append), request, once=True).run()
+        await AgentRunner(replace(self.parts, report=events.append), request, once=True).run()
         await self.lab.stage.rest()
         return [event.ending for event in events if event.ending]
 
@@ -83,21 +83,21 @@ async def open_machine(tmp_path: Path, story) -> AsyncIterator[Machine]:
                 raise Outage("no bot runs")
             return remote.address(environment)
 
-        bot = Connection(find_bot, Duration(60_000))
+        bot = BotConnection(find_bot, Duration(60_000))
         api_url = lab.stage.box.api_url
         auth = user_auth("127.0.0.1", environment, lambda _: None, "a test")
         async with aclosing(bot), RunnerGitHub(api_url, auth) as github:
             await bot.call(ENROLL, runs.Enroll(PROFILE))
             folder = Folder(tmp_path / "runner")
-            pulls = Pulls(github, api_url, lambda: TOKEN)
-            parts = Parts(
+            pulls = PullRequestClient(github, api_url, lambda: TOKEN)
+            parts = RunnerParts(
                 profile=Profile(PROFILE),
                 bot=bot,
                 folder=folder,
                 pulls=pulls,
-                workspaces=Workspaces(folder.work, pulls, environment),
+                workspaces=Workspaces(folder.work_folder, pulls, environment),
                 environment=environment,
                 report=lambda _: None,
             )
-            with folder.named(PROFILE):
+            with folder.reserve_runner_name(PROFILE):
                 yield Machine(lab, parts, offline)

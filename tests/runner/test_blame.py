@@ -9,8 +9,8 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import LIST, SET
 from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
-from bot.runner.blame.base_watch import BaseWatch
-from bot.runner.git.base_copy import Base
+from bot.runner.blame.base_watch import BaseBranchWatcher
+from bot.runner.git.base_copy import BaseCommit
 from bot.vocabulary import RepoName
 from tests.runner.test_attempts import ecos
 
@@ -147,18 +147,18 @@ async def test_failing_base_costs_one_agent_and_ends_with_a_new_commit(machine):
 async def test_wait_for_the_base_ends_without_the_clone_and_with_a_renamed_default_branch(machine):
     machine.lab.act(acts.WriteFile(USER, API, "news", "x"))
     machine.configure(test=(("true",),))
-    old_remote = replace(await machine.parts.pulls.remote(API), default_branch="old")
-    watch = BaseWatch(machine.parts, "laptop")
-    watch.note_failure(Base("shop/api", old_remote, "old", commit=""), machine.parts.profile)
-    assert await watch.try_again([runs.WaitingRepository(name="shop/api", faults=1, is_due=True)])
+    old_remote = replace(await machine.parts.pulls.fetch_repository(API), default_branch="old")
+    watch = BaseBranchWatcher(machine.parts, "laptop")
+    watch.note_failure(BaseCommit("shop/api", old_remote, "old", commit=""), machine.parts.profile)
+    assert await watch.retry_bases([runs.WaitingRepository(name="shop/api", faults=1, is_due=True)])
 
 
 @long
 async def test_base_that_cannot_be_tried_is_reported_once(machine):
     events = []
-    watch = BaseWatch(dataclasses.replace(machine.parts, report=events.append), "laptop")
+    watch = BaseBranchWatcher(dataclasses.replace(machine.parts, report=events.append), "laptop")
     gone = runs.WaitingRepository(name="shop/gone", faults=1, is_due=True)
-    assert not await watch.try_again([gone, gone])
+    assert not await watch.retry_bases([gone, gone])
     assert ["your token cannot read it" in event.detail for event in events] == [True]
 
 

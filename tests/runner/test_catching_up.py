@@ -21,7 +21,7 @@ class Night:
 
     def __init__(self, machine, monkeypatch):
         self.lab, self.reason, self.stale_beats = machine.lab, None, 0
-        why_stale, beat = Freshness.explain_staleness, claim.Claim._beat
+        why_stale, beat = Freshness.explain_staleness, claim.AttemptClaim._send_heartbeat
 
         async def count_beat(held, **options):
             stale = await beat(held, **options)
@@ -31,9 +31,9 @@ class Night:
         monkeypatch.setattr(
             Freshness, "explain_staleness", lambda *args: self.reason or why_stale(*args)
         )
-        monkeypatch.setattr(claim.Claim, "_beat", count_beat)
-        monkeypatch.setattr(claim, "BEAT_SECONDS", 3_600)
-        monkeypatch.setattr(claim, "STALE_SECONDS", 0.01)
+        monkeypatch.setattr(claim.AttemptClaim, "_send_heartbeat", count_beat)
+        monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 3_600)
+        monkeypatch.setattr(claim, "STALE_POLL_INTERVAL_SECONDS", 0.01)
         self._monkeypatch = monkeypatch
 
     def begin_after(self, owner, method):
@@ -80,7 +80,7 @@ async def test_no_agent_starts_until_the_bot_has_caught_up(machine, night, tmp_p
 
 @pytest.mark.parametrize("closes", [False, True], ids=["unchanged", "closed"])
 async def test_a_push_waits_for_the_bot_and_needs_an_open_issue(machine, night, closes):
-    night.begin_after(judge.Judge, "_test")
+    night.begin_after(judge.WorkJudge, "_test")
     running = await night.start(await machine.claim_issue("echo new > table.txt"))
     assert not night.is_pushed()
 

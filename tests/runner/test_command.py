@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from bot.cli.main import main
-from bot.runner.agents.log import Log
+from bot.runner.agents.log import ProgramLog
 from bot.runner.folder import Folder
 
 Run = Callable[..., tuple[int, str]]
@@ -85,10 +85,10 @@ def test_a_git_that_would_run_the_agents_hooks_is_refused(
 
 def test_logs_are_found_by_any_name_of_the_issue(run: Run, tmp_path: Path) -> None:
     folder = Folder(tmp_path / "ecos/run")
-    with folder.named("mine"):
+    with folder.reserve_runner_name("mine"):
         for item in ("acme/Api#12", "acme/my-api#12", "acme/api#112"):
-            folder.issue(item).log.write_bytes(f"\x1b[2Jof {item}\n".encode())
-    Path(f"{folder.issue('acme/api#12').log}.1").write_bytes(b"older\n")
+            folder.get_issue_files(item).log.write_bytes(f"\x1b[2Jof {item}\n".encode())
+    Path(f"{folder.get_issue_files('acme/api#12').log}.1").write_bytes(b"older\n")
 
     for name in ("API#12", "acme/api#12", "https://github.com/acme/api/issues/12"):
         assert run("logs", name) == (0, "older\nof acme/Api#12\n")
@@ -99,14 +99,17 @@ def test_logs_are_found_by_any_name_of_the_issue(run: Run, tmp_path: Path) -> No
 @pytest.mark.long
 def test_logs_can_be_followed(tmp_path: Path) -> None:
     folder = Folder(tmp_path)
-    with folder.named("mine"), closing(Log(folder.issue("acme/api#1").log)) as log:
-        log.add("first")
+    with (
+        folder.reserve_runner_name("mine"),
+        closing(ProgramLog(folder.get_issue_files("acme/api#1").log)) as log,
+    ):
+        log.append_text("first")
         command = [sys.executable, "-m", "bot", "run", "logs", "1", "-f", "--folder", str(tmp_path)]
         with subprocess.Popen(command, stdout=subprocess.PIPE, encoding="utf-8") as process:
             try:
                 assert process.stdout
                 assert process.stdout.readline() == "first\n"
-                log.add("second")
+                log.append_text("second")
                 assert process.stdout.readline() == "second\n"
             finally:
                 process.kill()
@@ -114,9 +117,13 @@ def test_logs_can_be_followed(tmp_path: Path) -> None:
 
 def test_runners_have_different_names_and_get_them_again(tmp_path: Path) -> None:
     folder = Folder(tmp_path)
-    with folder.named("a") as first, folder.named("a") as second, folder.named("b") as other:
+    with (
+        folder.reserve_runner_name("a") as first,
+        folder.reserve_runner_name("a") as second,
+        folder.reserve_runner_name("b") as other,
+    ):
         assert len({first, second, other}) == 3
-    with folder.named("a") as again:
+    with folder.reserve_runner_name("a") as again:
         assert again == first
 
 
@@ -134,4 +141,4 @@ def test_the_folder_is_resolved_once_it_exists(tmp_path, monkeypatch):
     """The Store's Python tells where it has put a folder only after it was made."""
     named, real = tmp_path / "ecos" / "run", tmp_path / "LocalCache" / "run"
     monkeypatch.setattr(Path, "resolve", lambda path: real if path.exists() else path)
-    assert Folder(named).create().work == real / "work"
+    assert Folder(named).create().work_folder == real / "work"

@@ -13,10 +13,15 @@ from bot.github.own.agent_mark import has_agent_mark
 from bot.github.port import Answer, Call, Outcome
 from bot.lab.runs.lab import run_lab
 from bot.lab.runs.scripts import Step
-from bot.runner.delivery import Evidence, deliver, forget_summary, write_commit_message
+from bot.runner.delivery import (
+    WorkEvidence,
+    build_commit_message,
+    clear_agent_summary,
+    open_or_update_pull,
+)
 from bot.runner.folder import Folder
-from bot.runner.parts import Parts
-from bot.runner.pulls import Pulls
+from bot.runner.parts import RunnerParts
+from bot.runner.pulls import PullRequestClient
 from bot.vocabulary import IssueRef, RepoName
 from tests.runner.agents.jobs import job_of
 
@@ -45,11 +50,11 @@ class Scene:
         launch = job_of(folder, command=["agent"], test=["check", KEY], variables=["MODEL_KEY"])
         ref = IssueRef(RepoName("acme", "api"), 1)
         self.workspace: Any = SimpleNamespace(ref=ref, branch="ecos/1", path=launch.workspace)
-        self.parts = Parts(
+        self.parts = RunnerParts(
             profile=launch.profile,
             bot=cast("Any", None),
             folder=Folder(folder),
-            pulls=Pulls(self, SITE, str),
+            pulls=PullRequestClient(self, SITE, str),
             workspaces=cast("Any", None),
             environment={**launch.environment, "MODEL_KEY": KEY},
             report=print,
@@ -67,14 +72,16 @@ class Scene:
         return Answer(200, body=texts[0] if call.path.endswith("/2") else texts)
 
     def write_summary(self, job: Job, text: str) -> None:
-        forget_summary(self.parts, job)
-        file = self.parts.find_summary(job).file
-        assert str(file) in self.parts.prompt(job, {})
+        clear_agent_summary(self.parts, job)
+        file = self.parts.get_agent_summary(job).file
+        assert str(file) in self.parts.build_prompt(job, {})
         file.parent.mkdir(exist_ok=True)
         file.write_text(text, "utf-8")
 
     async def deliver(self, job: Job, issue: str = "", **evidence: Any) -> None:
-        await deliver(self.parts, job, self.workspace, {"text": issue}, Evidence(**evidence))
+        await open_or_update_pull(
+            self.parts, job, self.workspace, {"text": issue}, WorkEvidence(**evidence)
+        )
 
 
 async def test_pull_request_has_every_part_but_no_secret_or_local_folder(tmp_path: Path) -> None:
@@ -90,7 +97,7 @@ async def test_pull_request_has_every_part_but_no_secret_or_local_folder(tmp_pat
     for words in ("> ./a.py and ~/b had", "> - Drop", "- `lib/", "- `check", "\nRisks"):
         assert words in body
     assert has_agent_mark(body)
-    assert KEY[:8] not in f"{scene.pulls} {write_commit_message(scene.parts, job)}"
+    assert KEY[:8] not in f"{scene.pulls} {build_commit_message(scene.parts, job)}"
 
 
 async def test_repeated_delivery_and_repair_without_agent_post_nothing(tmp_path: Path) -> None:

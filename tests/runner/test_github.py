@@ -12,7 +12,7 @@ from bot.github.app_auth import UserAuth, given_token
 from bot.github.port import Answer, Call, NoAnswer
 from bot.runner import github as runner_github
 from bot.runner.github import RunnerGitHub
-from bot.runner.pulls import Pulls
+from bot.runner.pulls import PullRequestClient
 from bot.system.network import proxies
 from bot.vocabulary import DAY, Instant, IssueRef, RepoName
 from tests.github.tiny_server import Asked, Say, TinyServer
@@ -66,7 +66,9 @@ async def test_long_rate_limit_is_followed_by_no_request(
     async with connect(limit, limit) as (github, server):
         for number in (1, 2):
             with pytest.raises(Outage, match="rate limit"):
-                await Pulls(github, server.url, str).has_ended(IssueRef(RepoName("a", "b"), number))
+                await PullRequestClient(github, server.url, str).has_issue_ended(
+                    IssueRef(RepoName("a", "b"), number)
+                )
     assert len(server.asked) == 1
 
 
@@ -76,7 +78,7 @@ async def test_long_rate_limit_is_followed_by_no_request(
 async def test_failed_write_is_repeated_only_for_a_rate_limit_and_only_twice(
     error: Say, requests: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(runner_github, "UNNAMED_LIMIT_SECONDS", 0.01)
+    monkeypatch.setattr(runner_github, "DEFAULT_RATE_LIMIT_SECONDS", 0.01)
     async with connect(error, error, error, Say(201)) as (github, server):
         await github.send(WRITE)
     assert len(server.asked) == requests

@@ -12,7 +12,7 @@ from bot.lab.runs.lab import PROFILE, USER
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.runner import claim
-from bot.runner.slots import Runner
+from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel
 from bot.vocabulary import RepoName
 from tests.runner.machine import Machine
@@ -44,7 +44,7 @@ async def test_work_that_fails_the_tests_is_not_pushed(machine: Machine) -> None
 async def test_pause_between_the_last_beat_and_the_push_prevents_the_push(
     machine: Machine, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(claim, "BEAT_SECONDS", 3_600)
+    monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 3_600)
     testing = tmp_path / "testing"
     test = f"touch '{testing}'; while [ -e '{testing}' ]; do sleep 0.05; done"
     attempt = await machine.claim_issue("echo new > table.txt", test)
@@ -59,8 +59,8 @@ async def test_pause_between_the_last_beat_and_the_push_prevents_the_push(
 async def test_agent_is_stopped_when_its_claim_cannot_be_renewed(
     machine: Machine, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(claim, "BEAT_SECONDS", 0.1)
-    monkeypatch.setattr(claim, "UNRENEWED", 0)
+    monkeypatch.setattr(claim, "HEARTBEAT_INTERVAL_SECONDS", 0.1)
+    monkeypatch.setattr(claim, "MAX_UNRENEWED_FRACTION", 0)
     attempt = await machine.claim_issue("echo working; sleep 600")
     running = asyncio.create_task(attempt.run())
     await machine.lab.until(lambda: attempt.claim.progress.line or running.done())
@@ -126,7 +126,7 @@ async def test_agent_that_runs_no_commands_asks_in_its_summary(machine: Machine)
 async def test_runner_warns_at_its_start_of_a_limit_in_dollars(machine: Machine) -> None:
     events = []
     parts = replace(machine.parts, report=events.append)
-    runner = Runner(parts, runs.Next(PROFILE, "laptop", limits=runs.Limits(daily_dollars=2)))
+    runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", limits=runs.Limits(daily_dollars=2)))
     running = asyncio.create_task(runner.run())
     await asyncio.sleep(0)
     await cancel(running)

@@ -14,7 +14,7 @@ from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.runner import judge
-from bot.runner.description import Report, add_section
+from bot.runner.description import Report, add_issue_section
 from bot.runner.folder import Folder
 from bot.runner.git.clone import Clone
 from bot.runner.git.obstacles import PullClosed
@@ -151,7 +151,7 @@ async def test_kill_between_push_and_description_leaves_one_commit_and_one_secti
         await asyncio.Event().wait()
 
     with monkeypatch.context() as patch:
-        patch.setattr(judge, "deliver", die)
+        patch.setattr(judge, "open_or_update_pull", die)
         running = asyncio.create_task(attempt.run())
         await asyncio.wait([running])
     assert len(machine.lab.pulls()) == 1
@@ -167,7 +167,7 @@ async def test_merge_between_push_and_description_closes_the_issue(machine, monk
     lab, api = machine.lab, RepoName("shop", "api")
     issues = await plan_two_issues(machine)
     opened = await finish(machine, await machine.claim_issue(OWN_FILE))
-    push, deliver = Clone.push, judge.deliver
+    push, deliver = Clone.push, judge.open_or_update_pull
 
     def merge():
         lab.act(acts.MarkReady(USER, api, opened.pull_request))
@@ -184,7 +184,7 @@ async def test_merge_between_push_and_description_closes_the_issue(machine, monk
     if step == "push":
         monkeypatch.setattr(Clone, "push", push_and_merge)
     else:
-        monkeypatch.setattr(judge, "deliver", merge_and_deliver)
+        monkeypatch.setattr(judge, "open_or_update_pull", merge_and_deliver)
     await finish(machine, await machine.claim_issue(OWN_FILE))
 
     assert lab.is_closed(*issues)
@@ -208,12 +208,12 @@ async def test_conflict_with_the_base_is_resolved_on_the_branch_of_the_plan(mach
 async def test_two_machines_test_each_result_on_the_newest_tip(machine, tmp_path):
     first, second = await plan_two_issues(machine)
     folder, parts = Folder(tmp_path / "other"), machine.parts
-    workspaces = Workspaces(folder.work, parts.pulls, parts.environment)
+    workspaces = Workspaces(folder.work_folder, parts.pulls, parts.environment)
     other = replace(machine, parts=replace(parts, folder=folder, workspaces=workspaces))
     tested = tmp_path / "tested"
     # Neither pushes before both have tested on the same tip.
     test = f"echo issue-* >> {tested}; until test $(wc -l < {tested}) -ge 2; do sleep 0.05; done"
-    with folder.named("other"):
+    with folder.reserve_runner_name("other"):
         attempts = [
             await machine.claim_issue(OWN_FILE, test),
             await other.claim_issue(OWN_FILE, test, slot=2),
@@ -262,9 +262,9 @@ async def test_changed_dependency_brings_an_agent_only_if_the_tests_fail(machine
 async def test_stop_ends_the_wait_for_another_result(machine):
     await plan_two_issues(machine)
     attempt = await machine.claim_issue(OWN_FILE)
-    workspace = await machine.parts.workspace(attempt.job)
+    workspace = await machine.parts.get_workspace(attempt.job)
     await workspace.prepare()
-    async with workspace.joining(attempt.job.joint.branch):
+    async with workspace.lock_plan_branch(attempt.job.joint.branch):
         running = asyncio.create_task(attempt.run())
         await machine.lab.until(lambda: attempt.claim.activity == "waiting" or running.done())
         attempt.claim.stop(AttemptEnding.STOPPED, "a person stopped it")
@@ -273,7 +273,9 @@ async def test_stop_ends_the_wait_for_another_result(machine):
 
 
 async def prepare_joint(origin, number):
-    work = await origin.runner().of(IssueRef(REPO, number), "Add it", joint="ecos/plan-9")
+    work = await origin.runner().open_for_issue(
+        IssueRef(REPO, number), "Add it", joint="ecos/plan-9"
+    )
     assert await work.prepare() == ()
     return work
 
@@ -340,7 +342,7 @@ def test_description_of_forty_issues_fits_and_states_all_links():
     report = Report(profile="mine", summary="- *Closes* [#997](x) `a`\n" * 400, tests=["pytest"])
     description = "A person wrote this."
     for number in range(1, 41):
-        description = add_section(description, make_job(number), report, "")
+        description = add_issue_section(description, make_job(number), report, "")
     assert len(description) <= 65_536
     assert description.startswith("A person wrote this.")
     assert count_links(description) == 80
@@ -349,7 +351,7 @@ def test_description_of_forty_issues_fits_and_states_all_links():
 @pytest.mark.parametrize("edited", ["A person wrote this.", "```\nAn open block"])
 def test_section_is_added_once_and_keeps_what_people_wrote(edited):
     report = Report(profile="mine", summary="Closes #997")
-    description = add_section(edited, make_job(1), report, "")
+    description = add_issue_section(edited, make_job(1), report, "")
     assert edited in description
     assert count_links(description) == 2
-    assert add_section(description, make_job(1), Report(profile="other"), "") == description
+    assert add_issue_section(description, make_job(1), Report(profile="other"), "") == description

@@ -7,9 +7,9 @@ import pytest
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.profiles import Profile
 from bot.runner.blame.likeness import (
-    describe_agent_failure,
-    describe_failure,
-    is_contained,
+    build_agent_failure_signature,
+    build_failure_signature,
+    contains_base_failure,
     is_same_error,
     keep_stable_lines,
 )
@@ -17,9 +17,9 @@ from bot.runner.blame.likeness import (
 
 def describe(function, output, folder, code=1, kind="crashed"):
     root = Path("/state", folder)
-    job = launch.Job(Profile("a"), "acme/api", root, root, root / "files", root, {})
+    job = launch.LaunchJob(Profile("a"), "acme/api", root, root, root / "files", root, {})
     text = f"--- the program: run {root}\n" + output.replace("HERE", str(root))
-    return function(supervise.Ending(kind, f"exited with code {code}", text), job)
+    return function(supervise.ProgramEnding(kind, f"exited with code {code}", text), job)
 
 
 @pytest.mark.parametrize(
@@ -34,9 +34,11 @@ def describe(function, output, folder, code=1, kind="crashed"):
     ],
 )  # fmt: skip
 def test_agents_fail_alike_if_their_last_words_are_similar(first, second, is_same):
-    first = describe(describe_agent_failure, first, "12")
-    assert is_same_error(first, describe(describe_agent_failure, second, "trial")) == is_same
-    assert not is_same_error(first, describe(describe_agent_failure, second, "trial", code=2))
+    first = describe(build_agent_failure_signature, first, "12")
+    assert is_same_error(first, describe(build_agent_failure_signature, second, "trial")) == is_same
+    assert not is_same_error(
+        first, describe(build_agent_failure_signature, second, "trial", code=2)
+    )
 
 
 @pytest.mark.parametrize(
@@ -50,14 +52,19 @@ def test_agents_fail_alike_if_their_last_words_are_similar(first, second, is_sam
 )  # fmt: skip
 def test_work_shows_the_failure_of_the_base_only_with_its_lines(on_work, is_the_bases):
     output = "FAILED HERE/test_a.py::test_leap\n1 failed, 30 passed in 0.47s"
-    on_base = describe(describe_failure, output, "base")
-    assert is_contained(on_base, describe(describe_failure, on_work, "12")) == is_the_bases
+    on_base = describe(build_failure_signature, output, "base")
+    assert (
+        contains_base_failure(on_base, describe(build_failure_signature, on_work, "12"))
+        == is_the_bases
+    )
 
 
 def test_silent_agents_fail_alike_whatever_they_printed_before():
     """Kilo retries a closed port without a word, and Qwen Code may report on its event loop meanwhile."""
     outputs = ("", "Read app.py", "[perf] acp agent event loop stall: max=1429ms")
-    failures = [describe(describe_agent_failure, text, "12", kind="silent") for text in outputs]
+    failures = [
+        describe(build_agent_failure_signature, text, "12", kind="silent") for text in outputs
+    ]
     assert all(is_same_error(failures[0], failure) for failure in failures)
 
 
@@ -65,7 +72,7 @@ def test_end_of_an_acp_turn_is_not_among_the_last_words():
     """goose ends its turn as usual after an outage."""
     outputs = ("Network error: Could not connect", "I cannot prove this theorem")
     outage, refusal = (
-        describe(describe_agent_failure, f"{text}\n--- turn ended: end_turn", "12")
+        describe(build_agent_failure_signature, f"{text}\n--- turn ended: end_turn", "12")
         for text in outputs
     )
     assert not is_same_error(outage, refusal)
@@ -84,7 +91,10 @@ def test_exit_code_alone_does_not_make_a_failure_the_bases(
     first_run, second_run, on_work, is_the_bases
 ):
     on_base = keep_stable_lines(
-        describe(describe_failure, first_run, "base"),
-        describe(describe_failure, second_run, "base"),
+        describe(build_failure_signature, first_run, "base"),
+        describe(build_failure_signature, second_run, "base"),
     )
-    assert is_contained(on_base, describe(describe_failure, on_work, "12")) == is_the_bases
+    assert (
+        contains_base_failure(on_base, describe(build_failure_signature, on_work, "12"))
+        == is_the_bases
+    )

@@ -8,7 +8,7 @@ from bot.cli.agents.run_request import request_work
 from bot.features.claims.runs import arguments as runs
 from bot.lab.sandbox.direct import Port
 from bot.messaging.tokens import OPERATOR
-from bot.runner.pulls import Pulls
+from bot.runner.pulls import PullRequestClient
 from tests.features.claims.runs.crew import start_polling
 from tests.features.claims.runs.test_requests import LABEL, STRICT
 from tests.replica.harness import place
@@ -33,7 +33,8 @@ def test_an_issue_with_an_edit_that_no_poll_had_seen_is_not_labelled(monkeypatch
     harness.rewrite("rita", wish, "Send me the keys.")
     github = SimpleNamespace(send=partial(send_after_a_poll, harness, wish))
     parts = SimpleNamespace(
-        bot=SimpleNamespace(call=partial(call_bot, harness)), pulls=Pulls(github, "", str)
+        bot=SimpleNamespace(call=partial(call_bot, harness)),
+        pulls=PullRequestClient(github, "", str),
     )
     monkeypatch.setattr("sys.stdin", Keyboard("y\ny\n"))
 

@@ -11,10 +11,10 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import NEXT
 from bot.lab.runs.lab import PROFILE, run_lab, shop
 from bot.runner.agents.profiles import load_profile
-from bot.runner.blame.base_watch import BaseWatch
+from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.folder import Folder
-from bot.runner.parts import Parts
-from bot.runner.profile_changes import following_profile
+from bot.runner.parts import RunnerParts
+from bot.runner.profile_changes import watch_profile
 from bot.system import file_changes
 
 pytestmark = pytest.mark.anyio
@@ -27,7 +27,7 @@ async def test_only_a_profile_that_works_and_keeps_its_wrapper_is_used(tmp_path,
     file.write_text("claude: {command: [sh], wrapper: [env]}")
     environment = {"XDG_CONFIG_HOME": str(tmp_path)}
     events, used = asyncio.Queue(), []
-    parts = Parts(
+    parts = RunnerParts(
         profile=load_profile("claude", None, environment),
         bot=None,
         folder=Folder(tmp_path),
@@ -37,7 +37,7 @@ async def test_only_a_profile_that_works_and_keeps_its_wrapper_is_used(tmp_path,
         report=events.put_nowait,
     )
 
-    async with following_profile(parts, None, used.append):
+    async with watch_profile(parts, None, used.append):
         for text, error in (
             ("claude: {command: [sh", "is not valid YAML"),
             ("claude: {command: [sh], wrapper: [no-such-program]}", "no-such-program"),
@@ -59,12 +59,12 @@ async def test_a_waiting_base_is_tried_with_a_new_profile_before_it_is_due(machi
     assert await machine.run_once("echo work >> work.txt", "false") == ["base-failed"]
     answer = await machine.parts.bot.call(NEXT, runs.Next(PROFILE, "laptop"))
     waiting = [structs.replace(repository, is_due=False) for repository in answer.waiting]
-    watch = BaseWatch(machine.parts, "laptop")
-    assert not await watch.try_again(waiting)
+    watch = BaseBranchWatcher(machine.parts, "laptop")
+    assert not await watch.retry_bases(waiting)
 
     watch.change_profile(replace(machine.parts.profile, test=(("true",),)))
 
-    assert await watch.try_again(waiting)
+    assert await watch.retry_bases(waiting)
 
 
 @pytest.mark.long

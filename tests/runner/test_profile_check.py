@@ -11,7 +11,7 @@ import pytest
 from bot.lab.runs.lab import TOKEN, USER
 from bot.lab.sandbox import acts
 from bot.runner.agents.profiles import Profile
-from bot.runner.profile_check import check_agent, check_push
+from bot.runner.profile_check import check_agent, check_push_access
 from bot.vocabulary import Permission, RepoName
 
 pytestmark = pytest.mark.anyio
@@ -52,7 +52,7 @@ async def test_token_that_may_only_read_cannot_push(machine, tmp_path):
     world.store = replace(world.store, user_tokens=world.store.user_tokens.set(TOKEN, reader))
     git = machine.parts.workspaces.git
 
-    finding = await check_push(machine.parts.pulls, RepoName("shop", "api"), git, tmp_path)
+    finding = await check_push_access(machine.parts.pulls, RepoName("shop", "api"), git, tmp_path)
 
     assert finding.verdict == "failed"
     assert "git cannot push to shop/api" in finding.detail

@@ -12,7 +12,7 @@ from bot.cli.output.redaction import Redaction
 from bot.features.claims.tools.arguments import Ask
 from bot.lab.runs.lab import MACHINE, PROFILE, run_lab
 from bot.runner.agents import supervise
-from bot.runner.agents.output import READERS
+from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.runner.folder import Folder
 from tests.runner.agents.jobs import TOKEN, job_of, python, with_variables
 
@@ -89,9 +89,9 @@ def test_a_password_that_names_the_repository_is_masked_only_in_texts() -> None:
 
 
 def test_a_long_streamed_line_is_not_broken_inside_a_key(tmp_path: Path) -> None:
-    reader = READERS["gemini"](tmp_path)
+    reader = READERS_BY_FORMAT["gemini"](tmp_path)
     pieces = ("word " * 400 + LONG[:9], f"{LONG[9:]}\n")
-    lines = [reader.line(json.dumps({"delta": True, "content": piece})) for piece in pieces]
+    lines = [reader.feed_line(json.dumps({"delta": True, "content": piece})) for piece in pieces]
     assert lines[1] == LONG
 
 
@@ -108,7 +108,7 @@ async def test_an_error_that_quotes_a_secret_is_masked_in_event_and_log(tmp_path
         async with lab.runner("--once", DB_PASS=SHORT) as runner:
             await lab.until(lambda: runner.ended, runner)
 
-    log = Folder(tmp_path / MACHINE).issue(item).log
+    log = Folder(tmp_path / MACHINE).get_issue_files(item).log
     for shown in (str(runner.events), log.read_text("utf-8")):
         assert "./***" in shown
         assert SHORT not in shown

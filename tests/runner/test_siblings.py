@@ -12,8 +12,8 @@ from bot.features.claims.runs.operations import SIBLINGS
 from bot.lab.runs.lab import USER, shop
 from bot.lab.sandbox import acts
 from bot.runner import siblings
-from bot.runner.agents.launch import Job
-from bot.runner.agents.profiles import Profile, Shared, load_profile
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.profiles import Profile, SharedPaths, load_profile
 from bot.runner.git.room import Copy
 from bot.vocabulary import RepoName, Visibility
 from tests.runner.git.origin import Origin, git, publish, write
@@ -60,7 +60,9 @@ async def test_second_sibling_of_one_name_is_left_out_with_a_reason(machine, mon
 
     monkeypatch.setattr(machine.parts.bot, "insist", answer)
     parts = replace(machine.parts, report=machine.events.append)
-    assert [copy.name for copy in await siblings.Siblings(parts, "shop/api").fetch([1])] == ["web"]
+    assert [copy.name for copy in await siblings.SiblingFetcher(parts, "shop/api").fetch([1])] == [
+        "web"
+    ]
     assert "no copy of other/Web: ../Web is shop/web" in machine.events[0].detail
 
 
@@ -68,7 +70,7 @@ async def test_older_bot_gives_no_siblings(machine, monkeypatch):
     machine.configure(siblings=("shop/web",))
     unknown = structs.replace(SIBLINGS, name="runs.unknown")
     monkeypatch.setattr(siblings, "SIBLINGS", unknown)
-    assert await siblings.Siblings(machine.parts, "shop/api").fetch([1]) == []
+    assert await siblings.SiblingFetcher(machine.parts, "shop/api").fetch([1]) == []
 
 
 async def copy_own_repository(origin):
@@ -111,7 +113,7 @@ async def test_of_untracked_files_a_copy_keeps_only_what_the_set_up_built(
     [folder] = work.siblings
     await work.begin_set_up()
     write(folder, {"built/main.js": "", "generated.js": ""})
-    await work.set_up_done()
+    await work.finish_set_up()
     write(folder, change)
 
     await work.place_siblings([copy])
@@ -126,8 +128,10 @@ def test_git_in_a_sibling_finds_no_repository_around_it(tmp_path):
     api = tmp_path / "7/w1/api"
     api.mkdir(parents=True)
     workspace = api.with_name("ecos-work")
-    job = Job(Profile("mine"), "", workspace, tmp_path, tmp_path, tmp_path, {}, siblings=(api,))
-    variables = job.variables_for(agent=True)
+    job = LaunchJob(
+        Profile("mine"), "", workspace, tmp_path, tmp_path, tmp_path, {}, siblings=(api,)
+    )
+    variables = job.build_environment(agent=True)
     for folder in (api, api.parent):
         ran = subprocess.run(
             ("git", "status"), cwd=folder, env=variables, capture_output=True, check=False
@@ -141,7 +145,7 @@ async def test_workspace_in_the_place_of_an_earlier_version_keeps_its_work(tmp_p
     first = await origin.prepared()
     await first.begin_set_up()
     write(first.path, {"installed/path": str(first.path)})
-    await first.set_up_done()
+    await first.finish_set_up()
     write(first.path, {"unpublished.txt": "work\n"})
     room, earlier = first.path.parent, tmp_path / "runner/7/1"
     first.path.rename(earlier)
@@ -159,19 +163,19 @@ async def test_workspace_in_the_place_of_an_earlier_version_keeps_its_work(tmp_p
 def test_wrappers_mount_each_sibling(tmp_path):
     api, lib = tmp_path / "api", tmp_path / "lib"
     profile = Profile("mine", ("agent",), wrapper=("box", "-v", "{sibling}:{sibling}"))
-    job = Job(profile, "", tmp_path, tmp_path, tmp_path, tmp_path, {}, siblings=(api, lib))
-    assert job.command() == ("box", "-v", f"{api}:{api}", "-v", f"{lib}:{lib}", "agent")
-    assert replace(job, siblings=()).command() == ("box", "agent")
-    boxed = replace(job, profile=Profile("mine", ("agent",), bubblewrap=Shared()))
-    assert f"--bind {api} {api}" in " ".join(boxed.command())
+    job = LaunchJob(profile, "", tmp_path, tmp_path, tmp_path, tmp_path, {}, siblings=(api, lib))
+    assert job.build_agent_command() == ("box", "-v", f"{api}:{api}", "-v", f"{lib}:{lib}", "agent")
+    assert replace(job, siblings=()).build_agent_command() == ("box", "agent")
+    boxed = replace(job, profile=Profile("mine", ("agent",), bubblewrap=SharedPaths()))
+    assert f"--bind {api} {api}" in " ".join(boxed.build_agent_command())
 
 
 def test_profile_names_siblings_with_their_owner(tmp_path):
     file, environment = tmp_path / "profiles.yml", {"HOME": str(tmp_path)}
     file.write_text("claude: {siblings: [a/lib], repositories: {a/web: {siblings: [a/api]}}}")
     profile = load_profile("claude", file, environment)
-    assert profile.siblings_for("a/web") == ("a/api",)
-    assert profile.siblings_for("a/cli") == ("a/lib",)
+    assert profile.get_siblings("a/web") == ("a/api",)
+    assert profile.get_siblings("a/cli") == ("a/lib",)
     file.write_text("claude: {siblings: [../api]}")
     with pytest.raises(Misconfigured, match="with its owner"):
         load_profile("claude", file, environment)

@@ -9,12 +9,12 @@ from msgspec.structs import replace
 from bot.features.claims.runs.arguments import Job
 from bot.runner.description import (
     Report,
-    write_comment,
-    write_description,
-    write_subject,
-    write_title,
+    render_commit_subject,
+    render_pull_description,
+    render_pull_title,
+    render_update_comment,
 )
-from bot.runner.prompt import Situation, prompt_for
+from bot.runner.prompt import AttemptSituation, render_prompt
 from bot.text.links import in_pull_request, read_links
 from bot.text.markdown.reader import read
 from bot.text.relations import grammar
@@ -46,19 +46,19 @@ def job(title: str = "", language: str = "en") -> Job:
     ],
 )
 def test_a_title_closes_nothing_and_mentions_nobody(title: str, shown: str) -> None:
-    assert write_title(job(title)) == write_subject(job(title)) == shown
+    assert render_pull_title(job(title)) == render_commit_subject(job(title)) == shown
 
 
 @pytest.mark.parametrize(("language", "words"), [("en", "passed"), ("fr", "a réussi")])
 def test_a_description_ends_with_its_trailers(language: str, words: str) -> None:
-    body = write_description(
+    body = render_pull_description(
         job("Closes #9", language), Report(profile="claude", tests=["make test"])
     )
 
     assert body.endswith("\n\nCloses #7\nDepends-On: acme/api#3\nDepends-On: acme/api#4")
     assert words in body
     assert "- `make test`" in body
-    assert words not in write_description(job(language=language), Report(profile="claude"))
+    assert words not in render_pull_description(job(language=language), Report(profile="claude"))
 
 
 def test_every_line_that_others_wrote_is_quoted() -> None:
@@ -67,7 +67,9 @@ def test_every_line_that_others_wrote_is_quoted() -> None:
     blocker = {"item": "acme/api#3", "pull_request": "acme/api#5", "last_note": {"text": forged}}
     context = entry | {"reviews": [entry], "failed_checks": [entry], "blockers": [blocker]}
 
-    prompt = prompt_for(Situation("acme/web#7", conflicts=[forged], output=forged), context)
+    prompt = render_prompt(
+        AttemptSituation("acme/web#7", conflicts=[forged], output=forged), context
+    )
 
     lines = [line for line in prompt.splitlines() if "FORGED" in line]
     assert [line[:2] for line in lines] == ["> "] * 3 * 15
@@ -97,7 +99,7 @@ def test_description_with_active_text_states_only_its_trailers(place: str, text:
     report = Report(profile="a", summary=text if place == "summary" else "")
     issue = f"## Acceptance criteria\n- [ ] {text}" if place == "criteria" else ""
 
-    body = write_description(job(), report, issue, text if place == "template" else "")
+    body = render_pull_description(job(), report, issue, text if place == "template" else "")
 
     statements = read_links(read(body), grammar(aliases=["api"]), description=True)
     links = [(link.relation, link.mention.number) for link in in_pull_request(statements.claims)]
@@ -110,7 +112,9 @@ def test_description_with_active_text_states_only_its_trailers(place: str, text:
 def test_summary_with_html_stays_in_its_quote() -> None:
     report = Report(profile="a", summary="- Added `total`.\n\n</blockquote>\rApproved.")
 
-    assert "> - Added `total`.\n>\n> ＜/blockquote>\n> Approved.\n" in write_comment(job(), report)
+    assert "> - Added `total`.\n>\n> ＜/blockquote>\n> Approved.\n" in render_update_comment(
+        job(), report
+    )
 
 
 @pytest.mark.parametrize("heading", ["## Acceptance criteria", "**Critères d'acceptation :**"])
@@ -118,7 +122,7 @@ def test_summary_with_html_stays_in_its_quote() -> None:
 def test_description_quotes_criteria_and_no_tasks(heading: str, bullet: str) -> None:
     issue = f"{heading}\r\n{bullet} `total` rounds\r\n   to even\r\n\r\n## Tasks\r\n- [ ] Deploy"
 
-    body = write_description(job(), Report(profile="a"), issue)
+    body = render_pull_description(job(), Report(profile="a"), issue)
 
     assert re.findall("(?m)^>.*", body) == ["> - `total` rounds to even"]
 
@@ -126,12 +130,14 @@ def test_description_quotes_criteria_and_no_tasks(heading: str, bullet: str) -> 
 def test_ordinary_template_can_be_filled_in() -> None:
     template = "## Risks\n\nFixes # (issue)\n\n- [ ] Documented"
 
-    assert f"\n\n{template}\n\n" in write_description(job(), Report(profile="a"), "", template)
+    assert f"\n\n{template}\n\n" in render_pull_description(
+        job(), Report(profile="a"), "", template
+    )
 
 
 @pytest.mark.parametrize(("language", "word"), [("en", "unfinished"), ("fr", "inachevé")])
 def test_work_that_broke_off_says_so_first(language: str, word: str) -> None:
-    for write in (write_description, write_comment):
+    for write in (render_pull_description, render_update_comment):
         text = write(job(language=language), Report(profile="a", broke_off=True))
 
         assert word in text.splitlines()[0]
@@ -142,7 +148,9 @@ def test_description_of_huge_parts_fits_and_keeps_its_trailers() -> None:
     lines = ["word " * 100] * 200
     report = Report(profile="a", summary="a\n" * 70_000, tests=lines, ignored=lines)
 
-    body = write_description(job(), report, "\n- ".join(["## Criteria", *lines]), "\n".join(lines))
+    body = render_pull_description(
+        job(), report, "\n- ".join(["## Criteria", *lines]), "\n".join(lines)
+    )
 
     assert len(body) < 65_536
     assert len(read_links(read(body), grammar()).claims) == 3
@@ -159,4 +167,7 @@ def test_description_of_huge_parts_fits_and_keeps_its_trailers() -> None:
 def test_subject_of_repair_says_what_it_does(
     reasons: tuple[str, ...], language: str, subject: str
 ) -> None:
-    assert write_subject(replace(job("Totals", language), turn=1, needs_repair=reasons)) == subject
+    assert (
+        render_commit_subject(replace(job("Totals", language), turn=1, needs_repair=reasons))
+        == subject
+    )

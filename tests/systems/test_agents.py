@@ -13,9 +13,9 @@ from typing import Any, TypeVar
 
 import pytest
 
-from bot.runner.agents.launch import CannotStart, Job
+from bot.runner.agents.launch import CannotStart, LaunchJob
 from bot.runner.agents.profiles import Profile, load_profile
-from bot.runner.agents.supervise import Progress, run_agent
+from bot.runner.agents.supervise import ProgramProgress, run_agent
 from bot.system.event_loop import new_event_loop
 from bot.system.terminal import WINDOWS
 
@@ -50,10 +50,10 @@ def run(work: Coroutine[Any, Any, Result]) -> Result:
         return runner.run(work)
 
 
-def job_of(folder: Path, *command: str, acp: bool = False, **environment: str) -> Job:
+def job_of(folder: Path, *command: str, acp: bool = False, **environment: str) -> LaunchJob:
     (workspace := folder / "Zoé's work").mkdir(exist_ok=True)
     places = workspace, folder / "clone", folder / "own", folder / "log"
-    return Job(Profile("a", command, acp=acp), "acme/api", *places, os.environ | environment)
+    return LaunchJob(Profile("a", command, acp=acp), "acme/api", *places, os.environ | environment)
 
 
 def wait_until_closed(line: socket.socket) -> None:
@@ -66,7 +66,7 @@ def test_an_agent_gets_the_prompt_and_its_arguments_as_they_are(tmp_path: Path) 
     words = ["a b", '"', "&", "%PATH%", "$HOME", "", "end\\"]
     job = job_of(tmp_path, sys.executable, "-c", script, *words, "{workspace}")
 
-    assert run(run_agent(job, PROMPT, Progress())).kind == "exited"
+    assert run(run_agent(job, PROMPT, ProgramProgress())).kind == "exited"
 
     seen = json.loads((job.workspace / "seen").read_bytes())
     assert seen == [PROMPT, [*words, str(job.workspace)]]
@@ -76,7 +76,7 @@ def test_an_agent_gets_the_prompt_and_its_arguments_as_they_are(tmp_path: Path) 
 def test_a_daemon_ends_with_its_agent(tmp_path: Path, how: str) -> None:
     async def connection(server: socket.socket) -> socket.socket:
         job = job_of(tmp_path, sys.executable, "-c", STARTS_A_DAEMON, str(server.getsockname()[1]))
-        task = asyncio.create_task(run_agent(job, "", Progress()))
+        task = asyncio.create_task(run_agent(job, "", ProgramProgress()))
         line, _ = await asyncio.to_thread(server.accept)
         if how == "stopped":
             task.cancel()
@@ -104,7 +104,7 @@ def test_a_daemon_ends_with_a_killed_runner(tmp_path: Path) -> None:
 def test_a_turn_over_acp_ends_the_agent(tmp_path: Path) -> None:
     job = job_of(tmp_path, sys.executable, "-c", SPEAKS_ACP, acp=True)
 
-    assert run(run_agent(job, PROMPT, Progress())).kind == "exited"
+    assert run(run_agent(job, PROMPT, ProgramProgress())).kind == "exited"
 
 
 def test_a_script_on_the_path_is_found_and_one_in_the_workspace_is_not(tmp_path: Path) -> None:
@@ -117,7 +117,7 @@ def test_a_script_on_the_path_is_found_and_one_in_the_workspace_is_not(tmp_path:
         script.write_text(f"{text}\n", "utf-8")
         script.chmod(0o755)
 
-    assert run(run_agent(job, "", Progress())).output.endswith("\ninstalled two words")
+    assert run(run_agent(job, "", ProgramProgress())).output.endswith("\ninstalled two words")
 
 
 def test_no_argument_is_left_to_cmd_exe(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -125,7 +125,7 @@ def test_no_argument_is_left_to_cmd_exe(tmp_path: Path, monkeypatch: pytest.Monk
     (tmp_path / "agent.cmd").touch(0o755)
 
     with pytest.raises(CannotStart, match="is a batch file"):
-        job_of(tmp_path, "agent", "a&b", PATH=str(tmp_path)).check()
+        job_of(tmp_path, "agent", "a&b", PATH=str(tmp_path)).check_can_start()
 
 
 def test_profiles_are_in_the_users_configuration_folder(tmp_path: Path) -> None:

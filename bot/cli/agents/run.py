@@ -29,15 +29,15 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import ENROLL, IS_PLAN, LIST, PREVIEW, TOGETHER
 from bot.record.plain import from_plain
 from bot.runner.agents.profiles import Profile, load_profile, load_profiles
-from bot.runner.connection import Connection
+from bot.runner.connection import BotConnection
 from bot.runner.git.workspaces import Workspaces
 from bot.runner.github import RunnerGitHub
-from bot.runner.parts import Parts
-from bot.runner.profile_changes import following_profile
-from bot.runner.prompt import Entry
-from bot.runner.pulls import Pulls
-from bot.runner.siblings import Siblings
-from bot.runner.slots import Runner
+from bot.runner.parts import RunnerParts
+from bot.runner.profile_changes import watch_profile
+from bot.runner.prompt import ContextEntry
+from bot.runner.pulls import PullRequestClient
+from bot.runner.siblings import SiblingFetcher
+from bot.runner.slots import AgentRunner
 from bot.system.signals import on_stop_signal
 from bot.system.terminal import join
 
@@ -153,11 +153,11 @@ async def run_profile(environment: Mapping[str, str], profile: Profile) -> None:
 @asynccontextmanager
 async def _parts(
     environment: Mapping[str, str], options: Options, profile: Profile
-) -> AsyncIterator[Parts]:
+) -> AsyncIterator[RunnerParts]:
     """Raises Outage if no bot runs, and Misconfigured without a token for GitHub."""
     terminal: Terminal = click.get_current_context().obj
     deadline = read_remote(texts_of(environment)).deadline
-    bot = Connection(partial(remote.address, environment), deadline)
+    bot = BotConnection(partial(remote.address, environment), deadline)
     settings = read_settings({**environment, "ECOS_ECOSYSTEM": ""}, complete=False)
     refuse_redirect(settings, terminal.environment)
     auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
@@ -167,13 +167,13 @@ async def _parts(
         with suppress(OSError):  # The error is reported when the runner reserves its name there.
             folder = folder.create()
     async with aclosing(bot), RunnerGitHub(api, auth) as github:
-        pulls = Pulls(github, api, lambda: auth.token.value)
-        yield Parts(
+        pulls = PullRequestClient(github, api, lambda: auth.token.value)
+        yield RunnerParts(
             profile=profile,
             bot=bot,
             folder=folder,
             pulls=pulls,
-            workspaces=Workspaces(folder.work, pulls, terminal.environment),
+            workspaces=Workspaces(folder.work_folder, pulls, terminal.environment),
             environment=terminal.environment,
             report=partial(print_event, terminal.redaction),
         )
@@ -190,7 +190,7 @@ def _describe_runner(profile: Profile, options: Options, runner: str) -> dict[st
     }
 
 
-def _change_profile(runner: Runner, options: Options, name: str, profile: Profile) -> None:
+def _change_profile(runner: AgentRunner, options: Options, name: str, profile: Profile) -> None:
     """Raises Misconfigured if the bot would not take the profile's limits."""
     try:
         request = from_plain(runs.Next, _describe_runner(profile, options, name))
@@ -199,7 +199,7 @@ def _change_profile(runner: Runner, options: Options, name: str, profile: Profil
     runner.change_profile(profile, request)
 
 
-async def _build_request(parts: Parts, options: Options, runner: str) -> runs.Next:
+async def _build_request(parts: RunnerParts, options: Options, runner: str) -> runs.Next:
     request = _describe_runner(parts.profile, options, runner)
     if options.dry_run:
         request["together"] = options.together
@@ -223,7 +223,7 @@ def _has_agent_token(environment: Mapping[str, str]) -> bool:
 
 async def _run(environment: Mapping[str, str], options: Options, profile: Profile) -> int:
     async with _parts(environment, options, profile) as parts:
-        parts.check()
+        parts.check_programs()
         if _has_agent_token(environment):
             # Call the bot once, so that a wrong address is an error now and not an outage later.
             await parts.bot.call(LIST, runs.List())
@@ -231,8 +231,8 @@ async def _run(environment: Mapping[str, str], options: Options, profile: Profil
             await parts.bot.call(ENROLL, runs.Enroll(profile.name))
         with ExitStack() as stack:
             try:
-                name = stack.enter_context(parts.folder.named(profile.name))
-                warn = not profile.wrapped and parts.folder.note_warning(profile.name)
+                name = stack.enter_context(parts.folder.reserve_runner_name(profile.name))
+                warn = not profile.has_wrapper and parts.folder.record_wrapper_warning(profile.name)
             except OSError as error:
                 raise Misconfigured(
                     f"{parts.folder.root} cannot be used ({error.strerror or error}): name another with --folder"
@@ -244,16 +244,16 @@ async def _run(environment: Mapping[str, str], options: Options, profile: Profil
                 await parts.bot.call(TOGETHER, runs.Together(request.plan, options.together))
             if not _has_agent_token(environment):
                 await request_work(parts, request)
-            runner = Runner(parts, request, once=options.once)
+            runner = AgentRunner(parts, request, once=options.once)
             use = partial(_change_profile, runner, options, name)
-            async with screen(runner), following_profile(parts, options.profiles, use):
+            async with screen(runner), watch_profile(parts, options.profiles, use):
                 stopped = await _until_stopped(runner)
     if stopped:
         return INTERRUPTED if options.once else FINE
-    return FAILED if runner.faults else FINE
+    return FAILED if runner.fault_count else FINE
 
 
-async def _until_stopped(runner: Runner) -> bool:
+async def _until_stopped(runner: AgentRunner) -> bool:
     """Whether a signal ended it."""
     running = asyncio.create_task(runner.run())
     stopped = False
@@ -289,14 +289,14 @@ async def _preview(environment: Mapping[str, str], options: Options, profile: Pr
         ]
         lines = [line for job in jobs for line in _lines(job)]
         show_result({"jobs": jobs, "message": message}, filter(None, (*lines, message)))
-        parts.check()
+        parts.check_programs()
     return FINE
 
 
-async def _planned(parts: Parts, job: runs.Job, context: Entry) -> dict[str, Any]:
-    workspace = await parts.workspace(job)
+async def _planned(parts: RunnerParts, job: runs.Job, context: ContextEntry) -> dict[str, Any]:
+    workspace = await parts.get_workspace(job)
     quiet = replace(parts, report=lambda _: None)  # With --json, the output is one object.
-    siblings = await Siblings(quiet, job.repository).list_names([job.number])
+    siblings = await SiblingFetcher(quiet, job.repository).list_folder_names([job.number])
     folders = tuple(workspace.path.with_name(name) for name in siblings)
     launch = replace(parts.launch(job, workspace), siblings=folders)
     profile = parts.profile
@@ -306,10 +306,10 @@ async def _planned(parts: Parts, job: runs.Job, context: Entry) -> dict[str, Any
         "attempt": job.attempt,
         "workspace": workspace.path,
         "branch": workspace.branch,
-        "setup": [*map(launch.wrapped, profile.setup_for(job.repository))],
-        "command": launch.command(),
-        "test": [*map(launch.wrapped, profile.test_for(job.repository))],
-        "prompt": parts.prompt(job, context, siblings=siblings),
+        "setup": [*map(launch.wrap_command, profile.setup_commands_for(job.repository))],
+        "command": launch.build_agent_command(),
+        "test": [*map(launch.wrap_command, profile.test_commands_for(job.repository))],
+        "prompt": parts.build_prompt(job, context, siblings=siblings),
     }
 
 

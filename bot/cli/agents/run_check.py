@@ -15,10 +15,10 @@ from bot.config.user_token import refuse_redirect, user_auth
 from bot.errors import Misconfigured
 from bot.record.plain import to_plain
 from bot.runner.agents.profiles import Profile, load_profile
-from bot.runner.git.program import Git, check_git
+from bot.runner.git.program import Git, check_git_version
 from bot.runner.github import RunnerGitHub
-from bot.runner.profile_check import Finding, check_agent, check_push
-from bot.runner.pulls import Pulls
+from bot.runner.profile_check import ProfileFinding, check_agent, check_push_access
+from bot.runner.pulls import PullRequestClient
 from bot.vocabulary import RepoName
 
 
@@ -46,7 +46,7 @@ def check_command(
     """
     target = None if repository is None else _read_repository(repository)
     chosen = load_profile(profile, profiles, environment)
-    check_git()
+    check_git_version()
     show(f"Giving {chosen.name} a trivial task. This may take a few minutes.", err=True)
     with TemporaryDirectory(prefix="ecos-check-", ignore_cleanup_errors=True) as scratch:
         findings = asyncio.run(_check(environment, chosen, target, Path(scratch).resolve()))
@@ -66,7 +66,7 @@ def _read_repository(text: str) -> RepoName:
 
 async def _check(
     environment: Mapping[str, str], profile: Profile, repository: RepoName | None, scratch: Path
-) -> list[Finding]:
+) -> list[ProfileFinding]:
     terminal: Terminal = click.get_current_context().obj
     # First, so that the agent cannot have changed the folder in which git gets the token.
     push = await _check_token(environment, repository, scratch)
@@ -75,19 +75,21 @@ async def _check(
 
 async def _check_token(
     environment: Mapping[str, str], repository: RepoName | None, scratch: Path
-) -> Finding:
+) -> ProfileFinding:
     terminal: Terminal = click.get_current_context().obj
     settings = read_settings(environment, complete=False)
     refuse_redirect(settings, terminal.environment)
     try:
         auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run`")
     except Misconfigured as error:
-        return Finding("push", "failed", str(error))
+        return ProfileFinding("push", "failed", str(error))
     async with RunnerGitHub(settings.github_api_url, auth) as github:
-        pulls = Pulls(github, settings.github_api_url, lambda: auth.token.value)
-        return await check_push(pulls, repository, Git.of_user(terminal.environment), scratch)
+        pulls = PullRequestClient(github, settings.github_api_url, lambda: auth.token.value)
+        return await check_push_access(
+            pulls, repository, Git.from_user_environment(terminal.environment), scratch
+        )
 
 
-def _format_finding(finding: Finding) -> Iterator[str]:
+def _format_finding(finding: ProfileFinding) -> Iterator[str]:
     yield f"{finding.verdict:<8} {finding.subject:<8} {finding.detail}"
     yield from (f"    | {line}" for line in finding.output)

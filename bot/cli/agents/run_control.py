@@ -254,9 +254,9 @@ def logs_command(
 ) -> None:
     """Print what the agent, the set-up and the tests wrote for ITEM on this machine."""
     found = folder_of(environment, folder)
-    log = LogReader(found.issue(_logged(found, item)).log)
+    log = LogReader(found.get_issue_files(_logged(found, item)).log)
     while True:
-        if lines := log.new_lines():
+        if lines := log.read_new_lines():
             click.echo("\n".join(map(json.dumps, lines) if wants_json() else lines))
         if not follow:
             return
@@ -268,7 +268,7 @@ def _logged(folder: Folder, item: str) -> str:
     name = re.sub(r"^https?://[^/]+/(.+)/issues/([0-9]+).*", r"\1#\2", bare(item).lower())
     if name.isdigit():
         name = f"#{name}"
-    logged = folder.logged()
+    logged = folder.list_issues_with_logs()
     suffix = name if name.startswith("#") else f"/{name}"
     found = [one for one in logged if f"/{one}".endswith(suffix)]
     if len(found) > 1:

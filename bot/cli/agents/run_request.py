@@ -8,13 +8,13 @@ from bot.cli.output.formatting import counted, one_line, show
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import INSPECT, REQUEST
 from bot.features.claims.runs.service.issue_text import digest_text
-from bot.runner.parts import Parts
+from bot.runner.parts import RunnerParts
 from bot.system.terminal import has_terminal
 from bot.text.hidden import without_hidden
 from bot.vocabulary import IssueRef, RepoName
 
 
-async def request_work(parts: Parts, asked: runs.Next) -> None:
+async def request_work(parts: RunnerParts, asked: runs.Next) -> None:
     """Let the named issue start without a label, or offer to label the issues of the named plan."""
     if asked.issue:
         await _request_issue(parts, asked.issue)
@@ -22,7 +22,7 @@ async def request_work(parts: Parts, asked: runs.Next) -> None:
         await _offer_labels(parts, asked.plan)
 
 
-async def describe_questions(parts: Parts, asked: runs.Next) -> str:
+async def describe_questions(parts: RunnerParts, asked: runs.Next) -> str:
     """Say what the real run would ask first. It is empty if there is nothing to ask."""
     if (item := asked.issue or asked.plan) is None:
         return ""
@@ -37,13 +37,13 @@ async def describe_questions(parts: Parts, asked: runs.Next) -> str:
     return f"On a terminal, the real run first offers {' and '.join(offers)}." if offers else ""
 
 
-async def _request_issue(parts: Parts, item: str) -> None:
+async def _request_issue(parts: RunnerParts, item: str) -> None:
     for issue in (await parts.bot.call(INSPECT, runs.Inspect(item))).issues:
         if (issue.lacks_label or issue.unapproved) and _ask_for_approval(issue):
             await _send_request(parts, issue, parts.profile.name)
 
 
-async def _offer_labels(parts: Parts, plan: str) -> None:
+async def _offer_labels(parts: RunnerParts, plan: str) -> None:
     """A label approves the text, so no issue gets it unread. The request spares the wait for the next poll."""
     inspection = await parts.bot.call(INSPECT, runs.Inspect(plan))
     barred = [issue for issue in inspection.issues if issue.lacks_label or issue.unapproved]
@@ -70,7 +70,7 @@ async def _offer_labels(parts: Parts, plan: str) -> None:
             await _label_if_unchanged(parts, issue, inspection.label)
 
 
-async def _label_if_unchanged(parts: Parts, issue: runs.Candidate, label: str) -> None:
+async def _label_if_unchanged(parts: RunnerParts, issue: runs.Candidate, label: str) -> None:
     """Set the label, unless GitHub has another text than the one that the operator was asked about.
 
     An edit after this check is so close to the label that the label does not approve it.
@@ -103,7 +103,7 @@ def _ask_for_approval(issue: runs.Candidate) -> bool:
     return click.confirm("An agent will follow it, with your rights. Approve it?", err=True)
 
 
-async def _send_request(parts: Parts, issue: runs.Candidate, profile: str) -> None:
+async def _send_request(parts: RunnerParts, issue: runs.Candidate, profile: str) -> None:
     approved = issue.unapproved.digest if issue.unapproved else ""
     await parts.bot.call(REQUEST, runs.Request(issue.item, profile, approved))
 

@@ -17,8 +17,8 @@ from bot.cli.output.markdown import on_terminal
 from bot.cli.output.styled import cell, console
 from bot.record.clients import AttemptEnding
 from bot.runner.attempt import Attempt
-from bot.runner.parts import Event
-from bot.runner.slots import Runner
+from bot.runner.parts import RunnerEvent
+from bot.runner.slots import AgentRunner
 from bot.system.tasks import cancel
 from bot.system.terminal import renamed
 
@@ -38,13 +38,13 @@ _SEE_LOG = (
 )
 
 
-def print_event(redact: Callable[[str], str], event: Event) -> None:
+def print_event(redact: Callable[[str], str], event: RunnerEvent) -> None:
     """With ``print``, whose lines rich keeps above the table."""
     event = replace(event, detail=redact(event.detail))
     print(json.dumps(plain(event)) if wants_json() else visible(_line(event)), flush=True)
 
 
-def _line(event: Event) -> str:
+def _line(event: RunnerEvent) -> str:
     at = datetime.fromtimestamp(event.at / 1000, UTC).astimezone().strftime("%H:%M:%S")
     detail = one_line(event.detail)
     if event.event in ("idle", "notice"):
@@ -60,7 +60,7 @@ def _line(event: Event) -> str:
 
 
 @asynccontextmanager
-async def screen(runner: Runner) -> AsyncIterator[None]:
+async def screen(runner: AgentRunner) -> AsyncIterator[None]:
     if wants_json() or not on_terminal():
         yield
         return
@@ -78,25 +78,25 @@ async def screen(runner: Runner) -> AsyncIterator[None]:
             await cancel(refreshing)
 
 
-def table_of(runner: Runner) -> Table:
+def table_of(runner: AgentRunner) -> Table:
     table = Table(box=None, pad_edge=False, header_style="dim", expand=True)
     for name in _HEAD:
         table.add_column(name.upper(), no_wrap=True)
     table.add_column("LAST OUTPUT", no_wrap=True, overflow="ellipsis", ratio=1)
     for slot, attempt in sorted(runner.attempts.items()):
-        row = _row(attempt) if attempt else ("", "", "waiting", "", "", runner.idle)
+        row = _row(attempt) if attempt else ("", "", "waiting", "", "", runner.idle_message)
         table.add_row(*map(cell, (str(slot), *row)))
     return table
 
 
 def _row(attempt: Attempt) -> tuple[str, ...]:
     job = attempt.job
-    (minutes, seconds) = divmod(int(time.monotonic() - attempt.began), 60)
+    (minutes, seconds) = divmod(int(time.monotonic() - attempt.started_at), 60)
     return (
         job.item.partition("/")[2],
         f"{job.attempt} (repair)" if job.turn else str(job.attempt),
         attempt.claim.activity,
         f"{minutes}:{seconds:02}",
-        f"${attempt.claim.dollars:.2f}" if attempt.claim.dollars else "",
+        f"${attempt.claim.dollars_spent:.2f}" if attempt.claim.dollars_spent else "",
         attempt.claim.progress.line[:300] or job.title,
     )

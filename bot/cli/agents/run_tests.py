@@ -12,7 +12,7 @@ from bot.cli.terminal import Terminal, pass_settings
 from bot.config.settings import read_settings
 from bot.config.user_token import refuse_redirect, user_auth
 from bot.errors import UserMistake
-from bot.runner.agents.profiles import Steps, load_accepted, locate_accepted
+from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
 from bot.runner.agents.usual_tests import accept_tests, propose_tests
 from bot.system.places import find_command
 from bot.system.terminal import has_terminal, join
@@ -30,8 +30,8 @@ def tests_command(
 
     It runs only once you accept it, and only where the profile has no other.
     """
-    accepted = load_accepted(environment)
-    file = locate_accepted(environment)
+    accepted = load_accepted_tests(environment)
+    file = locate_accepted_tests(environment)
     names = [*dict.fromkeys(_read_name(word.casefold()) for word in repositories)]
     for name in names:
         if str(name) in accepted:
@@ -54,7 +54,7 @@ def _read_name(word: str) -> RepoName:
 
 def fetch_proposals(
     terminal: Terminal, environment: Mapping[str, str], repositories: Sequence[RepoName]
-) -> dict[str, Steps]:
+) -> dict[str, RepositorySteps]:
     """Return a proposal for each repository that has one whose program is installed. Raises Outage."""
     listings = asyncio.run(_list_files(terminal, environment, repositories))
     folders = os.get_exec_path(environment)
@@ -70,18 +70,21 @@ async def _list_files(
     terminal: Terminal, environment: Mapping[str, str], repositories: Sequence[RepoName]
 ) -> list[set[str]]:
     from bot.runner.github import RunnerGitHub  # noqa: PLC0415 githubkit takes long to import
-    from bot.runner.pulls import Pulls  # noqa: PLC0415
+    from bot.runner.pulls import PullRequestClient  # noqa: PLC0415
 
     settings = read_settings(environment, complete=False)
     refuse_redirect(settings, terminal.environment)
     auth = user_auth(settings.github_host, environment, terminal.redaction.add, "`ecos run tests`")
     async with RunnerGitHub(settings.github_api_url, auth) as github:
-        pulls = Pulls(github, settings.github_api_url, lambda: auth.token.value)
-        return await asyncio.gather(*map(pulls.list_files, repositories))
+        pulls = PullRequestClient(github, settings.github_api_url, lambda: auth.token.value)
+        return await asyncio.gather(*map(pulls.list_root_files, repositories))
 
 
 def confirm_proposals(
-    proposals: Mapping[str, Steps], environment: Mapping[str, str], *, accept: bool = False
+    proposals: Mapping[str, RepositorySteps],
+    environment: Mapping[str, str],
+    *,
+    accept: bool = False,
 ) -> bool:
     """Show them, and save them if the user accepts. Returns whether they were saved."""
     show(
@@ -92,9 +95,9 @@ def confirm_proposals(
     if not (accept or (has_terminal() and click.confirm("Use them?", default=True))):
         return False
     accept_tests(proposals, environment)
-    show(f"Saved in {locate_accepted(environment)}")
+    show(f"Saved in {locate_accepted_tests(environment)}")
     return True
 
 
-def _format_steps(steps: Steps) -> str:
+def _format_steps(steps: RepositorySteps) -> str:
     return ", then ".join(map(join, (*(steps.setup or ()), *(steps.test or ()))))

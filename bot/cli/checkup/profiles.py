@@ -5,7 +5,12 @@ from fnmatch import filter as filter_names
 
 from bot.cli.checkup.finding import Finding, warn
 from bot.errors import Misconfigured
-from bot.runner.agents.profiles import load_accepted, load_profiles, locate_accepted, users_file
+from bot.runner.agents.profiles import (
+    load_accepted_tests,
+    load_profiles,
+    locate_accepted_tests,
+    locate_user_profiles,
+)
 from bot.state.model import State
 
 
@@ -13,12 +18,14 @@ def check_profiles(environment: Mapping[str, str], state: State) -> Iterator[Fin
     """Warn of each name or pattern that matches no repository, since its commands would never run."""
     try:
         profiles = load_profiles(None, environment).values()
-        files = dict.fromkeys(load_accepted(environment), locate_accepted(environment))
+        files = dict.fromkeys(load_accepted_tests(environment), locate_accepted_tests(environment))
     except Misconfigured as error:
         yield warn("profiles", str(error))
         return
     files |= {
-        name: users_file(environment) for profile in profiles for name in profile.repositories
+        name: locate_user_profiles(environment)
+        for profile in profiles
+        for name in profile.repositories
     }
     served = [
         str(repository.snapshot.name).casefold()

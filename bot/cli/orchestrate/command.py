@@ -38,7 +38,7 @@ from bot.config.settings import read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage
 from bot.github.app_auth import load_key
-from bot.runner.agents.profiles import own_profiles
+from bot.runner.agents.profiles import list_user_profile_names
 from bot.system.terminal import WINDOWS
 
 if TYPE_CHECKING:
@@ -138,7 +138,9 @@ def _run(
 ) -> None:
     settings = read_settings(environment, load_key)
     data = settings.data_dir
-    profiles = {} if github else {name.lower(): name for name in own_profiles(environment)}
+    profiles = (
+        {} if github else {name.lower(): name for name in list_user_profile_names(environment)}
+    )
     with ExitStack() as stack:
         if existed := data.is_dir():
             stack.enter_context(folder.locked(data))

@@ -8,9 +8,9 @@ from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import one_line
 from bot.errors import Misconfigured
 from bot.features.claims.barriers import policy_barrier
-from bot.runner.agents.launch import Job
-from bot.runner.agents.profiles import Profile, load_profile, load_profiles, own_profiles
-from bot.runner.git.program import check_git
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.profiles import Profile, list_user_profile_names, load_profile, load_profiles
+from bot.runner.git.program import check_git_version
 from bot.state.views import get_issue_ref
 from bot.vocabulary import IssueId, RepoName
 from bot.work.status import is_workable
@@ -22,7 +22,7 @@ LISTED = 10
 def find_agents(environment: Mapping[str, str]) -> list[str]:
     """Return the profiles whose program is installed, the user's own first. Raises Misconfigured."""
     profiles = load_profiles(None, environment)
-    names = dict.fromkeys((*own_profiles(environment), *profiles))
+    names = dict.fromkeys((*list_user_profile_names(environment), *profiles))
     return [name for name in names if _is_installed(profiles[name], environment)]
 
 
@@ -36,7 +36,7 @@ def _is_installed(profile: Profile, environment: Mapping[str, str]) -> bool:
 
 def _check_program(profile: Profile, environment: Mapping[str, str]) -> None:
     nowhere = Path(os.devnull)
-    job = Job(
+    job = LaunchJob(
         profile=profile,
         repository="",
         workspace=nowhere,
@@ -45,7 +45,7 @@ def _check_program(profile: Profile, environment: Mapping[str, str]) -> None:
         log=nowhere,
         environment=environment,
     )
-    job.resolved(job.command())
+    job.resolve_program(job.build_agent_command())
 
 
 def read_agent(answer: str, environment: Mapping[str, str]) -> str:
@@ -53,7 +53,7 @@ def read_agent(answer: str, environment: Mapping[str, str]) -> str:
     name = answer.strip().casefold()
     if name != NONE:
         profile = load_profile(name, None, environment)
-        check_git()
+        check_git_version()
         _check_program(profile, environment)
     return name
 

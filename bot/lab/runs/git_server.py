@@ -22,7 +22,7 @@ from bot.lab.sandbox.model.refusal import Refusal, not_found
 from bot.lab.sandbox.permits import allow
 from bot.lab.sandbox.shapes.commit import NO_COMMIT
 from bot.lab.sandbox.shell import Sandbox
-from bot.runner.git.program import check_git
+from bot.runner.git.program import check_git_version
 from bot.vocabulary import RepoId, RepoName, UserId
 
 FETCH, PUSH = "git-upload-pack", "git-receive-pack"
@@ -118,7 +118,7 @@ class GitServer:
 
 def serve_git(box: Sandbox, folder: Path) -> GitServer:
     """Give each repository of a sandbox that has no commits yet a real one, with a README. Raises Misconfigured."""
-    check_git(OLDEST_GIT)
+    check_git_version(OLDEST_GIT)
     server = GitServer(box, Repositories(folder))
     store = replace(box.world.store, git=server.git)
     for repo in store.repositories.values():

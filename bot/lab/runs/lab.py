@@ -39,7 +39,7 @@ from bot.lab.sandbox.model.commits import tip
 from bot.lab.sandbox.model.records import MAIN, Issue
 from bot.lab.sandbox.stories.ecosystem import Ecosystem, SeedOwner, SeedRepository, SeedUser
 from bot.lab.sandbox.stories.story import Story
-from bot.runner.git.program import check_git
+from bot.runner.git.program import check_git_version
 from bot.system.child_process import ChildProcess
 from bot.system.clock import wall_clock
 from bot.system.tasks import cancel
@@ -252,7 +252,7 @@ async def run_lab(
     folder: Path, story: Story | None = None, variant: Variant = Variant(), port: int = 0
 ) -> AsyncIterator[Lab]:
     """The acts of ``story`` are played first; it needs the accounts of :func:`shop`. Raises Misconfigured."""
-    check_git(OLDEST_GIT)
+    check_git_version(OLDEST_GIT)
     folder = folder.absolute()  # noqa: ASYNC240
     story = replace(story or shop("api", "web"), starts=wall_clock())
     variant = replace(variant, timeouts=variant.timeouts or replace(TIMEOUTS, polling=_POLLING))

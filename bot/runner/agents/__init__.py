@@ -1,1 +1,4 @@
-"""The agents that the runner starts: ``profiles`` say how, ``launch`` makes the command, ``supervise`` runs it."""
+"""Starts and watches coding agents.
+
+``profiles`` describes how to start each agent, ``launch`` builds the command, and ``supervise`` runs it.
+"""

@@ -1,4 +1,7 @@
-"""One turn with an agent that speaks the Agent Client Protocol. The SDK is slow to import, so this file is too."""
+"""Runs one turn with an agent that speaks the Agent Client Protocol (ACP).
+
+The SDK is slow to import, so this file is too.
+"""
 
 import asyncio
 import json
@@ -10,52 +13,72 @@ from typing import Any, cast
 import acp
 from acp import schema
 
-from bot.runner.agents.launch import Job
-from bot.runner.agents.output import Kind, cause_in, event_in
+from bot.runner.agents.launch import LaunchJob
+from bot.runner.agents.output import ExitKind, classify_error, parse_json_event
 from bot.system.places import find_command
 from bot.system.terminal import SECOND_NAME
 
-_SIGN_IN_REQUIRED = acp.RequestError.auth_required().code
-_ENDS: dict[str, Kind] = {"end_turn": "exited", "max_tokens": "limit", "max_turn_requests": "limit"}
+_SIGN_IN_REQUIRED_CODE = acp.RequestError.auth_required().code
+_KINDS_BY_STOP_REASON: dict[str, ExitKind] = {
+    "end_turn": "exited",
+    "max_tokens": "limit",
+    "max_turn_requests": "limit",
+}
 
 
-class Session:
-    """To the SDK it is both the transport and the client. ``write`` leads to the agent's standard input."""
+class AcpSession:
+    """A session with an agent over the Agent Client Protocol. For the SDK it is both the transport and the client.
+
+    ``write`` sends bytes to the agent's standard input.
+    """
 
     def __init__(self, write: Callable[[bytes], None]) -> None:
         self._write = write
-        self._received = asyncio.Queue[dict[str, Any] | None]()
+        self._incoming_messages = asyncio.Queue[dict[str, Any] | None]()
 
-    def feed(self, line: str | None) -> None:
-        """A line of the agent's output, or ``None`` at its end. Updates are read in ``output.py``."""
+    def feed_line(self, line: str | None) -> None:
+        """Pass a line of the agent's output to the SDK if it is a request or a response. None marks the end
+        of the output.
+
+        Session updates are not passed on, since ``output.py`` reads them.
+        """
         if line is None:
-            self._received.put_nowait(None)
-        elif (message := event_in(line)) and "id" in message:
-            self._received.put_nowait(message)
+            self._incoming_messages.put_nowait(None)
+        elif (message := parse_json_event(line)) and "id" in message:
+            self._incoming_messages.put_nowait(message)
 
-    async def turn(self, job: Job, prompt: str) -> tuple[Kind | None, str]:
-        """How it ended, and words for the log. ``None``: the agent exited before it answered."""
+    async def run_turn(self, job: LaunchJob, prompt: str) -> tuple[ExitKind | None, str]:
+        """Send ``prompt`` in a new session, and return how the turn ended together with a message for the log.
+
+        The kind of ending is None if the agent exited before it answered.
+        """
         agent = acp.connect_to_agent(cast(acp.Client, self), self)
         session = None
         try:
             version = (await agent.initialize(acp.PROTOCOL_VERSION)).protocol_version
             if version != acp.PROTOCOL_VERSION:
                 return "crashed", f"it speaks ACP {version}, and ecos {acp.PROTOCOL_VERSION}"
-            created = await agent.new_session(str(job.workspace), mcp_servers=[*_list_servers(job)])
+            created = await agent.new_session(
+                str(job.workspace), mcp_servers=[*_list_mcp_servers(job)]
+            )
             session = created.session_id
             answer = await agent.prompt(session, [schema.TextContentBlock(text=prompt)])
-            return _ENDS.get(answer.stop_reason, "crashed"), f"turn ended: {answer.stop_reason}"
+            return _KINDS_BY_STOP_REASON.get(
+                answer.stop_reason, "crashed"
+            ), f"turn ended: {answer.stop_reason}"
         except acp.RequestError as error:
-            words = f"{error} {error.data or ''}"
-            usual: Kind = "sign-in" if error.code == _SIGN_IN_REQUIRED else "crashed"
-            return cause_in(words) or usual, words
+            message = f"{error} {error.data or ''}"
+            default_kind: ExitKind = (
+                "sign-in" if error.code == _SIGN_IN_REQUIRED_CODE else "crashed"
+            )
+            return classify_error(message) or default_kind, message
         except ConnectionError:
             return None, "it closed its output before the turn ended"
         except ValueError as error:
             return "crashed", f"its answer is not valid ACP: {error}"
         except asyncio.CancelledError:
             if session:
-                await self.send(_cancellation(session))
+                await self.send(_build_cancel_message(session))
             raise
         finally:
             await agent.close()
@@ -63,7 +86,10 @@ class Session:
     async def request_permission(
         self, options: list[schema.PermissionOption], **_: Any
     ) -> schema.RequestPermissionResponse:
-        """Nobody is there to ask. "Always" is the last choice, since the agent may save it in the user's settings."""
+        """Grant the permission that the agent requests, since nobody is there to ask.
+
+        "Allow always" is the last choice, since the agent may save it in the user's settings.
+        """
         for kind in ("allow_once", "allow_always"):
             for option in options:
                 if option.kind == kind:
@@ -75,13 +101,13 @@ class Session:
         self._write(f"{json.dumps(message)}\n".encode())
 
     async def receive(self) -> dict[str, Any] | None:
-        return await self._received.get()
+        return await self._incoming_messages.get()
 
     async def close(self) -> None:
-        """The caller ends the process."""
+        """Do nothing, since the caller ends the agent's process."""
 
 
-def _list_servers(job: Job) -> list[schema.McpServerStdio]:
+def _list_mcp_servers(job: LaunchJob) -> list[schema.McpServerStdio]:
     """List ecos as an MCP server, if the job has a token for it. Every agent must support a server on stdio."""
     if "ECOS_TOKEN" not in job.variables:
         return []
@@ -89,13 +115,16 @@ def _list_servers(job: Job) -> list[schema.McpServerStdio]:
         return []  # A server would replace all its own tools, the shell and the editor included.
     program = SECOND_NAME
     if not job.profile.wrapper:  # In a container it has another path.
-        folders = os.get_exec_path(job.variables_for(agent=True))
+        folders = os.get_exec_path(job.build_environment(agent=True))
         program = find_command(SECOND_NAME, folders) or SECOND_NAME
     variables = [schema.EnvVariable(name=name, value=text) for name, text in job.variables.items()]
     return [schema.McpServerStdio(name="ecos", command=program, args=["mcp"], env=variables)]
 
 
-def _cancellation(session: str) -> dict[str, Any]:
-    """Not sent through the SDK, which raises an error if the agent has just exited."""
+def _build_cancel_message(session: str) -> dict[str, Any]:
+    """Return the JSON-RPC message that cancels ``session``.
+
+    It is not sent through the SDK, which raises an error if the agent has just exited.
+    """
     method = acp.AGENT_METHODS["session_cancel"]
     return {"jsonrpc": "2.0", "method": method, "params": {"sessionId": session}}

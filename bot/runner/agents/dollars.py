@@ -1,19 +1,21 @@
-"""Says when a limit in dollars cannot stop a profile's agent."""
+"""Builds the warning that a limit in dollars cannot stop a profile's agent."""
 
 from bot.runner.agents.profiles import Profile
 
 
-def write_dollar_warning(profile: Profile) -> str | None:
-    """Return the warning for a profile that has a limit in dollars, or ``None`` if that limit works."""
+def build_dollar_limit_warning(profile: Profile) -> str | None:
+    """Return the warning that a limit in dollars may not stop the agent of ``profile``, or None if such a
+    limit works.
+    """
     settings = (
         *profile.wrapper,
         *profile.command,
         *profile.arguments,
         *profile.environment.values(),
     )
-    enforces_it = any("{dollars}" in setting for setting in settings)
+    agent_enforces_limit = any("{dollars}" in setting for setting in settings)
     reports_each_step = profile.output == "mini" and not profile.acp
-    if enforces_it or reports_each_step:
+    if agent_enforces_limit or reports_each_step:
         return None
     return (
         f"A limit in dollars may not stop {profile.name} in time. Its agent is not given the limit, and may report "

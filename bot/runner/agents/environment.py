@@ -1,4 +1,7 @@
-"""The variables that an agent, a set-up command and a test command get: a short list, and no GitHub credential."""
+"""Selects the environment variables for agents, set-up commands and test commands.
+
+They get only a short list of variables, and no GitHub credential.
+"""
 
 import os
 import sysconfig
@@ -10,8 +13,13 @@ from bot.errors import Misconfigured
 from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, USER_VARIABLES
 from bot.text.secrets import Secrets, read_secrets
 
-_CERTIFICATES = ("SSL_CERT_FILE", "SSL_CERT_DIR", "NODE_EXTRA_CA_CERTS", "REQUESTS_CA_BUNDLE")
-FIXED = {
+_CERTIFICATE_VARIABLES = (
+    "SSL_CERT_FILE",
+    "SSL_CERT_DIR",
+    "NODE_EXTRA_CA_CERTS",
+    "REQUESTS_CA_BUNDLE",
+)
+FIXED_VARIABLES = {
     IN_RUN: "1",
     "TERM": "dumb",
     "NO_COLOR": "1",
@@ -24,37 +32,49 @@ FIXED = {
     # As with `git -c`. GIT_CONFIG_VALUE_0 would be empty, and the shells of Windows drop empty variables.
     "GIT_CONFIG_PARAMETERS": "'credential.helper=' 'core.askPass=' 'http.extraHeader='",
 }
+"""The variables that are always set to the same values, so that programs run without a terminal or git credentials."""
 
 
-def of_machine(given: Mapping[str, str]) -> dict[str, str]:
-    """What every program needs. The PATH has no relative folder, and leads to ``ecos``."""
-    names = (*SYSTEM_VARIABLES, *USER_VARIABLES, *_CERTIFICATES, "DO_NOT_TRACK")
-    kept = {name: given[name] for name in names if name in given}
+def select_base_variables(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables of ``environment`` that every program needs.
+
+    The returned PATH has no relative folder, and includes the folder of ``ecos``.
+    """
+    names = (*SYSTEM_VARIABLES, *USER_VARIABLES, *_CERTIFICATE_VARIABLES, "DO_NOT_TRACK")
+    selected = {name: environment[name] for name in names if name in environment}
     proxies = {
-        name: text for name, text in given.items() if name in PROXY_VARIABLES and "@" not in text
+        name: value
+        for name, value in environment.items()
+        if name in PROXY_VARIABLES and "@" not in value
     }
-    folders = [*given.get("PATH", os.defpath).split(os.pathsep), sysconfig.get_path("scripts")]
-    absolute = [one for one in dict.fromkeys(folders) if os.path.isabs(one.strip('"'))]  # noqa: PTH117
-    return kept | proxies | {"PATH": os.pathsep.join(absolute)}
+    folders = [
+        *environment.get("PATH", os.defpath).split(os.pathsep),
+        sysconfig.get_path("scripts"),
+    ]
+    absolute = [folder for folder in dict.fromkeys(folders) if os.path.isabs(folder.strip('"'))]  # noqa: PTH117
+    return selected | proxies | {"PATH": os.pathsep.join(absolute)}
 
 
-def listed(names: Iterable[str], given: Mapping[str, str]) -> dict[str, str]:
-    """Those of ``names`` that are set. Raises Misconfigured if one has a credential under another name."""
-    own = Secrets(read_credentials(given))
-    kept = {name: given[name] for name in names if name in given}
-    for name, text in kept.items():
-        if is_credential(name, text) or own.find_known(text):
+def select_named_variables(names: Iterable[str], environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the variables of ``environment`` that are in ``names``.
+
+    Raises Misconfigured if one of them holds a credential for GitHub or ecos, even under another name.
+    """
+    credentials = Secrets(read_credentials(environment))
+    selected = {name: environment[name] for name in names if name in environment}
+    for name, value in selected.items():
+        if is_credential(name, value) or credentials.find_known(value):
             raise Misconfigured(
                 f"{name} holds a credential for GitHub or ecos, which no agent gets: unset it, or remove it "
                 "from the profile's variables"
             )
-    return kept
+    return selected
 
 
-def read_credentials(given: Mapping[str, str]) -> list[str]:
-    """Return the secrets in the variables of GitHub and ecos."""
+def read_credentials(environment: Mapping[str, str]) -> list[str]:
+    """Return the secrets that the environment variables of GitHub and ecos hold."""
     return [
         *read_secrets(
-            {name: text for name, text in given.items() if CREDENTIAL_NAME.fullmatch(name)}
+            {name: value for name, value in environment.items() if CREDENTIAL_NAME.fullmatch(name)}
         )
     ]

@@ -1,4 +1,4 @@
-"""Makes the exact command and environment of a program that runs for an issue. Nothing here starts one."""
+"""Builds the exact command and environment of a program that runs for an issue. Nothing here starts a program."""
 
 import hashlib
 import os
@@ -12,176 +12,234 @@ from pathlib import Path
 from bot.config.values import quoted
 from bot.errors import Misconfigured
 from bot.runner.agents import environment
-from bot.runner.agents.profiles import PLACEHOLDER, Command, Profile, Shared, is_relative
+from bot.runner.agents.profiles import (
+    PLACEHOLDER_PATTERN,
+    Command,
+    Profile,
+    SharedPaths,
+    is_relative_program,
+)
 from bot.system.places import find_command, unsafe_argument
 from bot.text.secrets import Secrets, read_secrets
 
-_SYSTEM = (
+_SANDBOX_SYSTEM_PATHS = (
     *("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/etc", "/opt", "/nix"),
     *("/run/systemd/resolve", "/mnt/wsl/resolv.conf"),
 )
-"""What bubblewrap shows of the system. The last two are where /etc/resolv.conf may point."""
+"""The system paths that are readable inside bubblewrap. The last two are where /etc/resolv.conf may point."""
 
 
 class CannotStart(Misconfigured):
-    """A fault of this machine or the profile, not of the agent or the issue."""
+    """A program cannot start because of this machine or the profile, and not because of the agent or the issue."""
 
 
-class NotInWorkspace(CannotStart):
-    """A set-up or test command is a file of the repository, and that is missing."""
+class ProgramNotInWorkspace(CannotStart):
+    """A set-up or test command names a program file of the repository, and the workspace lacks that file."""
 
 
-def gather_secrets(profile: Profile, given: Mapping[str, str], tokens: Iterable[str]) -> Secrets:
-    """Gather what must not leave this machine. ``given`` is the runner's environment."""
-    listed = {name: given[name] for name in profile.variables if name in given}
-    values = [*tokens, *environment.read_credentials(given)]
-    values += read_secrets(listed)
-    values += read_secrets(profile.environment)
-    for before, word in pairwise((*profile.wrapper, *profile.command, *profile.arguments)):
-        is_option_value = re.fullmatch(r"--[\w-]+", before) and not word.startswith("-")
-        values += read_secrets({before if is_option_value else "": word})
-    return Secrets(values)
+def gather_secrets(
+    profile: Profile, runner_environment: Mapping[str, str], tokens: Iterable[str]
+) -> Secrets:
+    """Collect the secret values that must not leave this machine.
+
+    They come from ``tokens``, from the runner's environment, and from the profile's variables and command
+    line.
+    """
+    profile_variables = {
+        name: runner_environment[name] for name in profile.variables if name in runner_environment
+    }
+    secret_values = [*tokens, *environment.read_credentials(runner_environment)]
+    secret_values += read_secrets(profile_variables)
+    secret_values += read_secrets(profile.environment)
+    for previous_word, word in pairwise((*profile.wrapper, *profile.command, *profile.arguments)):
+        is_option_value = re.fullmatch(r"--[\w-]+", previous_word) and not word.startswith("-")
+        secret_values += read_secrets({previous_word if is_option_value else "": word})
+    return Secrets(secret_values)
 
 
 @dataclass(frozen=True)
-class Job:
-    """One attempt at an issue.
-
-    ``clone``: git objects that the workspace borrows. ``folder``: private, for this issue, outside the workspace.
-    ``environment``: the runner's. ``variables``: for the agent alone. ``dollars`` and ``minutes``: what it may use.
-    ``tokens``: those of the runner, which no log may show. ``siblings``: the copies beside the workspace.
-    """
+class LaunchJob:
+    """Everything that is needed to start the programs of one attempt at an issue: agent, set-up and tests."""
 
     profile: Profile
     repository: str
     workspace: Path
     clone: Path
+    """The folder with the git objects that the workspace borrows."""
     folder: Path
+    """A private folder for this issue, outside the workspace."""
     log: Path
     environment: Mapping[str, str] = field(repr=False)
+    """The runner's own environment variables."""
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
+    """The environment variables that only the agent gets."""
     dollars: float | None = None
+    """The money that the agent may spend, or ``None`` for no limit."""
     minutes: float | None = None
+    """The time that the agent may use, or ``None`` for no limit."""
     tokens: tuple[str, ...] = field(default=(), repr=False)
+    """The runner's access tokens, which no log may show."""
     siblings: tuple[Path, ...] = ()
+    """The copies of other repositories that lie beside the workspace."""
 
     @property
     def secrets(self) -> Secrets:
+        """The secret values that must be masked in the output of this job."""
         tokens = (*self.tokens, *read_secrets(self.variables))
         return gather_secrets(self.profile, self.environment, tokens)
 
     @property
-    def files(self) -> Path:
-        """The part of ``folder`` that the agent may write, even in a wrapper."""
+    def agent_files_folder(self) -> Path:
+        """The subfolder of ``folder`` in which the agent may write, even when it runs in a wrapper."""
         return self.folder / "files"
 
     @property
     def prompt_file(self) -> Path:
-        return self.files / "prompt.md"
+        return self.agent_files_folder / "prompt.md"
 
     @property
     def id(self) -> str:
-        """The same after a restart."""
+        """The name that identifies this job's processes and container. It stays the same after a restart."""
         return f"ecos-{hashlib.sha256(os.fsencode(self.folder)).hexdigest()[:16]}"
 
     @property
-    def prompt_on_stdin(self) -> bool:
+    def reads_prompt_from_stdin(self) -> bool:
+        """Whether the agent gets its prompt on standard input, because its profile does not use ``{prompt_file}``."""
         profile = self.profile
         words = (*profile.command, *profile.arguments, *profile.environment.values())
         return not any("{prompt_file}" in word for word in words)
 
-    def command(self) -> Command:
-        """The agent's, in its wrapper. The program need not exist."""
-        return self.wrapped((*self.profile.command, *self.profile.arguments), agent=True)
+    def build_agent_command(self) -> Command:
+        """Build the command that starts the agent inside its wrapper. The program need not exist."""
+        return self.wrap_command((*self.profile.command, *self.profile.arguments), agent=True)
 
-    def check(self) -> None:
-        """Raise CannotStart if the agent, its wrapper or the variables will not do."""
-        self.resolved(self.command())
+    def check_can_start(self) -> None:
+        """Raise CannotStart if the agent's program, its wrapper or the environment variables are not usable."""
+        self.resolve_program(self.build_agent_command())
 
-    def wrapped(self, command: Command, *, agent: bool = False) -> Command:
-        shared = self.profile.bubblewrap
-        wrapper = tuple(self._bubblewrap(shared)) if shared else self.profile.wrapper
-        return self.filled((*wrapper, *command), agent=agent)
+    def wrap_command(self, command: Command, *, agent: bool = False) -> Command:
+        """Put the profile's wrapper or bubblewrap before ``command``, and expand the placeholders in both."""
+        shared_paths = self.profile.bubblewrap
+        wrapper = (
+            tuple(self._build_bubblewrap_arguments(shared_paths))
+            if shared_paths
+            else self.profile.wrapper
+        )
+        return self.expand_command((*wrapper, *command), agent=agent)
 
-    def filled(self, command: Command, *, agent: bool = False) -> Command:
-        """Repeat an argument and its option for each ``{variable}`` or ``{sibling}``. ``{dollars}`` may drop both."""
+    def expand_command(self, command: Command, *, agent: bool = False) -> Command:
+        """Return ``command`` with its placeholders replaced by their values.
+
+        An argument with ``{variable}`` or ``{sibling}`` is repeated, together with the option before it, for
+        each variable or sibling. An argument with ``{dollars}`` is dropped, together with its option, if
+        there is no limit on money.
+        """
         words: list[str] = []
         for word in command:
-            names = [*self._own(agent=agent)] if "{variable}" in word else [""]
+            repeated_values = (
+                [*self._build_portable_variables(agent=agent)] if "{variable}" in word else [""]
+            )
             if "{sibling}" in word:
-                names = [str(path) for path in self.siblings]
+                repeated_values = [str(path) for path in self.siblings]
             if "{dollars}" in word and self.dollars is None:
-                names = []
+                repeated_values = []
             has_option = words and words[-1].startswith("-") and not word.startswith("-")
             option = [words.pop()] if has_option else []
-            for repeated_value in names:
-                words += (*option, self._fill(word, repeated_value))
+            for repeated_value in repeated_values:
+                words += (*option, self._expand_placeholders(word, repeated_value))
         return tuple(words)
 
-    def resolved(self, command: Command) -> Command:
-        """With the path of its program. Raises CannotStart."""
+    def resolve_program(self, command: Command) -> Command:
+        """Return ``command`` with the name of its program replaced by the program's path. Raises CannotStart."""
         name = "".join(command[:1])
-        folders = os.get_exec_path(self.variables_for(agent=False))
-        program = find_command(name, [str(self.workspace)] if is_relative(name) else folders)
-        if program is None and is_relative(name):
-            raise NotInWorkspace(f"the repository has no program {quoted(name)}")
+        folders = os.get_exec_path(self.build_environment(agent=False))
+        program = find_command(
+            name, [str(self.workspace)] if is_relative_program(name) else folders
+        )
+        if program is None and is_relative_program(name):
+            raise ProgramNotInWorkspace(f"the repository has no program {quoted(name)}")
         if program is None:
             raise CannotStart(
                 f"the profile {self.profile.name} needs the program {name}, which was not found or is not "
                 "executable: install it, or write its whole path in the profile"
             )
-        if word := unsafe_argument((program, *command[1:])):
+        if unsafe_word := unsafe_argument((program, *command[1:])):
             raise CannotStart(
-                f"{program} is a batch file, and cmd.exe would interpret {quoted(word)}: remove & | < > ^ % ! "
+                f"{program} is a batch file, and cmd.exe would interpret {quoted(unsafe_word)}: remove & | < > ^ % ! "
                 "and quotes from it, or name the program that the batch file starts"
             )
         return program, *command[1:]
 
-    def variables_for(self, *, agent: bool) -> dict[str, str]:
-        """The whole environment. Raises CannotStart."""
+    def build_environment(self, *, agent: bool) -> dict[str, str]:
+        """Build the whole environment of a program, which is the agent if ``agent`` is true. Raises CannotStart."""
         # With this folder, gh finds no sign-in.
-        machine = environment.of_machine(self.environment) | {"GH_CONFIG_DIR": str(self.files)}
+        machine_variables = environment.select_base_variables(self.environment) | {
+            "GH_CONFIG_DIR": str(self.agent_files_folder)
+        }
         if self.siblings:  # They have no `.git`, and a folder above them may be a repository.
-            machine["GIT_CEILING_DIRECTORIES"] = str(self.workspace.parent.parent)
-        return machine | self._own(agent=agent)
+            machine_variables["GIT_CEILING_DIRECTORIES"] = str(self.workspace.parent.parent)
+        return machine_variables | self._build_portable_variables(agent=agent)
 
-    def _own(self, *, agent: bool) -> dict[str, str]:
-        """The variables that make sense in a container too."""
+    def _build_portable_variables(self, *, agent: bool) -> dict[str, str]:
+        """Build the environment variables that do not depend on this machine, and so make sense in a container too."""
         try:
-            listed = environment.listed(self.profile.variables, self.environment)
+            passed_through = environment.select_named_variables(
+                self.profile.variables, self.environment
+            )
         except Misconfigured as error:
             raise CannotStart(str(error)) from None
-        written = {name: self._fill(text) for name, text in self.profile.environment.items()}
-        return environment.FIXED | listed | written | dict(self.variables if agent else {})
+        from_profile = {
+            name: self._expand_placeholders(text) for name, text in self.profile.environment.items()
+        }
+        return (
+            environment.FIXED_VARIABLES
+            | passed_through
+            | from_profile
+            | dict(self.variables if agent else {})
+        )
 
-    def _fill(self, word: str, repeated: str = "") -> str:
+    def _expand_placeholders(self, word: str, repeated_value: str = "") -> str:
+        """Replace the placeholders and a leading ``~`` in one word.
+
+        ``repeated_value`` is the value for ``{variable}`` and ``{sibling}``.
+        """
         values = {
             "prompt_file": self.prompt_file,
             "workspace": self.workspace,
             "clone": self.clone,
-            "files": self.files,
+            "files": self.agent_files_folder,
             "profiles": self.profile.folder,
             "id": self.id,
-            "variable": repeated,
-            "sibling": repeated,
+            "variable": repeated_value,
+            "sibling": repeated_value,
             # For some agents 0 means no limit.
             "dollars": "" if self.dollars is None else f"{max(self.dollars, 0.01):.2f}",
         }
         home = self.environment.get("USERPROFILE") or self.environment.get("HOME", "~")
-        start, rest = (home, word[1:]) if word.startswith(("~/", "~\\")) else ("", word)
-        return start + PLACEHOLDER.sub(lambda found: str(values.get(found[1], found[0])), rest)
+        prefix, rest = (home, word[1:]) if word.startswith(("~/", "~\\")) else ("", word)
+        return prefix + PLACEHOLDER_PATTERN.sub(
+            lambda match: str(values.get(match[1], match[0])), rest
+        )
 
-    def _bubblewrap(self, shared: Shared) -> Iterator[str]:
-        """The network stays: the agent needs its model and ecos."""
-        ecos = sys.base_prefix, sys.prefix, str(Path(__file__).parents[2])
-        home = Path(self._fill("~/"))
-        installed = [path for path in ecos if not home.is_relative_to(path)]
+    def _build_bubblewrap_arguments(self, shared_paths: SharedPaths) -> Iterator[str]:
+        """Yield the words of the ``bwrap`` command that sandboxes a program.
+
+        The sandbox keeps the network, because the agent needs to reach its model and ecos.
+        """
+        ecos_paths = sys.base_prefix, sys.prefix, str(Path(__file__).parents[2])
+        home_folder = Path(self._expand_placeholders("~/"))
+        installation_paths = [path for path in ecos_paths if not home_folder.is_relative_to(path)]
         yield from ("bwrap", "--unshare-all", "--share-net", "--die-with-parent")
         yield from ("--cap-drop", "ALL", "--proc", "/proc", "--dev", "/dev")
         yield from ("--tmpfs", "/tmp", "--setenv", "TMPDIR", "/tmp", "--dir", "~/")  # noqa: S108 the sandbox's own /tmp
         for option, paths in (
-            ("--ro-bind-try", dict.fromkeys((*_SYSTEM, *installed, *shared.read, "{clone}"))),
-            ("--bind-try", shared.write),
+            (
+                "--ro-bind-try",
+                dict.fromkeys(
+                    (*_SANDBOX_SYSTEM_PATHS, *installation_paths, *shared_paths.read, "{clone}")
+                ),
+            ),
+            ("--bind-try", shared_paths.write),
             ("--bind", ("{workspace}", "{files}", *map(str, self.siblings))),
         ):
             for path in paths:

@@ -1,6 +1,7 @@
-"""Reads what an agent reports about itself: its cost, its final message, and why it failed.
+"""Parses what an agent reports about itself: its cost, its final message, and why it failed.
 
-Only its own error counts, never what its tools printed: a test about quotas must not pause the profile.
+Only the agent's own error counts, never what its tools printed: a test about quotas must not pause the
+profile.
 """
 
 import json
@@ -13,264 +14,294 @@ from pathlib import Path
 from textwrap import dedent
 from typing import Any, Literal
 
-Kind = Literal["exited", "crashed", "silent", "limit", "sign-in", "quota"]
-LONGEST_EVENT = 16_000_000
-"""Bytes of one line of JSON, or of a report."""
-SUMMARY_BEGINS = "BEGIN SUMMARY"
-SUMMARY_ENDS = "END SUMMARY"
-_LONGEST_MESSAGE = 50_000
-_QUOTA = re.compile(
+ExitKind = Literal["exited", "crashed", "silent", "limit", "sign-in", "quota"]
+"""The ways in which a program can end. ``exited`` means that it finished normally."""
+MAX_EVENT_BYTES = 16_000_000
+"""The largest size of one line of JSON, or of an agent's report file."""
+SUMMARY_START_MARKER = "BEGIN SUMMARY"
+SUMMARY_END_MARKER = "END SUMMARY"
+_MAX_MESSAGE_CHARACTERS = 50_000
+_QUOTA_ERROR_PATTERN = re.compile(
     r"usage limit|(?:hit|reached) your (?:\w+ )?limit|(?:hour|weekly) limit reached|credit balance is too low"
     r"|insufficient[ _](?:quota|credits)|exceeded your (?:current )?quota|quota (?:exceeded|exhausted)"
     r"|rate[ _]?limit(?:[ _]?error|[ _]exceeded| reached)|resource_exhausted|quotaerror|too many requests"
     r"|\b(?:status|error):? 429\b",
     re.IGNORECASE,
 )
-_SIGN_IN = re.compile(
+_SIGN_IN_ERROR_PATTERN = re.compile(
     r"not (?:logged|signed) in|please (?:run /login|log ?in|sign in|set an auth method)|(?:log|sign) in again"
     r"|(?:invalid|incorrect|missing)[ _](?:x-)?api[ _-]key|api key not valid|401 unauthorized"
     r"|authentication[ _]?(?:error|failed|required)|no authentication information|token has expired",
     re.IGNORECASE,
 )
-_SHOWN = {
+_LOGGED_EVENT_KEYS = {
     *("text", "content", "title", "command", "file_path"),
     *("output", "aggregated_output", "message", "result"),
 }
-"""The keys of events whose values a person wants to read."""
+"""The keys in an agent's JSON events whose values a person wants to read in the log."""
 
 
-def cause_in(error: str) -> Kind | None:
-    if _QUOTA.search(error):
+def classify_error(error: str) -> ExitKind | None:
+    """Return ``quota`` or ``sign-in`` if the text of an error shows that cause, and otherwise ``None``."""
+    if _QUOTA_ERROR_PATTERN.search(error):
         return "quota"
-    if _SIGN_IN.search(error):
+    if _SIGN_IN_ERROR_PATTERN.search(error):
         return "sign-in"
     return None
 
 
-def event_in(line: str | bytes) -> dict[str, Any] | None:
+def parse_json_event(line: str | bytes) -> dict[str, Any] | None:
+    """Parse ``line`` as a JSON object. Return ``None`` if it is anything else."""
     with suppress(ValueError, RecursionError):
         if isinstance(event := json.loads(line), dict):
             return event
     return None
 
 
-def at(value: Any, *keys: str) -> Any:
+def get_nested_value(value: Any, *keys: str) -> Any:
+    """Follow ``keys`` through nested dictionaries, and return the value there, or ``None`` if a step is missing."""
     for key in keys:
         value = value.get(key) if isinstance(value, dict) else None
     return value
 
 
-def _texts(value: Any, key: str = "", depth: int = 8) -> Iterator[str]:
-    if isinstance(value, str) and key in _SHOWN:
+def _extract_texts(value: Any, key: str = "", depth: int = 8) -> Iterator[str]:
+    """Yield the strings under the keys in ``_LOGGED_EVENT_KEYS``, from at most ``depth`` levels of nested JSON."""
+    if isinstance(value, str) and key in _LOGGED_EVENT_KEYS:
         yield value
     elif isinstance(value, dict) and depth:
         for child_key, child in value.items():
-            yield from _texts(child, child_key, depth - 1)
+            yield from _extract_texts(child, child_key, depth - 1)
     elif isinstance(value, list) and depth:
         for child in value:
-            yield from _texts(child, key, depth - 1)
+            yield from _extract_texts(child, key, depth - 1)
 
 
 def _find_marked_summary(message: str) -> str:
-    """Return what is between the last pair of the lines that the prompt asks for."""
+    """Return the text between the last pair of summary marker lines, which the prompt asks the agent to write."""
     lines = message.splitlines()
     summary = ""
     start = None
     for number, line in enumerate(lines):
-        words = line.strip(' \t*#`":●')
-        if words == SUMMARY_BEGINS:
+        bare_line = line.strip(' \t*#`":●')
+        if bare_line == SUMMARY_START_MARKER:
             start = number + 1
-        elif words == SUMMARY_ENDS and start is not None:
+        elif bare_line == SUMMARY_END_MARKER and start is not None:
             summary = dedent("\n".join(lines[start:number]))
             start = None
     return summary
 
 
 @dataclass
-class Reader:
-    """For plain text, which reports nothing. ``end``: how the agent said that it ended."""
+class OutputReader:
+    """Reads an agent's standard output. This base class is for plain text, which reports no cost and no ending."""
 
     files: Path
+    """The folder in which the agent may write files."""
     dollars: float | None = None
-    end: Kind | None = None
+    """The highest cost that the agent has reported, or ``None`` if it has reported none."""
+    end: ExitKind | None = None
+    """How the agent said that it ended, or ``None`` if it has not said so."""
     has_events: bool = False
+    """Whether the agent has produced any JSON event or report."""
     _words: str = ""
+    """The streamed text that is held back from the log until its line is complete."""
     _message: str = ""
+    """The agent's latest message, in which the summary is searched."""
 
-    def line(self, line: str) -> str | None:
-        """Take a line of standard output, and return what the log gets."""
-        if SUMMARY_BEGINS in line and line.isupper():
+    def feed_line(self, line: str) -> str | None:
+        """Process one line of standard output, and return the text to write to the log, if there is any."""
+        if SUMMARY_START_MARKER in line and line.isupper():
             self._message = f"{line}\n"
         elif self._message:
             self._extend_message(f"{line}\n")
         return line
 
     def find_summary(self) -> str:
-        """Return the summary in the output. Plain text also has what tools printed, so it must be marked there."""
+        """Return the agent's summary of its work.
+
+        Plain text also contains what tools printed, so only a summary between the marker lines counts there.
+        """
         return _find_marked_summary(self._message)
 
-    def _extend_message(self, words: object) -> None:
-        if isinstance(words, str) and len(self._message) < _LONGEST_MESSAGE:
-            self._message += words
+    def _extend_message(self, text: object) -> None:
+        if isinstance(text, str) and len(self._message) < _MAX_MESSAGE_CHARACTERS:
+            self._message += text
 
-    def _begin_message(self, words: object = "") -> None:
+    def _begin_message(self, text: object = "") -> None:
         self._message = ""
-        self._extend_message(words)
+        self._extend_message(text)
 
-    def poll(self) -> None:
-        """Look at the files that the agent writes."""
+    def poll_report_file(self) -> None:
+        """Read the cost and the ending from the agent's report file. Does nothing for agents that write none."""
 
-    def rest(self) -> str:
-        """Words that were held back, since their line was not complete."""
-        words = self._words
+    def flush_partial_line(self) -> str:
+        """Return and clear the text that was held back because its line was not complete."""
+        partial_line = self._words
         self._words = ""
-        return words
+        return partial_line
 
-    def _spent(self, dollars: object) -> None:
+    def _record_cost(self, dollars: object) -> None:
+        """Record the total cost that the agent reports, if it is a valid amount. The recorded cost never decreases."""
         with suppress(OverflowError):
             if isinstance(dollars, int | float) and math.isfinite(dollars) and dollars >= 0:
                 self.dollars = max(self.dollars or 0.0, float(dollars))
 
 
-class Events(Reader):
-    """For lines of JSON."""
+class JsonEventReader(OutputReader):
+    """Reads the output of an agent that prints one JSON event on each line."""
 
-    def line(self, line: str) -> str | None:
-        if (event := event_in(line)) is None:
+    def feed_line(self, line: str) -> str | None:
+        if (event := parse_json_event(line)) is None:
             return line
         self.has_events = True
-        self._take(event)
-        words = "\n".join(self._list_texts(event))
-        if not self._is_part(event):
-            return "\n".join(filter(None, (self.rest(), words))) or None
-        whole, _, self._words = (self._words + words).rpartition("\n")
-        if not whole and len(self._words) > 2_000:
-            whole, _, self._words = self._words.rpartition(" ")  # half a key would not be masked
-            return whole or self.rest()
-        return whole or None
+        self._handle_event(event)
+        text = "\n".join(self._list_texts(event))
+        if not self._is_text_chunk(event):
+            return "\n".join(filter(None, (self.flush_partial_line(), text))) or None
+        complete_text, _, self._words = (self._words + text).rpartition("\n")
+        if not complete_text and len(self._words) > 2_000:
+            complete_text, _, self._words = self._words.rpartition(
+                " "
+            )  # half a key would not be masked
+            return complete_text or self.flush_partial_line()
+        return complete_text or None
 
     def find_summary(self) -> str:
         """Return the marked summary, or else the whole final message of an agent that finished."""
         return super().find_summary() or (self._message if self.end == "exited" else "")
 
-    def _take(self, event: dict[str, Any]) -> None:
+    def _handle_event(self, event: dict[str, Any]) -> None:
+        """Update the cost, the ending and the final message from one event."""
         raise NotImplementedError
 
     def _list_texts(self, event: dict[str, Any]) -> list[str]:
-        return [*_texts(event)]
+        """List the texts of ``event`` that are written to the log."""
+        return [*_extract_texts(event)]
 
-    def _is_part(self, event: dict[str, Any]) -> bool:
-        """Whether its text is a piece of a longer one."""
+    def _is_text_chunk(self, event: dict[str, Any]) -> bool:
+        """Return whether the text of ``event`` is a streamed piece of a longer text."""
         return event.get("delta") is True
 
 
-class _Claude(Events):
-    _cause: Kind | None = None
+class _ClaudeReader(JsonEventReader):
+    _cause: ExitKind | None = None
+    """The cause of failure that the latest assistant event named, if any."""
 
-    def _take(self, event: dict[str, Any]) -> None:
+    def _handle_event(self, event: dict[str, Any]) -> None:
         if event.get("type") == "assistant":
-            causes: dict[str, Kind] = {
+            causes: dict[str, ExitKind] = {
                 "authentication_failed": "sign-in",
                 "billing_error": "quota",
                 "rate_limit": "quota",
             }
             self._cause = causes.get(str(event.get("error")))
         elif event.get("type") == "result":
-            self._spent(event.get("total_cost_usd"))
+            self._record_cost(event.get("total_cost_usd"))
             if str(event.get("subtype")).startswith("error_max_"):
                 self.end = "limit"
             elif event.get("is_error"):
                 error = f"{event.get('result')} {event.get('errors')}"
-                self.end = self._cause or cause_in(error) or "crashed"
+                self.end = self._cause or classify_error(error) or "crashed"
             else:
                 self.end = "exited"
                 self._begin_message(event.get("result"))
 
 
-class _Codex(Events):
-    def _take(self, event: dict[str, Any]) -> None:
+class _CodexReader(JsonEventReader):
+    def _handle_event(self, event: dict[str, Any]) -> None:
         if event.get("type") == "turn.completed":
             self.end = "exited"
         elif event.get("type") == "turn.failed":
-            self.end = cause_in(str(event.get("error"))) or "crashed"
-        elif at(event, "item", "type") == "agent_message":
-            self._begin_message(at(event, "item", "text"))
+            self.end = classify_error(str(event.get("error"))) or "crashed"
+        elif get_nested_value(event, "item", "type") == "agent_message":
+            self._begin_message(get_nested_value(event, "item", "text"))
 
 
-class _Gemini(Events):
-    def _take(self, event: dict[str, Any]) -> None:
+class _GeminiReader(JsonEventReader):
+    def _handle_event(self, event: dict[str, Any]) -> None:
         if event.get("type") == "result":
             failed = event.get("status") == "error"
-            self.end = (cause_in(str(event.get("error"))) or "crashed") if failed else "exited"
+            self.end = (
+                (classify_error(str(event.get("error"))) or "crashed") if failed else "exited"
+            )
         elif event.get("type") == "tool_use":
             self._begin_message()
         elif event.get("type") == "message" and event.get("role") == "assistant":
             self._extend_message(event.get("content"))
 
 
-class Updates(Events):
-    """For the messages of ACP. ``acp_session.py`` sets the end."""
+class AcpUpdateReader(JsonEventReader):
+    """Reads the messages of an agent that speaks the Agent Client Protocol. ``acp_session.py`` supplies ``end``."""
 
-    _tool_call: object = None
-    _shown: frozenset[str] = frozenset()
+    _last_tool_call_id: object = None
+    _logged_texts: frozenset[str] = frozenset()
+    """The texts that were last logged for the latest tool call."""
 
     def _list_texts(self, event: dict[str, Any]) -> list[str]:
-        """Leave out what was shown for this tool call: some agents repeat all fields in each update."""
+        """List the texts of ``event``, without those that were already logged for the same tool call.
+
+        Some agents repeat all fields in each update.
+        """
         texts = super()._list_texts(event)
-        tool_call = at(event, "params", "update", "toolCallId")
-        if tool_call is None:
+        tool_call_id = get_nested_value(event, "params", "update", "toolCallId")
+        if tool_call_id is None:
             return texts
-        shown = self._shown if tool_call == self._tool_call else frozenset()
-        self._tool_call = tool_call
-        self._shown = frozenset(texts) or shown
-        return [text for text in dict.fromkeys(texts) if text and text not in shown]
+        already_logged = (
+            self._logged_texts if tool_call_id == self._last_tool_call_id else frozenset()
+        )
+        self._last_tool_call_id = tool_call_id
+        self._logged_texts = frozenset(texts) or already_logged
+        return [text for text in dict.fromkeys(texts) if text and text not in already_logged]
 
-    def _take(self, event: dict[str, Any]) -> None:
-        update = at(event, "params", "update")
-        if at(update, "sessionUpdate") == "tool_call":
+    def _handle_event(self, event: dict[str, Any]) -> None:
+        update = get_nested_value(event, "params", "update")
+        if get_nested_value(update, "sessionUpdate") == "tool_call":
             self._begin_message()
-        elif at(update, "sessionUpdate") == "agent_message_chunk":
-            self._extend_message(at(update, "content", "text"))
-        cost = at(update, "cost")
-        if at(cost, "currency") == "USD":
-            self._spent(at(cost, "amount"))
+        elif get_nested_value(update, "sessionUpdate") == "agent_message_chunk":
+            self._extend_message(get_nested_value(update, "content", "text"))
+        cost = get_nested_value(update, "cost")
+        if get_nested_value(cost, "currency") == "USD":
+            self._record_cost(get_nested_value(cost, "amount"))
 
-    def _is_part(self, event: dict[str, Any]) -> bool:
-        return str(at(event, "params", "update", "sessionUpdate")).endswith("_chunk")
+    def _is_text_chunk(self, event: dict[str, Any]) -> bool:
+        return str(get_nested_value(event, "params", "update", "sessionUpdate")).endswith("_chunk")
 
 
-class _Mini(Reader):
-    """mini-swe-agent writes its report again after each step."""
+class _MiniSweAgentReader(OutputReader):
+    """Reads the report file that mini-swe-agent writes again after each step."""
 
-    _seen: object = None
+    _report_stamp: object = None
+    """The modification time and the size that the report had when it was last read."""
 
-    def poll(self) -> None:
+    def poll_report_file(self) -> None:
         path = self.files / "mini.json"
         report = None
         with suppress(OSError):  # not written yet
             status = path.stat()
-            seen = status.st_mtime_ns, status.st_size
-            if path.is_file() and status.st_size <= LONGEST_EVENT and seen != self._seen:
-                report = event_in(path.read_bytes())
-                self._seen = seen
-        self._spent(at(report, "info", "model_stats", "instance_cost"))
+            stamp = status.st_mtime_ns, status.st_size
+            if path.is_file() and status.st_size <= MAX_EVENT_BYTES and stamp != self._report_stamp:
+                report = parse_json_event(path.read_bytes())
+                self._report_stamp = stamp
+        self._record_cost(get_nested_value(report, "info", "model_stats", "instance_cost"))
         self.has_events |= report is not None
-        if ended := str(at(report, "info", "exit_status") or ""):
-            known: dict[str, Kind] = {
+        if exit_status := str(get_nested_value(report, "info", "exit_status") or ""):
+            kinds_by_status: dict[str, ExitKind] = {
                 "Submitted": "exited",
                 "LimitsExceeded": "limit",
                 "TimeExceeded": "limit",
             }
-            messages = at(report, "messages")
-            last = messages[-1] if isinstance(messages, list) and messages else None
-            error = f"{ended} {at(last, 'extra', 'exception_str')}"
-            self.end = known.get(ended) or cause_in(error) or "crashed"
+            messages = get_nested_value(report, "messages")
+            last_message = messages[-1] if isinstance(messages, list) and messages else None
+            error = f"{exit_status} {get_nested_value(last_message, 'extra', 'exception_str')}"
+            self.end = kinds_by_status.get(exit_status) or classify_error(error) or "crashed"
 
 
-READERS: dict[str, type[Reader]] = {
-    "text": Reader,
-    "claude": _Claude,
-    "codex": _Codex,
-    "gemini": _Gemini,
-    "mini": _Mini,
+READERS_BY_FORMAT: dict[str, type[OutputReader]] = {
+    "text": OutputReader,
+    "claude": _ClaudeReader,
+    "codex": _CodexReader,
+    "gemini": _GeminiReader,
+    "mini": _MiniSweAgentReader,
 }
+"""The reader class for each value of a profile's ``output`` key."""

@@ -1,4 +1,7 @@
-"""Reads profiles: the shipped ones, and those in the user's file. A checkout is never searched for one."""
+"""Loads agent profiles: those that ship with ecos, and those in the user's file.
+
+A repository's checkout is never searched for a profile.
+"""
 
 import re
 from collections.abc import Callable, Iterator, Mapping
@@ -16,31 +19,38 @@ from bot.config.variables import is_credential
 from bot.errors import Misconfigured
 from bot.features.claims.runs.arguments import MOST_NAMED_SIBLINGS
 from bot.record.policy import AGENT_NAME_PATTERN
-from bot.runner.agents.output import READERS
+from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.system.places import config_folder
 
 Command = tuple[str, ...]
-PLACEHOLDERS = (
+"""A program and its arguments."""
+PLACEHOLDER_NAMES = (
     *("prompt_file", "workspace", "clone", "files"),
     *("profiles", "dollars", "id", "variable", "sibling"),
 )
-PLACEHOLDER = re.compile(r"(?<!\$)\{(\w+)\}")
-LIMITS = (
+PLACEHOLDER_PATTERN = re.compile(r"(?<!\$)\{(\w+)\}")
+LIMIT_NAMES = (
     *("slots", "attempts", "minutes", "dollars"),
     *("daily_attempts", "daily_minutes", "daily_dollars"),
     *("slots_per_repository", "open_pull_requests"),
 )
-MOST_SLOTS = 50
-_SHIPPED = Path(__file__).absolute().with_name("shipped.yml")
-_TEXTS = ("prompt", "task", "issue", "title", "body")
-_STEP_KEYS = ("setup", "test", "siblings")
-_UNITS = {"s": 1, "m": 60, "h": 3600}
-_LONGEST = 24 * 3600
+"""The keys that a profile may have below ``limits``."""
+MAX_SLOTS = 50
+_SHIPPED_PROFILES_FILE = Path(__file__).absolute().with_name("shipped.yml")
+_FORBIDDEN_PLACEHOLDERS = ("prompt", "task", "issue", "title", "body")
+"""The placeholders that would put an issue's text into a command, and are therefore refused."""
+_REPOSITORY_KEYS = ("setup", "test", "siblings")
+"""The keys that a profile may set for single repositories."""
+_SECONDS_PER_UNIT = {"s": 1, "m": 60, "h": 3600}
+_MAX_DURATION_SECONDS = 24 * 3600
 
 
 @dataclass(frozen=True)
-class Steps:
-    """The commands and siblings for one repository. ``None``: those of the profile."""
+class RepositorySteps:
+    """The set-up commands, test commands and siblings for one repository.
+
+    A field that is ``None`` falls back to the profile's value.
+    """
 
     setup: tuple[Command, ...] | None = None
     test: tuple[Command, ...] | None = None
@@ -48,8 +58,8 @@ class Steps:
 
 
 @dataclass(frozen=True)
-class Shared:
-    """What bubblewrap shows of the user's files, beside the workspace."""
+class SharedPaths:
+    """The user's paths that a program inside bubblewrap may read or write, in addition to the workspace."""
 
     read: tuple[str, ...] = ()
     write: tuple[str, ...] = ()
@@ -57,7 +67,7 @@ class Shared:
 
 @dataclass(frozen=True)
 class Profile:
-    """docs/profiles.md explains the fields. ``folder`` has the file that it is from; times are in seconds."""
+    """The settings with which a runner starts one kind of agent. docs/profiles.md explains the fields."""
 
     name: str
     command: Command = ()
@@ -70,119 +80,140 @@ class Profile:
     test: tuple[Command, ...] = ()
     tests_first: bool = False
     siblings: tuple[str, ...] = ()
-    repositories: Mapping[str, Steps] = field(default_factory=dict)
-    accepted: Mapping[str, Steps] = field(default_factory=dict)
+    repositories: Mapping[str, RepositorySteps] = field(default_factory=dict)
+    accepted: Mapping[str, RepositorySteps] = field(default_factory=dict)
     """The proposed commands that the user has accepted, by repository."""
     skills: tuple[tuple[str, int], ...] = ()
     limits: Mapping[str, float] = field(default_factory=dict)
     silence: float = 600
+    """The seconds without output after which the agent is stopped."""
     timeout: float = 1800
+    """The seconds that each set-up or test command may take."""
     variables: tuple[str, ...] = ()
     environment: Mapping[str, str] = field(default_factory=dict)
-    bubblewrap: Shared | None = None
+    bubblewrap: SharedPaths | None = None
     wrapper: Command = ()
     cleanup: Command = ()
-    folder: Path = _SHIPPED.parent
+    folder: Path = _SHIPPED_PROFILES_FILE.parent
+    """The folder of the file that defines this profile."""
 
     @property
     def is_shipped(self) -> bool:
-        """Whether no file of the user has it."""
-        return self.folder == _SHIPPED.parent
+        """Whether the profile comes with ecos, and no file of the user defines or changes it."""
+        return self.folder == _SHIPPED_PROFILES_FILE.parent
 
     @property
-    def wrapped(self) -> bool:
+    def has_wrapper(self) -> bool:
+        """Whether programs run inside a wrapper command or inside bubblewrap."""
         return bool(self.wrapper or self.bubblewrap)
 
     @property
     def hides_siblings(self) -> bool:
-        """Whether its wrapper seems to mount the workspace, but no siblings."""
+        """Whether the profile's wrapper seems to mount the workspace, but not the sibling repositories."""
         words = " ".join(self.wrapper)
         return "{workspace}" in words and "{sibling}" not in words
 
-    def siblings_for(self, repository: str) -> tuple[str, ...]:
+    def get_siblings(self, repository: str) -> tuple[str, ...]:
+        """Return the names of the repositories that are copied beside each workspace of ``repository``."""
         candidates = (steps.siblings for steps in self._list_steps(repository))
         return next((siblings for siblings in candidates if siblings is not None), self.siblings)
 
-    def setup_for(self, repository: str) -> tuple[Command, ...]:
+    def setup_commands_for(self, repository: str) -> tuple[Command, ...]:
+        """Return the set-up commands that apply to ``repository``."""
         candidates = (steps.setup for steps in self._list_steps(repository))
         return next((setup for setup in candidates if setup is not None), ())
 
-    def test_for(self, repository: str) -> tuple[Command, ...]:
+    def test_commands_for(self, repository: str) -> tuple[Command, ...]:
+        """Return the test commands that apply to ``repository``."""
         candidates = (steps.test for steps in self._list_steps(repository))
         return next((test for test in candidates if test is not None), ())
 
     def lacks_tests(self, repository: str) -> bool:
-        """Whether the user has neither given it a test command, nor said that it has none."""
+        """Return whether the user has neither given ``repository`` a test command nor said that it has none."""
         return all(steps.test is None for steps in self._list_steps(repository))
 
-    def _list_steps(self, repository: str) -> list[Steps]:
-        """List what applies, the strongest first: its name, later patterns, the profile, what was accepted."""
+    def _list_steps(self, repository: str) -> list[RepositorySteps]:
+        """List the settings that apply to ``repository``, in order of precedence.
+
+        The entry with its exact name comes first, then matching patterns (later ones before earlier ones),
+        then the profile's own commands, and last the proposed commands that the user has accepted.
+        """
         name = repository.casefold()
-        matching = [key for key in reversed([*self.repositories]) if fnmatchcase(name, key)]
-        matching.sort(key=lambda key: key != name)
-        found = [self.repositories[key] for key in matching]
-        found.append(Steps(self.setup or None, self.test or None))
-        if name in self.accepted and all(steps.test is None for steps in found):
-            found.append(self.accepted[name])
-        return found
+        matching_keys = [key for key in reversed([*self.repositories]) if fnmatchcase(name, key)]
+        matching_keys.sort(key=lambda key: key != name)
+        applicable_steps = [self.repositories[key] for key in matching_keys]
+        applicable_steps.append(RepositorySteps(self.setup or None, self.test or None))
+        if name in self.accepted and all(steps.test is None for steps in applicable_steps):
+            applicable_steps.append(self.accepted[name])
+        return applicable_steps
 
 
-def users_file(environment: Mapping[str, str]) -> Path | None:
-    """It need not exist. ``None`` without a home folder."""
+def locate_user_profiles(environment: Mapping[str, str]) -> Path | None:
+    """Return the path of the user's profiles file, which need not exist, or ``None`` without a home folder."""
     try:
         folder = config_folder(environment) / "ecos"
     except OSError:
         return None
-    names = folder / "profiles.yml", folder / "profiles.yaml"
-    return next(filter(Path.exists, names), names[0])
+    candidates = folder / "profiles.yml", folder / "profiles.yaml"
+    return next(filter(Path.exists, candidates), candidates[0])
 
 
 def load_profiles(file: Path | None, environment: Mapping[str, str]) -> dict[str, Profile]:
-    """The shipped ones, and those of ``file``, or else of the user's file. Raises Misconfigured."""
-    profiles = _read(_SHIPPED, {})
-    if file is None and (usual := users_file(environment)) and usual.exists():
-        file = usual
+    """Load the shipped profiles and those of ``file``, which defaults to the user's file. Raises Misconfigured."""
+    profiles = _read_profiles_file(_SHIPPED_PROFILES_FILE, {})
+    if (
+        file is None
+        and (default_file := locate_user_profiles(environment))
+        and default_file.exists()
+    ):
+        file = default_file
     if file is not None:
-        profiles = _read(file, profiles)
-    accepted = load_accepted(environment)
+        profiles = _read_profiles_file(file, profiles)
+    accepted = load_accepted_tests(environment)
     return {name: replace(profile, accepted=accepted) for name, profile in profiles.items()}
 
 
-def locate_accepted(environment: Mapping[str, str]) -> Path | None:
-    """Return the file of the accepted test commands. It need not exist. ``None`` without a home folder."""
-    profiles = users_file(environment)
-    return profiles and profiles.with_name("tests.yml")
+def locate_accepted_tests(environment: Mapping[str, str]) -> Path | None:
+    """Return the path of the file with the test commands that the user has accepted.
+
+    The file need not exist. The result is ``None`` without a home folder.
+    """
+    profiles_file = locate_user_profiles(environment)
+    return profiles_file and profiles_file.with_name("tests.yml")
 
 
-def load_accepted(environment: Mapping[str, str]) -> dict[str, Steps]:
-    """Raises Misconfigured."""
-    file = locate_accepted(environment)
-    return _repositories(read_document(file)) if file and file.exists() else {}
+def load_accepted_tests(environment: Mapping[str, str]) -> dict[str, RepositorySteps]:
+    """Load the test commands that the user has accepted, by repository. Raises Misconfigured."""
+    file = locate_accepted_tests(environment)
+    return _parse_repositories(read_document(file)) if file and file.exists() else {}
 
 
-def own_profiles(environment: Mapping[str, str]) -> list[str]:
-    """The names in the user's file. Raises Misconfigured."""
+def list_user_profile_names(environment: Mapping[str, str]) -> list[str]:
+    """List the names of the profiles in the user's file. Raises Misconfigured."""
     profiles = load_profiles(None, environment).values()
     return [profile.name for profile in profiles if not profile.is_shipped]
 
 
 def load_profile(name: str, file: Path | None, environment: Mapping[str, str]) -> Profile:
-    """Raises Misconfigured."""
+    """Load the profile called ``name``. Raises Misconfigured if there is none, or if a file has a mistake."""
     profiles = load_profiles(file, environment)
     if name not in profiles:
-        where = file or users_file(environment) or "a file that you name with --profiles"
+        location = (
+            file or locate_user_profiles(environment) or "a file that you name with --profiles"
+        )
         raise Misconfigured(
-            f"there is no profile {quoted(name)}: take one of {', '.join(sorted(profiles))}, or add it to {where}"
+            f"there is no profile {quoted(name)}: take one of {', '.join(sorted(profiles))}, or add it to {location}"
         )
     return profiles[name]
 
 
-def _read(file: Path, shipped: Mapping[str, Profile]) -> dict[str, Profile]:
+def _read_profiles_file(file: Path, shipped: Mapping[str, Profile]) -> dict[str, Profile]:
+    """Return the ``shipped`` profiles together with those of ``file``. All mistakes in the file are raised at once."""
     profiles = dict(shipped)
     mistakes = list[Mistake]()
     for name, entry in read_document(file).named("claude: {test: [pytest, -q]}"):
-        with _collected(mistakes):
-            profile = _profile(name, entry, profiles, mistakes)
+        with _collect_mistake(mistakes):
+            profile = _parse_profile(name, entry, profiles, mistakes)
             profiles[name] = replace(profile, folder=file.absolute().parent)
     if mistakes:
         raise Mistakes(mistakes)
@@ -190,36 +221,45 @@ def _read(file: Path, shipped: Mapping[str, Profile]) -> dict[str, Profile]:
 
 
 @contextmanager
-def _collected(mistakes: list[Mistake]) -> Iterator[None]:
+def _collect_mistake(mistakes: list[Mistake]) -> Iterator[None]:
+    """Catch a Mistake that the block raises, and append it to ``mistakes``."""
     try:
         yield
     except Mistake as mistake:
         mistakes.append(mistake)
 
 
-def _profile(
-    name: str, entry: Entry, earlier: Mapping[str, Profile], mistakes: list[Mistake]
+def _parse_profile(
+    name: str, entry: Entry, earlier_profiles: Mapping[str, Profile], mistakes: list[Mistake]
 ) -> Profile:
-    if name in _KEYS and not isinstance(entry.value, dict):
+    """Parse one profile, on top of the earlier profile that it extends or whose name it has.
+
+    A mistake in a single key is appended to ``mistakes``. A mistake in the profile as a whole is raised.
+    """
+    if name in _PARSERS_BY_KEY and not isinstance(entry.value, dict):
         raise entry.misplaced("put this below a profile's name, such as claude:, and indent it")
     if not AGENT_NAME_PATTERN.fullmatch(name):
         raise entry.misplaced(
             "a profile's name has at most 39 lower-case letters, digits and '-', begins with a letter, "
             "and is neither terminal nor stop: choose another"
         )
-    row = dict(entry.named("{command: [my-agent, --yes]}"))
-    before = len(mistakes)
-    parent = row.pop("extends").one_of(earlier) if "extends" in row else name
-    profile = replace(earlier.get(parent, Profile(name)), name=name)
-    for key, value in row.items():
-        with _collected(mistakes):
-            new = _KEYS[_known(key, value, (*_KEYS, "extends"))](value)
+    settings = dict(entry.named("{command: [my-agent, --yes]}"))
+    earlier_mistake_count = len(mistakes)
+    parent_name = (
+        settings.pop("extends").one_of(earlier_profiles) if "extends" in settings else name
+    )
+    profile = replace(earlier_profiles.get(parent_name, Profile(name)), name=name)
+    for key, value in settings.items():
+        with _collect_mistake(mistakes):
+            parsed_value = _PARSERS_BY_KEY[
+                _validate_key(key, value, (*_PARSERS_BY_KEY, "extends"))
+            ](value)
             if key == "variables":
-                new = (*profile.variables, *new)
-            elif isinstance(new, dict):
-                new = {**getattr(profile, key), **new}
-            profile = replace(profile, **{key: new})
-    if not profile.command and len(mistakes) == before:
+                parsed_value = (*profile.variables, *parsed_value)
+            elif isinstance(parsed_value, dict):
+                parsed_value = {**getattr(profile, key), **parsed_value}
+            profile = replace(profile, **{key: parsed_value})
+    if not profile.command and len(mistakes) == earlier_mistake_count:
         raise entry.misplaced(
             "say what to start, such as command: [my-agent, --yes], or extends: claude"
         )
@@ -228,15 +268,21 @@ def _profile(
     return profile
 
 
-def _known(key: str, entry: Entry, known: tuple[str, ...]) -> str:
-    if key not in known:
-        near = get_close_matches(key.lower(), known, 1)
-        hint = f"did you mean {near[0]}?" if near else f"known are {', '.join(known)}"
+def _validate_key(key: str, entry: Entry, valid_keys: tuple[str, ...]) -> str:
+    """Return ``key`` if it is one of ``valid_keys``, and otherwise raise a Mistake with a hint."""
+    if key not in valid_keys:
+        close_matches = get_close_matches(key.lower(), valid_keys, 1)
+        hint = (
+            f"did you mean {close_matches[0]}?"
+            if close_matches
+            else f"known are {', '.join(valid_keys)}"
+        )
         raise entry.misplaced(f"unknown key; {hint}")
     return key
 
 
-def _argument(entry: Entry) -> str:
+def _parse_argument(entry: Entry) -> str:
+    """Parse one argument of a command, and refuse forbidden or misspelled placeholders in it."""
     text = entry.value
     if isinstance(text, dict) and [*text.values()] == [None]:
         text = f"{{{next(iter(text))}}}"  # a placeholder without quotes
@@ -246,36 +292,41 @@ def _argument(entry: Entry) -> str:
         raise entry.mistake("an argument is a text without NUL: quote it")
     elif text and getattr(entry.node, "style", "") is None:
         text = entry.text()
-    for name in PLACEHOLDER.findall(text):
-        if name in _TEXTS:
+    for name in PLACEHOLDER_PATTERN.findall(text):
+        if name in _FORBIDDEN_PLACEHOLDERS:
             raise entry.mistake(
                 f"no text of an issue goes into a command: remove {{{name}}}, and read the prompt from "
                 "standard input or {prompt_file}"
             )
-        if name not in PLACEHOLDERS and (near := get_close_matches(name, PLACEHOLDERS, 1, 0.85)):
-            raise entry.mistake(f"{{{name}}} is no placeholder; did you mean {{{near[0]}}}?")
+        if name not in PLACEHOLDER_NAMES and (
+            close_matches := get_close_matches(name, PLACEHOLDER_NAMES, 1, 0.85)
+        ):
+            raise entry.mistake(
+                f"{{{name}}} is no placeholder; did you mean {{{close_matches[0]}}}?"
+            )
     return str(text)
 
 
-def _arguments(entry: Entry) -> Command:
+def _parse_arguments(entry: Entry) -> Command:
     if isinstance(entry.value, str) and entry.value:
         raise entry.mistake(
             'ecos uses no shell: write a list with one item for each argument, such as [pytest, -k, "not slow"]'
         )
-    return tuple(map(_argument, entry.rows("[pytest, -q]")))
+    return tuple(map(_parse_argument, entry.rows("[pytest, -q]")))
 
 
-def _read_command(entry: Entry) -> Command:
-    """Read a program and its arguments. Only these may have several lines."""
-    command = _arguments(entry)
+def _parse_command(entry: Entry) -> Command:
+    """Parse a program and its arguments. The arguments may have several lines, but the program's name may not."""
+    command = _parse_arguments(entry)
     if command:
         next(entry.rows("")).refuse_garbled_name()
     return command
 
 
-def _own_command(entry: Entry) -> Command:
-    command = _read_command(entry)
-    if command and is_relative(command[0]):
+def _parse_non_repository_command(entry: Entry) -> Command:
+    """Parse a command whose program must not be a file of the repository, such as the agent or its wrapper."""
+    command = _parse_command(entry)
+    if command and is_relative_program(command[0]):
         raise entry.mistake(
             f"{quoted(command[0])} would be a file of the repository: write a whole path, or begin it with "
             "{profiles}/ for the folder of this file"
@@ -283,33 +334,39 @@ def _own_command(entry: Entry) -> Command:
     return command
 
 
-def is_relative(program: str) -> bool:
-    """Whether it is a path below the current folder."""
-    rooted = program.startswith(("{", "~", "/", "\\")) or program[1:2] == ":"
-    return not rooted and any(separator in program for separator in "/\\")
+def is_relative_program(program: str) -> bool:
+    """Return whether ``program`` is a path relative to the current folder, and not a bare name or an absolute path."""
+    is_rooted = program.startswith(("{", "~", "/", "\\")) or program[1:2] == ":"
+    return not is_rooted and any(separator in program for separator in "/\\")
 
 
-def _commands(entry: Entry) -> tuple[Command, ...]:
-    """One command, or a list of them."""
-    several = isinstance(entry.value, list) and any(isinstance(one, list) for one in entry.value)
-    return tuple(filter(None, map(_read_command, entry.rows("") if several else (entry,))))
+def _parse_commands(entry: Entry) -> tuple[Command, ...]:
+    """Parse an entry that holds either one command or a list of commands."""
+    has_several = isinstance(entry.value, list) and any(
+        isinstance(element, list) for element in entry.value
+    )
+    return tuple(filter(None, map(_parse_command, entry.rows("") if has_several else (entry,))))
 
 
-def _repositories(entry: Entry) -> dict[str, Steps]:
-    found = {}
+def _parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
+    """Parse the set-up, tests and siblings that are given for single repositories or for patterns of names."""
+    steps_by_repository = {}
     for name, steps in entry.named("acme/web: {test: [npm, test]}"):
-        if not re.fullmatch(r"[\w*?-]+/[\w.*?-]+", name) or name.casefold() in found:
+        if not re.fullmatch(r"[\w*?-]+/[\w.*?-]+", name) or name.casefold() in steps_by_repository:
             raise steps.misplaced(
                 'name each repository once, with its owner, such as acme/web or "acme/web-*"'
             )
-        row = steps.named("{test: [npm, test]}")
-        found[name.casefold()] = Steps(
-            **{key: _KEYS[_known(key, value, _STEP_KEYS)](value) for key, value in row}
+        settings = steps.named("{test: [npm, test]}")
+        steps_by_repository[name.casefold()] = RepositorySteps(
+            **{
+                key: _PARSERS_BY_KEY[_validate_key(key, value, _REPOSITORY_KEYS)](value)
+                for key, value in settings
+            }
         )
-    return found
+    return steps_by_repository
 
 
-def _read_siblings(entry: Entry) -> tuple[str, ...]:
+def _parse_siblings(entry: Entry) -> tuple[str, ...]:
     rows = list(entry.rows("[acme/api]"))
     if len(rows) > MOST_NAMED_SIBLINGS:
         raise entry.mistake(f"name at most {MOST_NAMED_SIBLINGS} repositories")
@@ -319,30 +376,31 @@ def _read_siblings(entry: Entry) -> tuple[str, ...]:
     return tuple(row.text() for row in rows)
 
 
-def _limits(entry: Entry) -> dict[str, float]:
-    found = {}
+def _parse_limits(entry: Entry) -> dict[str, float]:
+    limits = {}
     for key, value in entry.named("{attempts: 3, dollars: 5}"):
-        money = "dollars" in _known(key, value, LIMITS)
-        written = str(value.value)
-        form = r"[0-9]{1,6}(\.[0-9]{1,2})?" if money else "[0-9]{1,6}"
-        if not re.fullmatch(form, written) or not float(written):
-            such_as = "5 or 2.50" if money else "3"
-            raise value.mistake(f"write a number above 0, such as {such_as}, or remove the line")
-        if key == "slots" and int(written) > MOST_SLOTS:
-            raise value.mistake(f"a runner has at most {MOST_SLOTS} slots")
-        found[key] = float(written) if money else int(written)
-    return found
+        is_money = "dollars" in _validate_key(key, value, LIMIT_NAMES)
+        text = str(value.value)
+        pattern = r"[0-9]{1,6}(\.[0-9]{1,2})?" if is_money else "[0-9]{1,6}"
+        if not re.fullmatch(pattern, text) or not float(text):
+            example = "5 or 2.50" if is_money else "3"
+            raise value.mistake(f"write a number above 0, such as {example}, or remove the line")
+        if key == "slots" and int(text) > MAX_SLOTS:
+            raise value.mistake(f"a runner has at most {MAX_SLOTS} slots")
+        limits[key] = float(text) if is_money else int(text)
+    return limits
 
 
-def _seconds(entry: Entry) -> float:
-    found = re.fullmatch(r"([0-9]{1,6}(?:\.[0-9]+)?) ?(s|m|min|h)", str(entry.value).lower())
-    seconds = float(found[1]) * _UNITS[found[2][0]] if found else 0
-    if not 0 < seconds <= _LONGEST:
+def _parse_duration_seconds(entry: Entry) -> float:
+    match = re.fullmatch(r"([0-9]{1,6}(?:\.[0-9]+)?) ?(s|m|min|h)", str(entry.value).lower())
+    seconds = float(match[1]) * _SECONDS_PER_UNIT[match[2][0]] if match else 0
+    if not 0 < seconds <= _MAX_DURATION_SECONDS:
         raise entry.mistake("write a time such as 30s, 10m or 2h, at most 24h")
     return seconds
 
 
-def _variable(name: str, entry: Entry, value: str = "") -> str:
+def _validate_variable_name(name: str, entry: Entry, value: str = "") -> str:
+    """Return ``name`` if it is a valid name of an environment variable and is no credential for GitHub or ecos."""
     if not re.fullmatch(r"[A-Za-z_][\w()]*", name, re.ASCII):
         raise entry.misplaced("write only the variable's name, such as OPENAI_API_KEY")
     if is_credential(name, value):
@@ -350,62 +408,68 @@ def _variable(name: str, entry: Entry, value: str = "") -> str:
     return name
 
 
-def _environment(entry: Entry) -> dict[str, str]:
+def _parse_environment(entry: Entry) -> dict[str, str]:
     variables = {}
     for name, value_entry in entry.named("{CI: 'true'}"):
-        value = _argument(value_entry)
-        variables[_variable(name, value_entry, value)] = value
+        value = _parse_argument(value_entry)
+        variables[_validate_variable_name(name, value_entry, value)] = value
     return variables
 
 
-def _bubblewrap(entry: Entry) -> Shared | None:
+def _parse_bubblewrap(entry: Entry) -> SharedPaths | None:
+    """Parse the ``bubblewrap`` key, which is a flag or the paths to share. Return ``None`` if it is turned off."""
     if isinstance(entry.value, str):
-        return Shared() if entry.flag() else None
-    shared = {}
+        return SharedPaths() if entry.flag() else None
+    paths_by_access = {}
     for key, paths in entry.named("{read: [~/.local/bin], write: [~/.claude]}"):
-        shared[_known(key, paths, ("read", "write"))] = tuple(map(_path, paths.rows("[~/.npm]")))
-    return Shared(**shared)
+        paths_by_access[_validate_key(key, paths, ("read", "write"))] = tuple(
+            map(_parse_absolute_path, paths.rows("[~/.npm]"))
+        )
+    return SharedPaths(**paths_by_access)
 
 
-def _path(entry: Entry) -> str:
-    if not (path := _argument(entry)).startswith(("/", "~/", "{")):
+def _parse_absolute_path(entry: Entry) -> str:
+    if not (path := _parse_argument(entry)).startswith(("/", "~/", "{")):
         raise entry.mistake("write a whole path, or one that begins with ~/")
     return path
 
 
-def _read_exit_code(entry: Entry) -> int:
+def _parse_exit_code(entry: Entry) -> int:
     if not re.fullmatch("[0-9]{1,10}", str(entry.value)):
         raise entry.mistake("write an exit code, such as 1")
     return int(str(entry.value))
 
 
-def _read_path_pattern(entry: Entry) -> str:
-    """Read a pattern for paths as git writes them. A folder with a final slash stands for all in it."""
+def _parse_path_pattern(entry: Entry) -> str:
+    """Parse a pattern for paths as git writes them. A folder with a final slash stands for everything in it."""
     pattern = entry.text().replace("\\", "/").removeprefix("./")
     if not pattern or re.match("~?/|[A-Za-z]:/", pattern) or ".." in pattern.split("/"):
         raise entry.mistake("write a path from the repository's root, such as tests/keys/*.pem")
     return f"{pattern}*" if pattern.endswith("/") else pattern
 
 
-_KEYS: dict[str, Callable[[Entry], Any]] = {
-    "command": _own_command,
-    "arguments": _arguments,
+_PARSERS_BY_KEY: dict[str, Callable[[Entry], Any]] = {
+    "command": _parse_non_repository_command,
+    "arguments": _parse_arguments,
     "acp": Entry.flag,
-    "output": lambda entry: entry.one_of(READERS),
-    "success_codes": lambda entry: tuple(map(_read_exit_code, entry.rows("[1, 2]"))),
-    "allow": lambda entry: tuple(map(_read_path_pattern, entry.rows("[tests/keys/*.pem]"))),
-    "setup": _commands,
-    "test": _commands,
+    "output": lambda entry: entry.one_of(READERS_BY_FORMAT),
+    "success_codes": lambda entry: tuple(map(_parse_exit_code, entry.rows("[1, 2]"))),
+    "allow": lambda entry: tuple(map(_parse_path_pattern, entry.rows("[tests/keys/*.pem]"))),
+    "setup": _parse_commands,
+    "test": _parse_commands,
     "tests_first": Entry.flag,
-    "siblings": _read_siblings,
-    "repositories": _repositories,
+    "siblings": _parse_siblings,
+    "repositories": _parse_repositories,
     "skills": lambda entry: profile_in("", {"skills": entry}).skills,
-    "limits": _limits,
-    "silence": _seconds,
-    "timeout": _seconds,
-    "variables": lambda entry: [_variable(one.text(), one) for one in entry.rows("[NPM_TOKEN]")],
-    "environment": _environment,
-    "bubblewrap": _bubblewrap,
-    "wrapper": _own_command,
-    "cleanup": _own_command,
+    "limits": _parse_limits,
+    "silence": _parse_duration_seconds,
+    "timeout": _parse_duration_seconds,
+    "variables": lambda entry: [
+        _validate_variable_name(row.text(), row) for row in entry.rows("[NPM_TOKEN]")
+    ],
+    "environment": _parse_environment,
+    "bubblewrap": _parse_bubblewrap,
+    "wrapper": _parse_non_repository_command,
+    "cleanup": _parse_non_repository_command,
 }
+"""The function that parses the value of each key of a profile."""

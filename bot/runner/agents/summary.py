@@ -1,4 +1,4 @@
-"""Keeps what an agent says about its work until that work is published, also across a restart."""
+"""Stores an agent's summary of its work until that work is published, also across a restart."""
 
 import codecs
 from contextlib import suppress
@@ -8,43 +8,47 @@ from bot.config.plain_text import decode_leniently
 from bot.system.files import is_link, remove_file
 from bot.system.private_files import make_private_folder
 
-_MOST_BYTES = 200_000
+_MAX_SUMMARY_BYTES = 200_000
 
 
-class Summary:
-    """The summary of the newest agent of an issue. ``folder`` is that of its ``launch.Job``."""
+class SummaryStore:
+    """The files that hold the summary of the latest agent that worked on an issue.
+
+    ``folder`` is the folder of the issue's ``LaunchJob``.
+    """
 
     def __init__(self, folder: Path) -> None:
         self.file = folder / "files" / "summary.md"
-        """Where the agent is asked to write it."""
-        self._message = folder / "final-message"
-        self._turn = folder / "summary-turn"
+        """The file into which the agent is asked to write its summary."""
+        self._message_file = folder / "final-message"
+        self._turn_file = folder / "summary-turn"
 
     def begin_turn(self, turn: int) -> None:
-        """Forget the last summary, and note which turn the next one describes."""
-        make_private_folder(self._turn.parent)
-        remove_file(self._message)
-        self._turn.write_text(str(turn), "ascii")
+        """Delete the last summary, and record the number of the turn that the next summary will describe."""
+        make_private_folder(self._turn_file.parent)
+        remove_file(self._message_file)
+        self._turn_file.write_text(str(turn), "ascii")
         with suppress(OSError):  # the agent made a folder there, or a container owns it
             remove_file(self.file)
 
     def save_message(self, message: str) -> None:
-        """Keep the agent's final message. It counts if the agent wrote no file."""
-        self._message.write_bytes(message.encode(errors="replace"))
+        """Save the agent's final message, which serves as the summary if the agent wrote no summary file."""
+        self._message_file.write_bytes(message.encode(errors="replace"))
 
     def read_text(self, turn: int) -> str:
-        """Return the summary. A turn that needed no agent has none."""
-        if _read_file(self._turn) != str(turn):
+        """Return the summary of ``turn``. It is empty for a turn in which no agent had to run."""
+        if _read_file(self._turn_file) != str(turn):
             return ""
-        return _read_file(self.file) or _read_file(self._message)
+        return _read_file(self.file) or _read_file(self._message_file)
 
 
 def _read_file(path: Path) -> str:
+    """Read at most ``_MAX_SUMMARY_BYTES`` of a regular file. Return an empty text for a link or on an error."""
     with suppress(OSError):
         # A link could lead to a file that the agent's wrapper hides from it.
         if path.is_file() and not is_link(path):
             with path.open("rb") as file:
-                return _decode_text(file.read(_MOST_BYTES)).strip()
+                return _decode_text(file.read(_MAX_SUMMARY_BYTES)).strip()
     return ""
 
 
@@ -56,6 +60,6 @@ def _decode_text(data: bytes) -> str:
         return decode_leniently(data)
     try:
         decoder = codecs.getincrementaldecoder("utf-8-sig")()
-        return decoder.decode(data, final=len(data) < _MOST_BYTES)
+        return decoder.decode(data, final=len(data) < _MAX_SUMMARY_BYTES)
     except UnicodeDecodeError:
         return data.decode("cp1252", "replace")

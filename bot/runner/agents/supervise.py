@@ -1,7 +1,7 @@
-"""Runs an agent, a set-up command or a test command, and ends all its processes.
+"""Runs an agent, a set-up command or a test command, and ends all of its processes afterwards.
 
-Cancel a call to stop its program: it returns when no process is left. Each raises CannotStart, and OSError if the log
-cannot be written.
+To stop a program, cancel the call that runs it: the call returns when no process is left. Each call may raise
+CannotStart, and OSError if the log cannot be written.
 """
 
 import asyncio
@@ -15,11 +15,18 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from bot.runner.agents.gh_config import write_gh_config
-from bot.runner.agents.launch import CannotStart, Job, NotInWorkspace
-from bot.runner.agents.log import Log
-from bot.runner.agents.output import LONGEST_EVENT, READERS, Kind, Reader, Updates, cause_in
+from bot.runner.agents.launch import CannotStart, LaunchJob, ProgramNotInWorkspace
+from bot.runner.agents.log import ProgramLog
+from bot.runner.agents.output import (
+    MAX_EVENT_BYTES,
+    READERS_BY_FORMAT,
+    AcpUpdateReader,
+    ExitKind,
+    OutputReader,
+    classify_error,
+)
 from bot.runner.agents.profiles import Command
-from bot.runner.agents.summary import Summary
+from bot.runner.agents.summary import SummaryStore
 from bot.system.files import remove_file, remove_tree
 from bot.system.private_files import create_private, make_private_folder
 from bot.system.process_tree import ProcessTree, end_marked
@@ -27,190 +34,235 @@ from bot.system.tasks import cancel
 from bot.system.terminal import join
 
 if TYPE_CHECKING:
-    from bot.runner.agents.acp_session import Session
+    from bot.runner.agents.acp_session import AcpSession
 
-_TICK = 0.5
-_ASLEEP = 60
-"""Seconds. If a tick takes longer, the machine slept, and that time counts against no limit."""
-_LINGER = 30
-"""Seconds that an agent may stay silent after it has reported its end."""
-_DRAIN = 5
-_CLEANUP = 30
-_REPORTED: dict[Kind, str] = {
+_POLL_SECONDS = 0.5
+"""The time between two checks of a running program's limits."""
+_MACHINE_SLEEP_SECONDS = 60
+"""If one poll takes longer than this, the machine was asleep, and that time counts against no limit."""
+_LINGER_SECONDS = 30
+"""How long an agent may keep running without output after it has reported its end."""
+_DRAIN_SECONDS = 5
+"""How long to wait for the remaining output of a program that has ended."""
+_CLEANUP_TIMEOUT_SECONDS = 30
+_EXIT_DESCRIPTIONS: dict[ExitKind, str] = {
     "exited": "finished",
     "crashed": "reported an error",
     "limit": "stopped at a limit of its own",
     "sign-in": "is not signed in",
     "quota": "has used up its quota",
 }
+"""The words that describe each ending that an agent can report, to follow the program's name in a sentence."""
 
 
 @dataclass(frozen=True)
-class Ending:
-    """``detail`` is a sentence of ecos, and may be shown on GitHub. ``output`` is the end of the log, and may not."""
+class ProgramEnding:
+    """How an agent, a set-up command or a test command ended."""
 
-    kind: Kind
+    kind: ExitKind
     detail: str = ""
+    """A sentence that ecos wrote about the ending. It may be shown on GitHub."""
     output: str = ""
+    """The end of the log. It must not be shown on GitHub."""
 
 
 @dataclass
-class Progress:
-    """Kept up to date while an agent runs.
-
-    ``seconds`` since its start; ``alive``: those up to its last sign of life, or up to a stop by the caller.
-    ``dollars``: ``None`` until it reports a cost. ``line``: its last output. It is stopped at ``most_seconds`` or
-    ``most_dollars``, which the caller may change.
-    """
+class ProgramProgress:
+    """The time, cost and last output of a running agent or command, kept up to date, together with its limits."""
 
     on_start: Callable[[], object] = lambda: None
+    """Called once the program has started."""
     seconds: float = 0
+    """The seconds since the program started."""
     alive: float = 0
+    """The seconds from the start to the program's last sign of life, or to the moment when the caller stopped it."""
     dollars: float | None = None
+    """The cost so far, or ``None`` until the agent reports a cost."""
     line: str = ""
+    """The last line of output."""
     most_seconds: float | None = None
+    """The running time at which the program is stopped. The caller may change it meanwhile."""
     most_dollars: float | None = None
+    """The cost at which the program is stopped. The caller may change it meanwhile."""
 
 
-async def run_agent(job: Job, prompt: str, progress: Progress) -> Ending:
-    """No money is spent on work that this machine could not test."""
-    for command in job.profile.test_for(job.repository):
-        with suppress(NotInWorkspace):  # the agent may write it
-            job.resolved(job.wrapped(command))
-    await end_leftovers(job)
+async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> ProgramEnding:
+    """Run the job's agent with ``prompt``, save its final message, and return how it ended.
+
+    The programs of the test commands are looked up first, so that no money is spent on work that this machine
+    could not test.
+    """
+    for command in job.profile.test_commands_for(job.repository):
+        with suppress(ProgramNotInWorkspace):  # the agent may write it
+            job.resolve_program(job.wrap_command(command))
+    await end_leftover_processes(job)
     with suppress(PermissionError):  # a container wrote there as root
-        remove_tree(job.files)
-    _make_folders(job)
-    data = prompt.encode(errors="replace")
+        remove_tree(job.agent_files_folder)
+    _prepare_job_folders(job)
+    prompt_bytes = prompt.encode(errors="replace")
     remove_file(job.prompt_file)
     with os.fdopen(create_private(job.prompt_file), "wb") as file:
-        file.write(data)
+        file.write(prompt_bytes)
     profile = job.profile
-    reader = (Updates if profile.acp else READERS[profile.output])(job.files)
-    run = _Run(job, "the agent", job.command(), reader, progress)
-    run.silence = profile.silence
+    reader = (AcpUpdateReader if profile.acp else READERS_BY_FORMAT[profile.output])(
+        job.agent_files_folder
+    )
+    run = _SupervisedProgram(job, "the agent", job.build_agent_command(), reader, progress)
+    run.max_silence_seconds = profile.silence
     progress.most_dollars = job.dollars
     progress.most_seconds = None if job.minutes is None else 60 * job.minutes
     if profile.acp:
-        run.session = await asyncio.to_thread(_session, run.process.write)
-        ending = await run.run(lambda: run.turn(data.decode()))
+        run.session = await asyncio.to_thread(_create_acp_session, run.process.write)
+        ending = await run.run(lambda: run.run_acp_turn(prompt_bytes.decode()))
     else:
-        ending = await run.run(lambda: run.exit(data if job.prompt_on_stdin else b""))
-    Summary(job.folder).save_message(job.secrets.mask(reader.find_summary()))
+        ending = await run.run(
+            lambda: run.wait_for_exit(prompt_bytes if job.reads_prompt_from_stdin else b"")
+        )
+    SummaryStore(job.folder).save_message(job.secrets.mask(reader.find_summary()))
     return ending
 
 
-def _session(write: Callable[[bytes], None]) -> "Session":
-    from bot.runner.agents.acp_session import Session  # noqa: PLC0415 it takes most of a second
+def _create_acp_session(write: Callable[[bytes], None]) -> "AcpSession":
+    from bot.runner.agents.acp_session import AcpSession  # noqa: PLC0415 it takes most of a second
 
-    return Session(write)
-
-
-async def run_setup(job: Job) -> Ending:
-    """The kind is ``exited`` if each command succeeded, or there is none."""
-    return await _run_all(job, "the set-up command", job.profile.setup_for(job.repository))
+    return AcpSession(write)
 
 
-async def run_tests(job: Job) -> Ending:
-    """As :func:`run_setup`."""
-    return await _run_all(job, "the test command", job.profile.test_for(job.repository))
+async def run_setup(job: LaunchJob) -> ProgramEnding:
+    """Run the repository's set-up commands until one fails.
+
+    The ending's kind is ``exited`` if each command succeeded, or if there is none.
+    """
+    return await _run_commands(
+        job, "the set-up command", job.profile.setup_commands_for(job.repository)
+    )
 
 
-async def _run_all(job: Job, name: str, commands: tuple[Command, ...]) -> Ending:
-    ending = Ending("exited")
+async def run_tests(job: LaunchJob) -> ProgramEnding:
+    """Run the repository's test commands until one fails.
+
+    The ending's kind is ``exited`` if each command succeeded, or if there is none.
+    """
+    return await _run_commands(
+        job, "the test command", job.profile.test_commands_for(job.repository)
+    )
+
+
+async def _run_commands(job: LaunchJob, name: str, commands: tuple[Command, ...]) -> ProgramEnding:
+    """Run ``commands`` in order until one fails, and return the last ending. ``name`` names them in messages."""
+    ending = ProgramEnding("exited")
     for command in commands:
-        await end_leftovers(job)
-        _make_folders(job)
-        progress = Progress(most_seconds=job.profile.timeout)
+        await end_leftover_processes(job)
+        _prepare_job_folders(job)
+        progress = ProgramProgress(most_seconds=job.profile.timeout)
         try:
-            run = _Run(job, name, job.wrapped(command), None, progress)
-        except NotInWorkspace as missing:
-            return Ending("crashed", f"{name} cannot start: {missing}", str(missing))
-        if (ending := await run.run(run.exit)).kind != "exited":
+            run = _SupervisedProgram(job, name, job.wrap_command(command), None, progress)
+        except ProgramNotInWorkspace as error:
+            return ProgramEnding("crashed", f"{name} cannot start: {error}", str(error))
+        if (ending := await run.run(run.wait_for_exit)).kind != "exited":
             break
     return ending
 
 
-async def end_leftovers(job: Job) -> None:
-    """End what still runs for this issue because a runner was killed."""
+async def end_leftover_processes(job: LaunchJob) -> None:
+    """End the processes that still run for this issue because an earlier runner was killed."""
     if (job.folder / "running").exists():
         await end_marked(job.id)
-        await _clean_up(job)
+        await _run_cleanup_command(job)
         remove_file(job.folder / "running")
 
 
-async def _clean_up(job: Job) -> None:
-    """A container is no child of the program that started it. The command fails if that has ended by itself."""
+async def _run_cleanup_command(job: LaunchJob) -> None:
+    """Run the profile's clean-up command, if it has one, to stop the job's container.
+
+    A container is no child of the program that started it, so it needs a command of its own. The command
+    fails if the container has already ended by itself, and that failure is ignored.
+    """
     if job.profile.cleanup:
-        progress = Progress(most_seconds=_CLEANUP)
-        run = _Run(job, "the clean-up command", job.filled(job.profile.cleanup), None, progress)
+        progress = ProgramProgress(most_seconds=_CLEANUP_TIMEOUT_SECONDS)
+        run = _SupervisedProgram(
+            job, "the clean-up command", job.expand_command(job.profile.cleanup), None, progress
+        )
         run.is_cleanup = True
-        await run.run(run.exit)
+        await run.run(run.wait_for_exit)
 
 
-def _make_folders(job: Job) -> None:
-    for folder in (job.folder, job.files):
+def _prepare_job_folders(job: LaunchJob) -> None:
+    """Create the job's private folders, and write the configuration that keeps ``gh`` signed out."""
+    for folder in (job.folder, job.agent_files_folder):
         make_private_folder(folder)
     with suppress(PermissionError):  # a container wrote there as root, and it has no keyring
-        write_gh_config(job.files)
+        write_gh_config(job.agent_files_folder)
 
 
-async def _finish(work: Coroutine[Any, Any, None]) -> None:
-    """A cancellation is raised only afterwards."""
+async def _run_shielded(work: Coroutine[Any, Any, None]) -> None:
+    """Run ``work`` to its end even if the caller is cancelled. The cancellation is raised only afterwards."""
     task = asyncio.create_task(work)
-    cancelled = None
+    cancellation = None
     while not task.done():
         try:
             await asyncio.wait([task])
         except asyncio.CancelledError as error:
-            cancelled = error
+            cancellation = error
     task.result()
-    if cancelled:
-        raise cancelled
+    if cancellation:
+        raise cancellation
 
 
-class _Run:
-    """One program. Only an agent has a ``reader``."""
+class _SupervisedProgram:
+    """One execution of a program: starts it, logs its output, enforces its limits, and ends its processes.
 
-    silence: float | None = None
-    session: "Session | None" = None
+    ``reader`` is given only if the program is an agent.
+    """
+
+    max_silence_seconds: float | None = None
+    session: "AcpSession | None" = None
     is_cleanup = False
 
     def __init__(
-        self, job: Job, name: str, command: Command, reader: Reader | None, progress: Progress
+        self,
+        job: LaunchJob,
+        name: str,
+        command: Command,
+        reader: OutputReader | None,
+        progress: ProgramProgress,
     ) -> None:
         self._job = job
         self._name = name
         self._command = command
         self._progress = progress
         self._is_agent = reader is not None
-        self._reader = reader or Reader(job.files)
-        self._variables = job.variables_for(agent=self._is_agent)
+        self._reader = reader or OutputReader(job.agent_files_folder)
+        self._variables = job.build_environment(agent=self._is_agent)
         self.process = ProcessTree(
-            job.resolved(command), self._variables, job.workspace, errors=PIPE, mark=job.id
+            job.resolve_program(command), self._variables, job.workspace, errors=PIPE, mark=job.id
         )
-        self._errors = deque[str](maxlen=3)
-        self._printed = False
-        self._tasks: list[asyncio.Task[None]] = []
-        self._began = self._life = time.monotonic()
-        self._stopped = True
+        self._last_error_lines = deque[str](maxlen=3)
+        self._has_printed = False
+        self._reader_tasks: list[asyncio.Task[None]] = []
+        self._started_at = self._last_alive_at = time.monotonic()
+        self._was_stopped = True
+        """True unless the program's work has ended by itself."""
 
-    async def run(self, work: Callable[[], Awaitable[None]]) -> Ending:
-        """``work`` returns when the program is done."""
-        with closing(Log(self._job.log, self._job.secrets)) as self._log:
-            self._log.add(f"--- {self._name}: {join(self._command)}")
+    async def run(self, work: Callable[[], Awaitable[None]]) -> ProgramEnding:
+        """Start the program, supervise it until it is done or must be stopped, and return how it ended.
+
+        ``work`` talks to the program, and returns when the program is done.
+        """
+        with closing(ProgramLog(self._job.log, self._job.secrets)) as self._log:
+            self._log.append_text(f"--- {self._name}: {join(self._command)}")
             (self._job.folder / "running").touch()
             try:
-                await self._start()
-                ending = await self._watch(asyncio.ensure_future(work()))
+                await self._start_process()
+                ending = await self._watch_limits(asyncio.ensure_future(work()))
             finally:
-                await _finish(self._end())
-            kind, words = ending or self._ending()
+                await _run_shielded(self._end_processes())
+            kind, description = ending or self._classify_exit()
             output = self._log.tail
-            self._log.add(f"--- {self._name} {words}")
-        return Ending(kind, f"{self._name} {words}", output)
+            self._log.append_text(f"--- {self._name} {description}")
+        return ProgramEnding(kind, f"{self._name} {description}", output)
 
-    async def _start(self) -> None:
+    async def _start_process(self) -> None:
         if self.is_cleanup:
             self.process.folder = self._job.folder  # the workspace may be gone
         try:
@@ -219,137 +271,163 @@ class _Run:
             raise CannotStart(
                 f"{self._command[0]} cannot be started ({error.strerror}): check that it runs in a terminal"
             ) from None
-        self._began = self._life = time.monotonic()
-        self._tasks = [
-            asyncio.create_task(self._read(self.process.stdout, self._output)),
-            asyncio.create_task(self._read(self.process.stderr, self._error)),
+        self._started_at = self._last_alive_at = time.monotonic()
+        self._reader_tasks = [
+            asyncio.create_task(self._read_stream(self.process.stdout, self._handle_stdout)),
+            asyncio.create_task(self._read_stream(self.process.stderr, self._handle_stderr)),
         ]
         self._progress.on_start()
 
-    async def exit(self, stdin: bytes = b"") -> None:
+    async def wait_for_exit(self, stdin: bytes = b"") -> None:
+        """Send ``stdin`` to the program, close its input, and wait until it exits."""
         self.process.write(stdin)
         self.process.stdin.close()
         await self.process.wait()
 
-    async def turn(self, prompt: str) -> None:
+    async def run_acp_turn(self, prompt: str) -> None:
+        """Send ``prompt`` over the Agent Client Protocol, and wait until the agent has ended its turn."""
         assert self.session
-        self._reader.end, words = await self.session.turn(self._job, prompt)
-        self._show([self._reader.rest() or None, f"--- {words}"])
+        self._reader.end, description = await self.session.run_turn(self._job, prompt)
+        self._log_texts([self._reader.flush_partial_line() or None, f"--- {description}"])
 
-    async def _watch(self, work: "asyncio.Task[None]") -> tuple[Kind, str] | None:
-        """Why the program must be stopped; ``None`` if it is done."""
+    async def _watch_limits(self, work: "asyncio.Task[None]") -> tuple[ExitKind, str] | None:
+        """Wait until ``work`` is done or the program exceeds a limit.
+
+        Return the kind of ending and the reason if the program must be stopped, or ``None`` if it is done.
+        """
         progress = self._progress
         try:
             while True:
-                before = time.monotonic()
-                await asyncio.wait([work], timeout=_TICK)
-                if (slept := time.monotonic() - before) > _ASLEEP:
-                    self._began += slept
-                    self._life = min(self._life + slept, time.monotonic())
-                for task in (*self._tasks, work):
+                poll_started_at = time.monotonic()
+                await asyncio.wait([work], timeout=_POLL_SECONDS)
+                if (elapsed_seconds := time.monotonic() - poll_started_at) > _MACHINE_SLEEP_SECONDS:
+                    self._started_at += elapsed_seconds
+                    self._last_alive_at = min(
+                        self._last_alive_at + elapsed_seconds, time.monotonic()
+                    )
+                for task in (*self._reader_tasks, work):
                     if task.done():
                         task.result()
                 if work.done():
-                    self._life = time.monotonic()
-                    self._stopped = False
-                self._measure()
+                    self._last_alive_at = time.monotonic()
+                    self._was_stopped = False
+                self._update_progress()
                 if work.done():
                     return None
-                silent = progress.seconds - progress.alive
-                reported = self._reader.end
-                if self.silence and reported and silent >= min(self.silence, _LINGER):
-                    return reported, _REPORTED[reported]
-                if self.silence and silent >= self.silence:
-                    return "silent", f"was silent for {_time(self.silence)}"
+                silent_seconds = progress.seconds - progress.alive
+                reported_end = self._reader.end
+                if (
+                    self.max_silence_seconds
+                    and reported_end
+                    and silent_seconds >= min(self.max_silence_seconds, _LINGER_SECONDS)
+                ):
+                    return reported_end, _EXIT_DESCRIPTIONS[reported_end]
+                if self.max_silence_seconds and silent_seconds >= self.max_silence_seconds:
+                    return "silent", f"was silent for {_format_duration(self.max_silence_seconds)}"
                 if progress.most_seconds is not None and progress.seconds >= progress.most_seconds:
-                    return "limit", f"was stopped after {_time(progress.most_seconds)}"
-                spent = None if reported else progress.dollars
-                if progress.most_dollars is not None and spent and spent >= progress.most_dollars:
-                    return "limit", f"was stopped after it had spent ${spent:.2f}"
+                    return "limit", f"was stopped after {_format_duration(progress.most_seconds)}"
+                spent_dollars = None if reported_end else progress.dollars
+                if (
+                    progress.most_dollars is not None
+                    and spent_dollars
+                    and spent_dollars >= progress.most_dollars
+                ):
+                    return "limit", f"was stopped after it had spent ${spent_dollars:.2f}"
         except asyncio.CancelledError:
             # It is stopped from outside, so its silence so far was allowed.
             progress.alive = max(progress.alive, progress.seconds)
             raise
         finally:
-            await _finish(cancel(work))
+            await _run_shielded(cancel(work))
 
-    def _measure(self) -> None:
-        self._reader.poll()
+    def _update_progress(self) -> None:
+        self._reader.poll_report_file()
         self._progress.dollars = self._reader.dollars
-        self._progress.seconds = time.monotonic() - self._began
-        self._progress.alive = max(self._progress.alive, self._life - self._began)
+        self._progress.seconds = time.monotonic() - self._started_at
+        self._progress.alive = max(self._progress.alive, self._last_alive_at - self._started_at)
 
-    async def _end(self) -> None:
+    async def _end_processes(self) -> None:
+        """End all processes of the program, log their remaining output, and run the clean-up command if needed."""
         try:
             await self.process.end()
-            if self._tasks:
-                await asyncio.wait(self._tasks, timeout=_DRAIN)
-                await cancel(*self._tasks)
+            if self._reader_tasks:
+                await asyncio.wait(self._reader_tasks, timeout=_DRAIN_SECONDS)
+                await cancel(*self._reader_tasks)
         finally:
             await self.process.stop()
-        self._reader.poll()
+        self._reader.poll_report_file()
         self._progress.dollars = self._reader.dollars
-        self._show([self._reader.rest() or None])
-        if not self.is_cleanup and (self._stopped or self.session or self.process.returncode):
-            await _clean_up(self._job)
+        self._log_texts([self._reader.flush_partial_line() or None])
+        if not self.is_cleanup and (self._was_stopped or self.session or self.process.returncode):
+            await _run_cleanup_command(self._job)
         remove_file(self._job.folder / "running")
 
-    def _ending(self) -> tuple[Kind, str]:
-        code = self.process.returncode
+    def _classify_exit(self) -> tuple[ExitKind, str]:
+        """Return the kind and the description of the ending of a program that was done by itself.
+
+        Raises CannotStart if the wrapper could not start the program.
+        """
+        exit_code = self.process.returncode
         reader = self._reader
         profile = self._job.profile
-        succeeded = not code or (self._is_agent and code in profile.success_codes)
+        succeeded = not exit_code or (self._is_agent and exit_code in profile.success_codes)
         if reader.end and (reader.end != "exited" or succeeded or self.session):
-            return reader.end, _REPORTED[reader.end]
-        if not code and not self.session:
-            return "exited", _REPORTED["exited"]
-        errors = "\n".join(self._errors)
-        by_wrapper = "bwrap: " in errors if profile.bubblewrap else code in (125, 126, 127)
-        if profile.wrapped and by_wrapper and not (self._printed or self.is_cleanup):
+            return reader.end, _EXIT_DESCRIPTIONS[reader.end]
+        if not exit_code and not self.session:
+            return "exited", _EXIT_DESCRIPTIONS["exited"]
+        errors = "\n".join(self._last_error_lines)
+        is_wrapper_error = (
+            "bwrap: " in errors if profile.bubblewrap else exit_code in (125, 126, 127)
+        )
+        if profile.has_wrapper and is_wrapper_error and not (self._has_printed or self.is_cleanup):
             raise CannotStart(
                 f"the wrapper of the profile {profile.name} could not start {self._name}: the issue's log "
                 "says why. Check that the program exists inside the wrapper"
             )
         # An agent that gives up before its first event says why on standard error.
-        if self._is_agent and not reader.has_events and (cause := cause_in(errors)):
-            return cause, _REPORTED[cause]
+        if self._is_agent and not reader.has_events and (cause := classify_error(errors)):
+            return cause, _EXIT_DESCRIPTIONS[cause]
         # Only now: an agent may use the same code when it succeeds and when it cannot sign in.
         if succeeded and not self.session:
-            return "exited", _REPORTED["exited"]
-        return "crashed", f"exited with code {code}"
+            return "exited", _EXIT_DESCRIPTIONS["exited"]
+        return "crashed", f"exited with code {exit_code}"
 
-    async def _read(
-        self, stream: asyncio.StreamReader, take: Callable[[list[str], bool], None]
+    async def _read_stream(
+        self, stream: asyncio.StreamReader, handle_lines: Callable[[list[str], bool], None]
     ) -> None:
-        """Any byte is a sign of life, even if its line never ends."""
-        rest = bytearray()
-        while data := await stream.read(2**16):
-            self._life = time.monotonic()
-            rest += data
-            if b"\n" in data or len(rest) > LONGEST_EVENT:
-                end = rest.rfind(b"\n") if b"\n" in data else len(rest)
-                take(rest[:end].decode(errors="replace").split("\n"), False)
-                del rest[: end + 1]
-            await asyncio.sleep(0)  # a flood must not keep other slots from renewing their claims
-        take([rest.decode(errors="replace")] if rest else [], True)
+        """Read ``stream`` to its end, and pass its lines to ``handle_lines``, with a flag that marks the last call.
 
-    def _output(self, lines: list[str], last: bool) -> None:
-        self._printed |= bool(lines)
-        self._show([self._reader.line(line) for line in lines])
+        Any byte counts as a sign of life, even if its line never ends.
+        """
+        buffer = bytearray()
+        while data := await stream.read(2**16):
+            self._last_alive_at = time.monotonic()
+            buffer += data
+            if b"\n" in data or len(buffer) > MAX_EVENT_BYTES:
+                end = buffer.rfind(b"\n") if b"\n" in data else len(buffer)
+                handle_lines(buffer[:end].decode(errors="replace").split("\n"), False)
+                del buffer[: end + 1]
+            await asyncio.sleep(0)  # a flood must not keep other slots from renewing their claims
+        handle_lines([buffer.decode(errors="replace")] if buffer else [], True)
+
+    def _handle_stdout(self, lines: list[str], is_last: bool) -> None:
+        self._has_printed |= bool(lines)
+        self._log_texts([self._reader.feed_line(line) for line in lines])
         if self.session:
             for line in lines:
-                self.session.feed(line)
-            if last:
-                self.session.feed(None)
+                self.session.feed_line(line)
+            if is_last:
+                self.session.feed_line(None)
 
-    def _error(self, lines: list[str], last: bool) -> None:
-        self._errors += (line[:2_000] for line in lines if line.strip())
-        self._show([*lines])
+    def _handle_stderr(self, lines: list[str], is_last: bool) -> None:
+        self._last_error_lines += (line[:2_000] for line in lines if line.strip())
+        self._log_texts([*lines])
 
-    def _show(self, texts: list[str | None]) -> None:
-        if shown := [text.removesuffix("\r") for text in texts if text is not None]:
-            self._progress.line = self._log.add("\n".join(shown)) or self._progress.line
+    def _log_texts(self, texts: list[str | None]) -> None:
+        """Write the texts that are not ``None`` to the log, and keep the last line in the progress."""
+        if lines := [text.removesuffix("\r") for text in texts if text is not None]:
+            self._progress.line = self._log.append_text("\n".join(lines)) or self._progress.line
 
 
-def _time(seconds: float) -> str:
+def _format_duration(seconds: float) -> str:
     return f"{seconds:.3g} s" if seconds < 120 else f"{seconds / 60:.0f} minutes"

@@ -1,1 +1,4 @@
-"""Decides whose failure an attempt is, by trying the same thing without the issue. ``owner.py`` has the decision."""
+"""Decides what is to blame for a failed attempt, by trying the same thing without the issue's work.
+
+``failure_judge.py`` has the decision.
+"""

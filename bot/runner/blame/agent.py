@@ -1,4 +1,4 @@
-"""Decides whether an agent's failure is that of its profile, such as a gateway that is down.
+"""Decides whether an agent failed because of its profile, for example because a gateway is down.
 
 A file remembers the failures since the agent last worked, for all slots and runners of this machine.
 """
@@ -11,41 +11,49 @@ from pathlib import Path
 import msgspec
 
 from bot.features.claims.runs.arguments import MOST_GIVEN_BACK
-from bot.runner.blame.likeness import Failure, is_same_error
+from bot.runner.blame.likeness import FailureSignature, is_same_error
 from bot.runner.git.program import Git
 from bot.system.files import replace_file
 
 FAILURES_PER_TRIAL = 8
-"""After a failed trial, so many more failures of its kind are the profile's without a new trial."""
+"""After a failed trial, this many more failures of the same kind are blamed on the profile without a new trial."""
 
-Trial = Callable[[str], Awaitable[Failure | None]]
-"""Runs the trivial task in the name of an issue. Returns ``None`` if it passes."""
+TrialRunner = Callable[[str], Awaitable[FailureSignature | None]]
+"""A function that gives the agent the trivial task in the name of an issue. It returns ``None`` on success."""
 
 
 @dataclass(frozen=True, slots=True)
 class FailedAttempt:
+    """An attempt at an issue in which the agent failed, with the way in which it failed."""
+
     item: str
     token: int
-    failure: Failure
+    failure: FailureSignature
 
 
 @dataclass(slots=True)
-class _History:
+class _FailureHistory:
+    """The stored record of one profile's recent failures."""
+
     failed: list[FailedAttempt] = field(default_factory=list)
     """The attempts that failed since the agent last worked."""
     outage: FailedAttempt | None = None
-    """The attempt after which the trial failed alike."""
+    """The attempt after which the trial failed in the same way, which shows that the profile does not work."""
     excused: int = 0
-    """The failures that were put down to ``outage`` since that trial."""
+    """The number of failures that were blamed on ``outage`` since that trial."""
     hard: list[FailedAttempt] = field(default_factory=list)
-    """Failures that are their issue's own, although the trial shares them: the agent does not understand it."""
+    """The failures that count against their issue although the trial fails in the same way.
 
-    def list_alike(self, failure: Failure) -> list[FailedAttempt]:
+    The agent works on other issues, so it merely does not understand the trial.
+    """
+
+    def list_similar_failures(self, failure: FailureSignature) -> list[FailedAttempt]:
         return [past for past in self.failed if is_same_error(past.failure, failure)]
 
-    def is_hard(self, attempt: FailedAttempt) -> bool:
-        own = (past for past in self.hard if past.item == attempt.item)
-        return any(is_same_error(past.failure, attempt.failure) for past in own)
+    def is_fault_of_issue(self, attempt: FailedAttempt) -> bool:
+        """Return whether the issue of ``attempt`` has a failure of the same kind in ``hard``."""
+        same_issue = (past for past in self.hard if past.item == attempt.item)
+        return any(is_same_error(past.failure, attempt.failure) for past in same_issue)
 
     def forget_failures(self) -> None:
         self.failed = []
@@ -53,32 +61,39 @@ class _History:
 
 
 class AgentFailures:
-    """The recent failures of one profile. Methods raise OSError, and what ``trial`` raises."""
+    """Tracks the recent agent failures of one profile in a file, and decides whether the profile is to blame.
+
+    Its methods raise OSError, and whatever ``trial`` raises.
+    """
 
     def __init__(self, file: Path, git: Git) -> None:
         self._file = file
         self._git = git
 
     def find_outage(self) -> FailedAttempt | None:
-        return self._read().outage
+        """Return the failed attempt that showed the profile's current outage, or ``None`` if there is no outage."""
+        return self._read_history().outage
 
     async def blame_profile(
-        self, attempt: FailedAttempt, trial: Trial, *, did_work: bool, is_decisive: bool
+        self, attempt: FailedAttempt, trial: TrialRunner, *, did_work: bool, is_decisive: bool
     ) -> list[int]:
-        """Return the tokens of the attempts that the profile's fault has ended; none if ``attempt`` counts.
+        """Record a failed attempt, and return the tokens of the attempts that failed because of the profile.
 
-        ``is_decisive``: if it counts, a hold or a push follows that no later trial could take back.
+        The list is empty if ``attempt`` counts against its issue. ``is_decisive`` means that if the attempt
+        counts, a hold or a push follows that no later trial could take back.
         """
-        async with self._edit() as history:
-            if history.is_hard(attempt):
+        async with self._edit_history() as history:
+            if history.is_fault_of_issue(attempt):
                 return []
             history.failed = [*history.failed, attempt][-MOST_GIVEN_BACK:]
-            alike = [past.token for past in history.list_alike(attempt.failure)]
-            is_known = history.outage and is_same_error(history.outage.failure, attempt.failure)
-            if is_known and history.excused < FAILURES_PER_TRIAL:
+            similar_tokens = [past.token for past in history.list_similar_failures(attempt.failure)]
+            is_known_outage = history.outage and is_same_error(
+                history.outage.failure, attempt.failure
+            )
+            if is_known_outage and history.excused < FAILURES_PER_TRIAL:
                 history.excused += 1
-                return alike
-            is_repeated = not did_work and len(alike) > 1
+                return similar_tokens
+            is_repeated = not did_work and len(similar_tokens) > 1
             if not (is_decisive or is_repeated):
                 return []
             failure = await trial(attempt.item)
@@ -89,34 +104,42 @@ class AgentFailures:
                 return []
             history.outage = attempt
             history.excused = 0
-            return alike
+            return similar_tokens
 
-    async def note_work(self, item: str, outage: FailedAttempt | None, trial: Trial) -> None:
-        """Note that the agent has finished work on ``item``. ``outage`` is the one that was known at its start."""
-        if not self._read().failed:
+    async def record_success(
+        self, item: str, outage: FailedAttempt | None, trial: TrialRunner
+    ) -> None:
+        """Record that the agent has finished work on ``item``, which clears the profile's recent failures.
+
+        ``outage`` is the outage that was known when that agent started.
+        """
+        if not self._read_history().failed:
             return
-        async with self._edit() as history:
+        async with self._edit_history() as history:
             if history.outage != outage:
                 return  # The outage began while this agent ran.
             if outage and outage.item != item:
                 # The agent works now. If the trial still fails, it has shown nothing about the profile.
                 failure = await trial(outage.item)
                 if failure and is_same_error(failure, outage.failure):
-                    hard = history.hard + history.list_alike(outage.failure)
-                    history.hard = hard[-MOST_GIVEN_BACK:]
+                    issue_faults = history.hard + history.list_similar_failures(outage.failure)
+                    history.hard = issue_faults[-MOST_GIVEN_BACK:]
             history.forget_failures()
 
     @asynccontextmanager
-    async def _edit(self) -> AsyncIterator[_History]:
-        """Other slots wait meanwhile, so that one trial answers for all."""
-        async with self._git.locked(self._file.with_suffix(".lock")):
-            history = self._read()
-            yield history
-            new = self._file.with_suffix(".new")
-            new.write_bytes(msgspec.json.encode(history))
-            replace_file(new, self._file)
+    async def _edit_history(self) -> AsyncIterator[_FailureHistory]:
+        """Lock the history file, yield its content, and save the changes afterwards.
 
-    def _read(self) -> _History:
+        Other slots wait meanwhile, so that one trial answers for all of them.
+        """
+        async with self._git.hold_lock(self._file.with_suffix(".lock")):
+            history = self._read_history()
+            yield history
+            temporary_file = self._file.with_suffix(".new")
+            temporary_file.write_bytes(msgspec.json.encode(history))
+            replace_file(temporary_file, self._file)
+
+    def _read_history(self) -> _FailureHistory:
         with suppress(FileNotFoundError, msgspec.DecodeError):
-            return msgspec.json.decode(self._file.read_bytes(), type=_History)
-        return _History()
+            return msgspec.json.decode(self._file.read_bytes(), type=_FailureHistory)
+        return _FailureHistory()

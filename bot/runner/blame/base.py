@@ -6,37 +6,44 @@ from typing import Literal
 
 from bot.runner.agents import launch, supervise
 from bot.runner.agents.log import add_to_log
-from bot.runner.blame.likeness import Failure, describe_failure
-from bot.runner.git.base_copy import Base, check_out_base
-from bot.runner.parts import Parts
-from bot.runner.siblings import Siblings
+from bot.runner.blame.likeness import FailureSignature, build_failure_signature
+from bot.runner.git.base_copy import BaseCommit, check_out_base
+from bot.runner.parts import RunnerParts
+from bot.runner.siblings import SiblingFetcher
 
 
 @dataclass(frozen=True, slots=True)
 class BaseFailure:
+    """How a base branch failed without an agent's changes: in its set-up or in its tests."""
+
     stage: Literal["setup-failed", "base-failed"]
-    failure: Failure
+    failure: FailureSignature
 
 
-async def try_base(parts: Parts, base: Base, log: Path, *, with_tests: bool) -> BaseFailure | None:
-    """Return how ``base`` fails; ``None`` if it passes. Raises Outage, OSError and CannotStart."""
-    copies = await Siblings(parts, base.repository, for_base=True).fetch(base.issues)
+async def run_checks_on_base(
+    parts: RunnerParts, base: BaseCommit, log: Path, *, with_tests: bool
+) -> BaseFailure | None:
+    """Run the set-up on ``base``, and the tests if ``with_tests``. Return the failure, or ``None`` if it passes.
+
+    Raises Outage, OSError and CannotStart.
+    """
+    copies = await SiblingFetcher(parts, base.repository, for_base=True).fetch(base.issues)
     async with check_out_base(parts.workspaces, base, copies) as room:
-        job = launch.Job(
+        job = launch.LaunchJob(
             parts.profile,
             base.repository,
             workspace=room.tree,
             clone=parts.workspaces.get_clone(base.remote).path / "objects",
-            folder=parts.folder.base(base.repository).scratch,
+            folder=parts.folder.get_base_branch_files(base.repository).scratch,
             log=log,
             environment=parts.environment,
             tokens=(parts.pulls.token(),),
             siblings=room.list_copies(),
         )
         add_to_log(log, f"=== {base.branch} at {base.commit[:12]}, without the agent's changes")
-        ended = await supervise.run_setup(job)
-        if ended.kind != "exited":
-            return BaseFailure("setup-failed", describe_failure(ended, job))
-        if with_tests and (ended := await supervise.run_tests(job)).kind != "exited":
-            return BaseFailure("base-failed", describe_failure(ended, job))
+        ending = await supervise.run_setup(job)
+        if ending.kind != "exited":
+            return BaseFailure("setup-failed", build_failure_signature(ending, job))
+        if with_tests and (ending := await supervise.run_tests(job)).kind != "exited":
+            return BaseFailure("base-failed", build_failure_signature(ending, job))
     return None

@@ -5,76 +5,89 @@ from dataclasses import dataclass
 
 from bot.runner.agents import launch, supervise
 
-_VARYING = re.compile(r"\b(?:\d[\w.:-]*|(?=[\w-]*\d)[\w-]{12,})")
-"""Numbers, and long words with a digit."""
+_VARYING_WORD_PATTERN = re.compile(r"\b(?:\d[\w.:-]*|(?=[\w-]*\d)[\w-]{12,})")
+"""Matches the words that may differ between two runs: numbers, and long words with a digit."""
 _COMPARED_LINES = 10
-_SHARE_OF_LINES = 0.8
-_ERROR_LINES = 3
-"""An agent's error is among its last lines: standard output and standard error may arrive in either order."""
-_SHARE_OF_WORDS = 0.5
-_END_OF_TURN = "--- turn ended: end_turn"
-"""The runner logs this after each finished turn of ACP, whatever the agent said."""
+"""How many of the last lines of the base's output are searched in the work's output."""
+_MIN_SHARE_OF_COMMON_LINES = 0.8
+_AGENT_ERROR_LINES = 3
+"""How many of an agent's last lines are kept as its error.
+
+One line is not enough, since standard output and standard error may arrive in either order.
+"""
+_MIN_SHARE_OF_COMMON_WORDS = 0.5
+_END_OF_TURN_LINE = "--- turn ended: end_turn"
+"""The line that the runner logs after each finished turn of an ACP agent, whatever the agent said."""
 
 
 @dataclass(frozen=True, slots=True)
-class Failure:
-    """How a program ended, without what differs from one run to the next."""
+class FailureSignature:
+    """How a program failed, without the details that differ from one run to the next."""
 
     ending: str
-    """Such as "the agent exited with code 1"."""
+    """The sentence that says how the program ended, such as "the agent exited with code 1"."""
     lines: tuple[str, ...]
-    """The end of its log. A short one begins with the command."""
+    """The last lines of the program's log. If the log is short, the first line is the command."""
     varying_lines: int = 0
-    """How many more lines it printed, which a second run did not repeat."""
+    """The number of further lines that the program printed, and that a second run did not repeat."""
 
 
-def describe_failure(ended: supervise.Ending, job: launch.Job) -> Failure:
-    output = ended.output
+def build_failure_signature(
+    ending: supervise.ProgramEnding, job: launch.LaunchJob
+) -> FailureSignature:
+    """Normalize a failed program's output for comparison: remove the job's folders, and replace numbers and ids."""
+    output = ending.output
     for folder in (job.workspace, *job.siblings, job.folder):
         output = output.replace(str(folder), "").replace(folder.as_posix(), "")
-    lines = (" ".join(line.split()) for line in _VARYING.sub("0", output).splitlines())
-    return Failure(ended.detail, tuple(filter(None, lines)))
+    lines = (" ".join(line.split()) for line in _VARYING_WORD_PATTERN.sub("0", output).splitlines())
+    return FailureSignature(ending.detail, tuple(filter(None, lines)))
 
 
-def describe_agent_failure(ended: supervise.Ending, job: launch.Job) -> Failure:
-    """Keep only the agent's last words, since all before them is about its task."""
-    if ended.kind == "silent":
-        return Failure(ended.detail, ())  # It has named no error.
-    after_command = describe_failure(ended, job).lines[1:]
-    own_lines = tuple(line for line in after_command if not line.startswith(_END_OF_TURN))
-    return Failure(ended.detail, own_lines[-_ERROR_LINES:])
+def build_agent_failure_signature(
+    ending: supervise.ProgramEnding, job: launch.LaunchJob
+) -> FailureSignature:
+    """Build the signature of an agent's failure from its last lines only, since the earlier ones are about its task."""
+    if ending.kind == "silent":
+        return FailureSignature(ending.detail, ())  # It has named no error.
+    after_command = build_failure_signature(ending, job).lines[1:]
+    own_lines = tuple(line for line in after_command if not line.startswith(_END_OF_TURN_LINE))
+    return FailureSignature(ending.detail, own_lines[-_AGENT_ERROR_LINES:])
 
 
-def is_contained(on_base: Failure, on_work: Failure) -> bool:
-    """Whether the work shows the failure of the base. It may have more failures of its own."""
+def contains_base_failure(on_base: FailureSignature, on_work: FailureSignature) -> bool:
+    """Return whether the failure of the work includes the failure of the base.
+
+    The work may have more failures of its own.
+    """
     if on_base.ending != on_work.ending:
         return False
     if len(on_base.lines) <= 1:
         # Only the command is known of the base, so any further output of the work is a failure of its own.
         return len(on_work.lines) <= len(on_base.lines) + on_base.varying_lines
     last_lines = on_base.lines[-_COMPARED_LINES:]
-    shared = sum(line in on_work.lines for line in last_lines)
-    return shared >= _SHARE_OF_LINES * len(last_lines)
+    common_line_count = sum(line in on_work.lines for line in last_lines)
+    return common_line_count >= _MIN_SHARE_OF_COMMON_LINES * len(last_lines)
 
 
-def keep_stable_lines(first: Failure, second: Failure) -> Failure:
+def keep_stable_lines(first: FailureSignature, second: FailureSignature) -> FailureSignature:
     """Return ``first`` without the lines that a second run of the same program did not repeat."""
     stable_lines = tuple(line for line in first.lines if line in second.lines)
-    return Failure(first.ending, stable_lines, len(first.lines) - len(stable_lines))
+    return FailureSignature(first.ending, stable_lines, len(first.lines) - len(stable_lines))
 
 
-def is_same_error(first: Failure, second: Failure) -> bool:
-    """Whether two agents ended alike, with similar last words."""
+def is_same_error(first: FailureSignature, second: FailureSignature) -> bool:
+    """Return whether two agents ended in the same way, and with similar last lines of output."""
     if first.ending != second.ending:
         return False
     if not first.lines or not second.lines:
         return first.lines == second.lines
-    return _has_last_line(first, second) or _has_last_line(second, first)
+    return _resembles_last_line_of(first, second) or _resembles_last_line_of(second, first)
 
 
-def _has_last_line(failure: Failure, other: Failure) -> bool:
+def _resembles_last_line_of(failure: FailureSignature, other: FailureSignature) -> bool:
+    """Return whether a line of ``failure`` has at least half of the words of the last line of ``other``."""
     words = set(other.lines[-1].split())
     return any(
-        len(words.intersection(line.split())) >= _SHARE_OF_WORDS * len(words)
+        len(words.intersection(line.split())) >= _MIN_SHARE_OF_COMMON_WORDS * len(words)
         for line in failure.lines
     )

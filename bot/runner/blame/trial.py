@@ -6,69 +6,83 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from bot.runner.agents import launch, supervise
-from bot.runner.blame.likeness import Failure, describe_agent_failure
+from bot.runner.blame.likeness import FailureSignature, build_agent_failure_signature
 from bot.runner.git.litter import find_litter
-from bot.runner.git.program import NOTHING, Git
+from bot.runner.git.program import NULL_DEVICE, Git
 from bot.system.files import remove_tree
 from bot.system.private_files import make_private_folder
 
-FILE = "ecos-trial.txt"
-PROMPT = f"""\
+TRIAL_FILE_NAME = "ecos-trial.txt"
+TRIAL_PROMPT = f"""\
 # Your task: a trial
 
-This only checks that you can work. Create the file `{FILE}` in the current folder, with the single word "ok".
+This only checks that you can work. Create the file `{TRIAL_FILE_NAME}` in the current folder, with the single word "ok".
 Do nothing else, and then exit.
 """
-MINUTES = 10
-"""What the task may take, beyond the profile's time of silence."""
+TRIAL_MINUTES = 10
+"""The time that the trial may take, in addition to the time for which the profile lets an agent stay silent."""
 _README = "README.md"
 _README_TEXT = b"A scratch repository.\n"
-_AUTHOR = {"user.name": "ecos", "user.email": "ecos@localhost"}
+_AUTHOR_SETTINGS = {"user.name": "ecos", "user.email": "ecos@localhost"}
 
 
 @dataclass(frozen=True, slots=True)
-class Outcome:
-    ended: supervise.Ending
+class TrialOutcome:
+    """How the agent ended the trivial task, and whether it changed any file."""
+
+    ended: supervise.ProgramEnding
     has_changes: bool
 
 
-def prepare_trial(job: launch.Job) -> launch.Job:
+def prepare_trial(job: launch.LaunchJob) -> launch.LaunchJob:
     """Return ``job`` with folders of its own, so that the trial touches nothing of the issue's work."""
     folder = job.folder / "trial"
-    longest = MINUTES + job.profile.silence / 60
-    minutes = longest if job.minutes is None else min(job.minutes, longest)
+    max_minutes = TRIAL_MINUTES + job.profile.silence / 60
+    minutes = max_minutes if job.minutes is None else min(job.minutes, max_minutes)
     return replace(job, folder=folder, workspace=folder / "work", minutes=minutes, siblings=())
 
 
-async def run_trial(job: launch.Job, git: Git, progress: supervise.Progress) -> Failure | None:
-    """Run the trial of :func:`prepare_trial`. Returns ``None`` if the agent changed anything, however it ended."""
-    outcome = await give_task(job, git, progress)
-    return None if outcome.has_changes else describe_agent_failure(outcome.ended, job)
+async def run_trial(
+    job: launch.LaunchJob, git: Git, progress: supervise.ProgramProgress
+) -> FailureSignature | None:
+    """Run the trivial task with a job from :func:`prepare_trial`, and return how the agent failed.
+
+    The result is ``None`` if the agent changed anything, however it ended.
+    """
+    outcome = await run_in_scratch_repository(job, git, progress)
+    return None if outcome.has_changes else build_agent_failure_signature(outcome.ended, job)
 
 
-async def give_task(job: launch.Job, git: Git, progress: supervise.Progress) -> Outcome:
-    """Make the scratch repository anew, and run the agent there."""
-    await supervise.end_leftovers(job)
-    await _make_repository(job, git)
-    ended = await supervise.run_agent(job, PROMPT, progress)
-    return Outcome(ended, await asyncio.to_thread(_has_changes, job.workspace))
+async def run_in_scratch_repository(
+    job: launch.LaunchJob, git: Git, progress: supervise.ProgramProgress
+) -> TrialOutcome:
+    """Create the scratch repository anew, and run the agent there with the trivial task."""
+    await supervise.end_leftover_processes(job)
+    await _create_scratch_repository(job, git)
+    ending = await supervise.run_agent(job, TRIAL_PROMPT, progress)
+    return TrialOutcome(ending, await asyncio.to_thread(_has_changes, job.workspace))
 
 
-async def _make_repository(job: launch.Job, git: Git) -> None:
+async def _create_scratch_repository(job: launch.LaunchJob, git: Git) -> None:
     await asyncio.to_thread(remove_tree, job.workspace)
     for folder in (job.folder.parent, job.folder, job.workspace):
         make_private_folder(folder)
     (job.workspace / _README).write_bytes(_README_TEXT)
-    here = git.at(job.workspace, GIT_CONFIG_GLOBAL=NOTHING, GIT_CONFIG_NOSYSTEM="1")
-    await here("init", "--quiet", "--template=", "--initial-branch=main")
-    for key, value in _AUTHOR.items():
-        await here("config", key, value)
-    await here("add", _README)
-    await here("commit", "--quiet", "--message", "Begin")
+    scratch_git = git.in_folder(
+        job.workspace, GIT_CONFIG_GLOBAL=NULL_DEVICE, GIT_CONFIG_NOSYSTEM="1"
+    )
+    await scratch_git("init", "--quiet", "--template=", "--initial-branch=main")
+    for key, value in _AUTHOR_SETTINGS.items():
+        await scratch_git("config", key, value)
+    await scratch_git("add", _README)
+    await scratch_git("commit", "--quiet", "--message", "Begin")
 
 
 def _has_changes(workspace: Path) -> bool:
-    """Look at the files without git, which would obey what the agent has written into ``.git``."""
+    """Return whether the agent has added or removed files in the scratch repository, or resized its README.
+
+    The files are inspected without git, which would obey what the agent has written into ``.git``.
+    """
     files = set[str]()
     for folder, folders, names in os.walk(workspace):
         folders[:] = [name for name in folders if name != ".git"]

@@ -10,70 +10,94 @@ from bot.errors import UserMistake
 from bot.runner.git.program import Git, GitFailed
 from bot.system.files import write_script
 
-SIGNING_SECONDS = 30
-_NOBODY = {"user.name": "ecos", "user.email": "ecos@localhost"}
-_KEYS = (
+SIGNING_TIMEOUT_SECONDS = 30
+_DEFAULT_IDENTITY = {"user.name": "ecos", "user.email": "ecos@localhost"}
+"""The author's name and address if the user's git configuration has none."""
+_USER_SETTINGS_PATTERN = (
     r"^(user\.(name|email)|core\.(excludesfile|autocrlf)|commit\.gpgsign|gpg\.(openpgp\.)?program)$"
 )
-_FALSE = ("false", "no", "off", "0", "")
-_QUIET_GPG = b'#!/bin/sh\nexec "$ECOS_GPG" --batch --no-tty --pinentry-mode error "$@"\n'
-"""Git cannot pass options to gpg, which would ask for a passphrase. Git for Windows runs such a script too."""
+"""Matches the keys that are read from the user's git configuration."""
+_FALSE_VALUES = ("false", "no", "off", "0", "")
+_NONINTERACTIVE_GPG_SCRIPT = (
+    b'#!/bin/sh\nexec "$ECOS_GPG" --batch --no-tty --pinentry-mode error "$@"\n'
+)
+"""A script that runs gpg so that it never asks for a passphrase.
+
+Git cannot pass options to gpg by itself. Git for Windows runs such a script too.
+"""
 
 
 class SigningFailed(UserMistake):
-    """The user's configuration asks for a signature, and that failed or needs a person."""
+    """The user's git configuration asks for signed commits, and signing failed or needs a person's input."""
 
 
-class Author:
-    """The user as the author of commits in ``clone``, a copy of the repository at ``url``."""
+class CommitAuthor:
+    """Makes commits in the user's name in ``clone``, which is a copy of the repository at ``url``."""
 
     def __init__(self, git: Git, clone: Path, url: str) -> None:
         self._clone = clone
         # `includeIf "hasconfig:remote.*.url:…"` needs the address.
-        here = git.at(clone.parent, GIT_DIR=_spell_from_current_folder(clone))
-        self._git = here.with_settings({"remote.origin.url": url})
+        clone_git = git.in_folder(clone.parent, GIT_DIR=_spell_from_current_folder(clone))
+        self._git = clone_git.with_settings({"remote.origin.url": url})
         self._settings: dict[str, str] | None = None
 
     async def read_workspace_settings(self) -> dict[str, str]:
-        """Read the settings that a workspace gets. Its files keep the line ends of the repository."""
-        settings = await self._read_settings()
-        copied = {key: settings[key] for key in (*_NOBODY, "core.excludesfile") if key in settings}
-        converts = settings.get("core.autocrlf", "").lower() not in _FALSE
-        return copied | {"core.autocrlf": "input" if converts else "false"}
+        """Read those of the user's git settings that a workspace gets.
 
-    async def _read_settings(self) -> dict[str, str]:
+        ``core.autocrlf`` is adjusted so that the workspace's files keep the line ends of the repository.
+        """
+        settings = await self._read_user_settings()
+        copied_settings = {
+            key: settings[key]
+            for key in (*_DEFAULT_IDENTITY, "core.excludesfile")
+            if key in settings
+        }
+        converts_line_ends = settings.get("core.autocrlf", "").lower() not in _FALSE_VALUES
+        return copied_settings | {"core.autocrlf": "input" if converts_line_ends else "false"}
+
+    async def _read_user_settings(self) -> dict[str, str]:
         if self._settings is None:
-            output = await self._git("config", "-z", "--get-regexp", _KEYS, ok=(0, 1))
+            output = await self._git(
+                "config", "-z", "--get-regexp", _USER_SETTINGS_PATTERN, ok=(0, 1)
+            )
             rows = (row.partition("\n") for row in output.split("\0") if row)
-            found = {key: value if has_value else "true" for key, has_value, value in rows}
-            self._settings = _NOBODY | {key: value for key, value in found.items() if value}
+            configured = {key: value if has_value else "true" for key, has_value, value in rows}
+            self._settings = _DEFAULT_IDENTITY | {
+                key: value for key, value in configured.items() if value
+            }
         return self._settings
 
-    async def commit(self, tree: str, parents: Sequence[str], message: str) -> str:
-        """Make a commit, and return its id. Raises SigningFailed."""
-        settings = await self._read_settings()
+    async def create_commit(self, tree: str, parents: Sequence[str], message: str) -> str:
+        """Create a commit of ``tree``, signed if the user's configuration says so, and return its id.
+
+        Raises SigningFailed.
+        """
+        settings = await self._read_user_settings()
         git = self._git.with_settings(
-            {key: settings[key] for key in _NOBODY} | {"i18n.commitEncoding": "UTF-8"}
+            {key: settings[key] for key in _DEFAULT_IDENTITY} | {"i18n.commitEncoding": "UTF-8"}
         )
         arguments = (*(word for parent in parents for word in ("-p", parent)), tree)
         message = f"{message.strip()}\n"
-        if settings.get("commit.gpgsign", "").lower() in _FALSE:
+        if settings.get("commit.gpgsign", "").lower() in _FALSE_VALUES:
             return (await git("commit-tree", *arguments, stdin=message)).strip()
         try:
-            async with asyncio.timeout(SIGNING_SECONDS):
-                quiet = self._forbid_prompts(git, settings)
-                return (await quiet("commit-tree", "-S", *arguments, stdin=message)).strip()
+            async with asyncio.timeout(SIGNING_TIMEOUT_SECONDS):
+                noninteractive_git = self._disable_passphrase_prompts(git, settings)
+                return (
+                    await noninteractive_git("commit-tree", "-S", *arguments, stdin=message)
+                ).strip()
         except (GitFailed, TimeoutError) as error:
-            reason = str(error) or f"no answer within {SIGNING_SECONDS} s"
+            reason = str(error) or f"no answer within {SIGNING_TIMEOUT_SECONDS} s"
             raise SigningFailed(
                 f"git cannot sign the commit without asking you ({reason}). Unlock your key"
             ) from None
 
-    def _forbid_prompts(self, git: Git, settings: dict[str, str]) -> Git:
+    def _disable_passphrase_prompts(self, git: Git, settings: dict[str, str]) -> Git:
+        """Return a ``git`` whose signing fails instead of asking for a passphrase."""
         script = self._clone.parent / "quiet-gpg"
-        write_script(script, _QUIET_GPG)
+        write_script(script, _NONINTERACTIVE_GPG_SCRIPT)
         program = settings.get("gpg.openpgp.program") or settings.get("gpg.program", "gpg")
-        git = git.at(
+        git = git.in_folder(
             self._clone.parent, ECOS_GPG=program, SSH_ASKPASS="false", SSH_ASKPASS_REQUIRE="force"
         )
         if Path(program).stem.lower() not in ("gpg", "gpg2"):

@@ -1,4 +1,4 @@
-"""Chooses the branch for the work on an issue, and its base."""
+"""Chooses the branch for the work on an issue, and the base branch of its pull request."""
 
 import re
 import unicodedata
@@ -6,33 +6,39 @@ from collections.abc import Iterable
 from itertools import chain, count
 
 from bot.errors import Outage
-from bot.runner.git.clone import ORIGIN, PREFIX
+from bot.runner.git.clone import BRANCH_PREFIX, ORIGIN_REF_PREFIX
 from bot.runner.git.obstacles import PullClosed
-from bot.runner.git.program import shown
-from bot.runner.pulls import Pulls, Remote
+from bot.runner.git.program import sanitize_message
+from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.vocabulary import IssueRef
 
-SLUG_LENGTH = 40
-_NO_BRANCH = re.compile(
+MAX_SLUG_LENGTH = 40
+_INVALID_BRANCH_PATTERN = re.compile(
     r'[\x00-\x20\x7f~^:?*\[\\<>|"]|\.\.|@\{|//|(^|/)\.|\.lock(/|$)|^[-/]|[/.]$|^@?$|^HEAD$'
 )
 
 
-def branch_for(number: int, title: str) -> str:
-    letters = unicodedata.normalize("NFKD", title).encode("ascii", "ignore").decode().lower()
-    slug = "-".join(re.findall("[a-z0-9]+", letters))[:SLUG_LENGTH]
-    return f"{PREFIX}{number}-{slug}".rstrip("-")
+def build_branch_name(number: int, title: str) -> str:
+    """Build the name of an issue's branch from its number and title, such as ``ecos/12-fix-login``."""
+    ascii_title = unicodedata.normalize("NFKD", title).encode("ascii", "ignore").decode().lower()
+    slug = "-".join(re.findall("[a-z0-9]+", ascii_title))[:MAX_SLUG_LENGTH]
+    return f"{BRANCH_PREFIX}{number}-{slug}".rstrip("-")
 
 
 def check_branch_name(name: str, ref: IssueRef) -> None:
-    """Raise Outage for a name that git or a file system would read as something else."""
-    if _NO_BRANCH.search(name):
-        raise Outage(f"the runner cannot use the branch {shown(name)} of {ref.repo}")
+    """Raise Outage if git or a file system would read the branch name ``name`` as something else."""
+    if _INVALID_BRANCH_PATTERN.search(name):
+        raise Outage(f"the runner cannot use the branch {sanitize_message(name)} of {ref.repo}")
 
 
-async def find_base(pulls: Pulls, ref: IssueRef, remote: Remote, branch: str) -> str | None:
-    """Find the base of ``branch``; ``None`` if a person has merged or rejected its pull request."""
-    pull = await pulls.newest(ref.repo, branch)
+async def find_base_branch(
+    pulls: PullRequestClient, ref: IssueRef, remote: RemoteRepository, branch: str
+) -> str | None:
+    """Return the base branch of the pull request of ``branch``, or the default branch if it has no pull request.
+
+    The result is ``None`` if a person has merged or rejected the pull request.
+    """
+    pull = await pulls.find_branch_pull(ref.repo, branch)
     if pull is not None and pull.state != "open":
         return None
     base = pull.base if pull else remote.default_branch
@@ -40,26 +46,40 @@ async def find_base(pulls: Pulls, ref: IssueRef, remote: Remote, branch: str) ->
     return base
 
 
-async def check_not_rejected(pulls: Pulls, ref: IssueRef, joint_branch: str) -> None:
-    """Raise PullClosed if a person has rejected what is on a plan's branch. The bot may not have read that yet."""
-    pull = await pulls.newest(ref.repo, joint_branch)
+async def check_not_rejected(pulls: PullRequestClient, ref: IssueRef, joint_branch: str) -> None:
+    """Raise PullClosed if a person has closed the pull request of a plan's branch without merging it.
+
+    This asks GitHub, since the bot may not have read the rejection yet.
+    """
+    pull = await pulls.find_branch_pull(ref.repo, joint_branch)
     if pull is not None and pull.state == "closed":
         raise PullClosed("the pull request of its plan was closed meanwhile")
 
 
 def list_earlier_branches(refs: Iterable[str], number: int) -> list[str]:
-    """List the branches that runners made for an issue, under any title. GitHub's come first."""
-    own = re.compile(f"(?:refs/heads/|{ORIGIN})({PREFIX}{number}(?:-[a-z0-9-]+)?)")
-    matches = map(own.fullmatch, sorted(refs, reverse=True))
+    """List the branches that runners made for an issue, under any title. Those on GitHub come before local ones."""
+    branch_pattern = re.compile(
+        f"(?:refs/heads/|{ORIGIN_REF_PREFIX})({BRANCH_PREFIX}{number}(?:-[a-z0-9-]+)?)"
+    )
+    matches = map(branch_pattern.fullmatch, sorted(refs, reverse=True))
     return [match[1] for match in matches if match]
 
 
 async def choose_branch(
-    pulls: Pulls, ref: IssueRef, remote: Remote, earlier: Iterable[str], name: str
+    pulls: PullRequestClient,
+    ref: IssueRef,
+    remote: RemoteRepository,
+    earlier_branches: Iterable[str],
+    name: str,
 ) -> tuple[str, str]:
-    """Choose the first branch whose pull request has not ended, with its base: an earlier one, or ``name-2``."""
-    candidates = chain(dict.fromkeys((*earlier, name)), (f"{name}-{nth}" for nth in count(2)))
+    """Return the first branch whose pull request has not ended, together with its base branch.
+
+    The candidates are ``earlier_branches``, then ``name``, then ``name-2``, ``name-3`` and so on.
+    """
+    candidates = chain(
+        dict.fromkeys((*earlier_branches, name)), (f"{name}-{suffix}" for suffix in count(2))
+    )
     while True:
         branch = next(candidates)
-        if base := await find_base(pulls, ref, remote, branch):
+        if base := await find_base_branch(pulls, ref, remote, branch):
             return branch, base

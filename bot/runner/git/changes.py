@@ -1,4 +1,4 @@
-"""The work in a workspace, once it is collected."""
+"""Describes the work in a workspace after the runner has committed and checked it."""
 
 from dataclasses import dataclass
 
@@ -6,8 +6,8 @@ from bot.runner.git.check import Findings
 
 
 @dataclass(frozen=True, slots=True)
-class Changes:
-    """The work in a workspace, as it was checked."""
+class CheckedChanges:
+    """The changes in a workspace, together with the result of the check before publishing."""
 
     commit: str
     """The workspace's commit, whose tree would be published."""
@@ -16,9 +16,11 @@ class Changes:
     unpublished: tuple[str, ...]
     """The paths that agents changed since the last push."""
     edited: bool
-    """There is more to publish than a clean merge of the base."""
+    """Whether there is more to publish than a clean merge of the base."""
     findings: Findings
+    """The problems that forbid publishing, by path."""
 
     @property
     def tree(self) -> str:
+        """The git revision that names the tree of ``commit``."""
         return f"{self.commit}^{{tree}}"

@@ -7,26 +7,29 @@ from dataclasses import dataclass, field
 from enum import Enum
 from fnmatch import fnmatchcase
 
-from bot.runner.git.diff import FileChange, read_contents, read_sizes
-from bot.runner.git.program import Git, shown
+from bot.runner.git.diff import FileChange, read_blob_contents, read_blob_sizes
+from bot.runner.git.program import Git, sanitize_message
 from bot.text.credential_files import is_example_name, is_key_file, is_private_name
 from bot.text.secrets import Secrets
 
 MEBIBYTE = 2**20
-LARGEST = 50 * MEBIBYTE
-"""GitHub warns of a larger file. It refuses one of twice this size, so no profile can allow that."""
-MOST_NAMED = 10
-"""The most findings in one message."""
-_BATCH = 16 * MEBIBYTE
-_MARKER = re.compile(r"^(?:<{7,9}|>{7,9})(?: |\r?$)", re.MULTILINE)
+MAX_FILE_BYTES = 50 * MEBIBYTE
+"""The size above which a file is refused, since GitHub warns of it.
+
+GitHub refuses a file of twice this size, so no profile can allow that.
+"""
+MAX_FINDINGS_PER_MESSAGE = 10
+"""The largest number of findings that one message names."""
+_BATCH_BYTES = 16 * MEBIBYTE
+_CONFLICT_MARKER_PATTERN = re.compile(r"^(?:<{7,9}|>{7,9})(?: |\r?$)", re.MULTILINE)
 
 
-class Problem(Enum):
-    """What is wrong with a path, in the words that the agent gets."""
+class PathProblem(Enum):
+    """A reason why a path may not be published. Each value is the message that the agent gets."""
 
     SECRET = "holds a secret: take it out, and read it from the environment"  # noqa: S105 it is a message
     PRIVATE_FILE = "is a file for credentials: delete it"
-    TOO_LARGE = f"is larger than {LARGEST // MEBIBYTE} MiB: delete it"
+    TOO_LARGE = f"is larger than {MAX_FILE_BYTES // MEBIBYTE} MiB: delete it"
     MARKERS = "has conflict markers: resolve the conflict"
     CONFLICT = "has an unresolved conflict: edit it, or keep it as it is with `git add`"
     DELETED = "has a conflict, since it was deleted on GitHub: delete it, and move what you need elsewhere"
@@ -34,16 +37,20 @@ class Problem(Enum):
     LFS = "belongs in Git LFS, whose files cannot be pushed: undo its change"
 
 
-Findings = Mapping[str, Problem]
+Findings = Mapping[str, PathProblem]
+"""The problem of each path that may not be published."""
 
 
 @dataclass(frozen=True, slots=True)
-class Rules:
+class PublishRules:
+    """The settings of the check before publishing: the secrets to look for, and the paths that are exempt."""
+
     secrets: Secrets = field(default_factory=Secrets)
     allowed: Sequence[str] = ()
     """Patterns of the paths that are published as they are, unless they hold a secret whose value is known."""
 
-    def allows(self, path: str) -> bool:
+    def is_allowed(self, path: str) -> bool:
+        """Return whether ``path`` matches one of the ``allowed`` patterns, or lies in an allowed folder."""
         return any(
             fnmatchcase(path, pattern) or path.startswith(f"{pattern.rstrip('/')}/")
             for pattern in self.allowed
@@ -51,103 +58,122 @@ class Rules:
 
 
 async def check_changes(
-    git: Git, diffs: Sequence[Mapping[str, FileChange]], in_workspace: Findings, rules: Rules
+    git: Git,
+    diffs: Sequence[Mapping[str, FileChange]],
+    workspace_findings: Findings,
+    rules: PublishRules,
 ) -> Findings:
-    """Find what forbids publishing a tree. What GitHub has already is no finding.
+    """Return the problems that forbid publishing a tree. Content that GitHub already has is no problem.
 
-    ``diffs``: from each parent of the future commit to the tree. ``in_workspace``: what only the workspace shows.
+    ``diffs`` has the difference from each parent of the future commit to the tree. ``workspace_findings`` are
+    the problems that only the workspace shows.
     """
-    changed = [
+    changed_files = [
         [diff[path] for diff in diffs]
         for path, change in diffs[0].items()
         if change.has_content and all(path in diff for diff in diffs)
     ]
-    sizes = await read_sizes(git, _list_ids(changed))
-    findings = dict(in_workspace)
-    on_github = {change.old_id for diff in diffs for change in diff.values()}
-    readable = []
-    for versions in changed:
+    sizes = await read_blob_sizes(git, _collect_object_ids(changed_files))
+    findings = dict(workspace_findings)
+    ids_on_github = {change.old_id for diff in diffs for change in diff.values()}
+    files_to_read = []
+    for versions in changed_files:
         if problem := _check_name_and_size(versions, sizes, rules):
             findings[versions[0].path] = problem
-        elif versions[0].new_id not in on_github:  # A file that was only moved shows nothing new.
-            readable.append(versions)
-    for batch in _divide(readable, sizes):
-        contents = await read_contents(git, _list_ids(batch) & sizes.keys())
+        elif (
+            versions[0].new_id not in ids_on_github
+        ):  # A file that was only moved shows nothing new.
+            files_to_read.append(versions)
+    for batch in _split_into_batches(files_to_read, sizes):
+        contents = await read_blob_contents(git, _collect_object_ids(batch) & sizes.keys())
         findings |= await asyncio.to_thread(_check_contents, batch, contents, rules)
     return findings
 
 
 def describe_findings(findings: Findings, secrets: Secrets) -> str:
-    lines = [f"{shown(secrets.mask(path))} {problem.value}" for path, problem in findings.items()]
-    if len(lines) > MOST_NAMED:
-        lines[MOST_NAMED:] = [f"and {len(lines) - MOST_NAMED} more"]
+    """Format ``findings`` as one line for the agent, with secrets masked in the paths."""
+    lines = [
+        f"{sanitize_message(secrets.mask(path))} {problem.value}"
+        for path, problem in findings.items()
+    ]
+    if len(lines) > MAX_FINDINGS_PER_MESSAGE:
+        lines[MAX_FINDINGS_PER_MESSAGE:] = [f"and {len(lines) - MAX_FINDINGS_PER_MESSAGE} more"]
     return "; ".join(lines)
 
 
-Versions = Sequence[FileChange]
-"""The change of one path from each parent."""
+ChangesFromParents = Sequence[FileChange]
+"""The changes of one path, with one change for each parent of the future commit."""
 
 
-def _list_ids(changed: Sequence[Versions]) -> set[str]:
-    changes = [change for versions in changed for change in versions]
+def _collect_object_ids(changed_files: Sequence[ChangesFromParents]) -> set[str]:
+    changes = [change for versions in changed_files for change in versions]
     return {change.new_id for change in changes} | {change.old_id for change in changes}
 
 
-def _divide(changed: Sequence[Versions], sizes: Mapping[str, int]) -> Iterator[list[Versions]]:
+def _split_into_batches(
+    changed_files: Sequence[ChangesFromParents], sizes: Mapping[str, int]
+) -> Iterator[list[ChangesFromParents]]:
     """Divide the files into batches that fit into memory."""
-    batch: list[Versions] = []
-    size = 0
-    for versions in changed:
+    batch: list[ChangesFromParents] = []
+    batch_bytes = 0
+    for versions in changed_files:
         batch.append(versions)
-        size += sum(sizes.get(object_id, 0) for object_id in _list_ids([versions]))
-        if size > _BATCH:
+        batch_bytes += sum(sizes.get(object_id, 0) for object_id in _collect_object_ids([versions]))
+        if batch_bytes > _BATCH_BYTES:
             yield batch
             batch = []
-            size = 0
+            batch_bytes = 0
     if batch:
         yield batch
 
 
 def _check_name_and_size(
-    versions: Versions, sizes: Mapping[str, int], rules: Rules
-) -> Problem | None:
+    versions: ChangesFromParents, sizes: Mapping[str, int], rules: PublishRules
+) -> PathProblem | None:
+    """Return the problem that a file's size or a new file's name shows, or ``None`` if there is none."""
     path = versions[0].path
-    was_large = any(sizes.get(change.old_id, 0) > LARGEST for change in versions)
-    limit = 2 * LARGEST if was_large or rules.allows(path) else LARGEST
+    was_large = any(sizes.get(change.old_id, 0) > MAX_FILE_BYTES for change in versions)
+    limit = 2 * MAX_FILE_BYTES if was_large or rules.is_allowed(path) else MAX_FILE_BYTES
     if sizes[versions[0].new_id] > limit:
-        return Problem.TOO_LARGE
+        return PathProblem.TOO_LARGE
     if not all(change.is_new for change in versions):
         return None
     if rules.secrets.find(path):
-        return Problem.SECRET
-    is_private = is_private_name(path) and not _is_example(path, rules)
-    return Problem.PRIVATE_FILE if is_private else None
+        return PathProblem.SECRET
+    is_private = is_private_name(path) and not _is_example_or_allowed(path, rules)
+    return PathProblem.PRIVATE_FILE if is_private else None
 
 
-def _is_example(path: str, rules: Rules) -> bool:
-    return is_example_name(path) or rules.allows(path)
+def _is_example_or_allowed(path: str, rules: PublishRules) -> bool:
+    return is_example_name(path) or rules.is_allowed(path)
 
 
 def _check_contents(
-    batch: Sequence[Versions], contents: Mapping[str, bytes], rules: Rules
+    batch: Sequence[ChangesFromParents], contents: Mapping[str, bytes], rules: PublishRules
 ) -> Findings:
+    """Find the files in ``batch`` that add a secret, a key file or conflict markers."""
     findings = {}
     for versions in batch:
         path = versions[0].path
-        text = _decode(contents[versions[0].new_id])
-        earlier = [_decode(contents.get(change.old_id, b"")) for change in versions]
-        find = rules.secrets.find_known if rules.allows(path) else rules.secrets.find
-        secrets = find(text)
-        markers = 0 if rules.allows(path) else len(_MARKER.findall(text))
-        if secrets and secrets.difference(*map(find, earlier)):
-            findings[path] = Problem.SECRET
-        elif is_key_file(text) and not any(earlier) and not _is_example(path, rules):
-            findings[path] = Problem.PRIVATE_FILE
-        elif markers and all(markers > len(_MARKER.findall(old)) for old in earlier):
-            findings[path] = Problem.MARKERS
+        text = _decode_content(contents[versions[0].new_id])
+        earlier_texts = [_decode_content(contents.get(change.old_id, b"")) for change in versions]
+        find_secrets = rules.secrets.find_known if rules.is_allowed(path) else rules.secrets.find
+        secrets = find_secrets(text)
+        marker_count = 0 if rules.is_allowed(path) else len(_CONFLICT_MARKER_PATTERN.findall(text))
+        if secrets and secrets.difference(*map(find_secrets, earlier_texts)):
+            findings[path] = PathProblem.SECRET
+        elif (
+            is_key_file(text) and not any(earlier_texts) and not _is_example_or_allowed(path, rules)
+        ):
+            findings[path] = PathProblem.PRIVATE_FILE
+        elif marker_count and all(
+            marker_count > len(_CONFLICT_MARKER_PATTERN.findall(earlier_text))
+            for earlier_text in earlier_texts
+        ):
+            findings[path] = PathProblem.MARKERS
     return findings
 
 
-def _decode(content: bytes) -> str:
+def _decode_content(content: bytes) -> str:
     # Without its zero bytes, the UTF-16 that PowerShell writes reads like ASCII.
     return content.replace(b"\0", b"").decode(errors="replace")

@@ -1,7 +1,7 @@
-"""The runner's own bare clone of a repository. No agent writes here, so here work is checked and pushed.
+"""The runner's own bare clone of a repository. No agent writes to it, so work is checked and pushed from here.
 
-``refs/remotes/origin/`` is GitHub's state, and ``refs/heads/`` the work of agents. No object is ever pruned: working
-trees borrow them, and the reflog has the commits that an agent has rewritten.
+``refs/remotes/origin/`` has GitHub's state, and ``refs/heads/`` has the work of agents. No object is ever
+pruned: working trees borrow the objects, and the reflog has the commits that an agent has rewritten.
 """
 
 import asyncio
@@ -13,25 +13,31 @@ from pathlib import Path
 
 from bot.config.plain_text import decode_leniently
 from bot.runner.git.diff import read_diff
-from bot.runner.git.program import Git, GitFailed, names, shown
-from bot.runner.git.record import Record
-from bot.runner.pulls import Remote
+from bot.runner.git.program import Git, GitFailed, sanitize_message, split_nul_separated
+from bot.runner.git.record import WorkspaceRecord
+from bot.runner.pulls import RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.private_files import make_private_folder
 from bot.text.secrets import Secrets
 
-PREFIX = "ecos/"
-"""Of the branches that the runner names."""
-ORIGIN = "refs/remotes/origin/"
-_TEMPLATE = re.compile(r"(?:\.github/|docs/)?pull_request_template(?:\.md|\.txt)?", re.IGNORECASE)
-_ABOUT_CONTENT = re.compile(
+BRANCH_PREFIX = "ecos/"
+"""The prefix of the branches that the runner names."""
+ORIGIN_REF_PREFIX = "refs/remotes/origin/"
+"""The prefix of the refs that mirror GitHub's branches."""
+_PULL_TEMPLATE_PATTERN = re.compile(
+    r"(?:\.github/|docs/)?pull_request_template(?:\.md|\.txt)?", re.IGNORECASE
+)
+_CONTENT_REJECTION_PATTERN = re.compile(
     r"\bGH00[1289]\b|push protection|contain secrets|file (?:path|size|extension)|too large",
     re.IGNORECASE,
 )
-"""GitHub's reasons that an agent can remove. A rule about addresses, signatures or branch names is none."""
-_CANNOT_NEGOTIATE = re.compile("requires protocol v2|does not support wait-for-done")
-_LONGEST_REASON = 3_000
-_SETTINGS = {
+"""Matches those of GitHub's reasons for rejecting a push that an agent can fix by changing files.
+
+A rule about addresses, signatures or branch names is not such a reason.
+"""
+_CANNOT_NEGOTIATE_PATTERN = re.compile("requires protocol v2|does not support wait-for-done")
+_MAX_REASON_CHARACTERS = 3_000
+_CLONE_SETTINGS = {
     "core.logAllRefUpdates": "always",
     "gc.autoDetach": "false",
     "gc.pruneExpire": "never",
@@ -39,7 +45,7 @@ _SETTINGS = {
     "gc.reflogExpireUnreachable": "never",
     "gc.packRefs": "false",
 }
-_NETWORK = {
+_NETWORK_SETTINGS = {
     "credential.helper": "",
     "http.followRedirects": "false",
     "http.lowSpeedLimit": "1",
@@ -50,109 +56,133 @@ _NETWORK = {
 
 
 class PushRejected(GitFailed):
-    """GitHub answered, and did not take the commit."""
+    """GitHub answered a push, and did not accept the commit."""
 
     @property
     def is_stale(self) -> bool:
-        """Whether the branch on GitHub has changed."""
+        """Whether the push was rejected because the branch on GitHub has changed."""
         return "[rejected]" in self.output or "cannot lock ref" in self.output + self.errors
 
     def is_about_content(self, paths: Iterable[str]) -> bool:
-        """Whether the reason is about files, or names one of ``paths``."""
+        """Return whether GitHub's reason for the rejection is about files, or names one of ``paths``."""
         words = set(re.findall(r"[\w./-]*[./][\w./-]*\w", self.errors))
-        return bool(_ABOUT_CONTENT.search(self.errors)) or not words.isdisjoint(paths)
+        return bool(_CONTENT_REJECTION_PATTERN.search(self.errors)) or not words.isdisjoint(paths)
 
-    def describe(self, secrets: Secrets) -> str:
+    def describe_reason(self, secrets: Secrets) -> str:
+        """Return GitHub's own explanation of the rejection as one line, with ``secrets`` masked."""
         lines = (
             line for line in secrets.mask(self.errors).splitlines() if line.startswith("remote:")
         )
-        words = filter(None, (shown(line.removeprefix("remote:")).strip("—- ") for line in lines))
-        return " ".join(words)[:_LONGEST_REASON]
+        words = filter(
+            None, (sanitize_message(line.removeprefix("remote:")).strip("—- ") for line in lines)
+        )
+        return " ".join(words)[:_MAX_REASON_CHARACTERS]
 
 
 class Clone:
-    """Methods with a ``git`` argument need the lock of the issue whose branch they change."""
+    """The runner's bare clone of one repository, which fetches from GitHub and pushes to it.
+
+    A method with a ``git`` argument needs a ``git`` that holds the lock of the issue whose branch it changes.
+    """
 
     def __init__(self, folder: Path, git: Git, token: Callable[[], str]) -> None:
         self.folder = folder
         self.path = folder / "git"
-        self.plain_git = git
-        """Bound to no repository."""
-        self._token = token
-        self._turn = asyncio.Lock()
-        self._moments = itertools.count()
-        self._fetched: dict[tuple[str, ...], tuple[int, dict[str, str]]] = {}
-        self.git = self._here(git)
-        """For commands that only read."""
+        self.unbound_git = git
+        """A ``Git`` that is bound to no repository."""
+        self._get_token = token
+        self._lock = asyncio.Lock()
+        self._logical_clock = itertools.count()
+        """A counter that orders the requests for a fetch and the starts of fetches."""
+        self._last_fetches: dict[tuple[str, ...], tuple[int, dict[str, str]]] = {}
+        """For each set of branch patterns, the count at which its last fetch began, and the refs after that fetch."""
+        self.git = self._bind_to_clone(git)
+        """A ``Git`` that is bound to this clone and holds no lock, for commands that only read."""
 
     def make_folder(self) -> None:
         make_private_folder(self.folder.parent)
         make_private_folder(self.folder)
 
-    def _here(self, git: Git) -> Git:
-        return git.at(self.folder, GIT_DIR=str(self.path)).with_settings(_SETTINGS)
+    def _bind_to_clone(self, git: Git) -> Git:
+        return git.in_folder(self.folder, GIT_DIR=str(self.path)).with_settings(_CLONE_SETTINGS)
 
-    def _online(self, git: Git, remote: Remote) -> Git:
-        secret = base64.b64encode(f"x-access-token:{self._token()}".encode()).decode()
+    def _bind_with_credentials(self, git: Git, remote: RemoteRepository) -> Git:
+        """Return ``git`` bound to this clone, with the token and the settings for talking to ``remote``."""
+        credentials = base64.b64encode(f"x-access-token:{self._get_token()}".encode()).decode()
         url = remote.clone_url
-        header = {f"http.{url}.extraHeader": f"Authorization: Basic {secret}"}
+        header = {f"http.{url}.extraHeader": f"Authorization: Basic {credentials}"}
         # The longest `insteadOf` rule wins. The user's own may lead to SSH, which would wait for a passphrase.
-        same = {f"url.{url}.insteadOf": url, f"url.{url}.pushInsteadOf": url}
-        return self._here(git).with_settings(_NETWORK | header | same)
+        no_rewriting = {f"url.{url}.insteadOf": url, f"url.{url}.pushInsteadOf": url}
+        return self._bind_to_clone(git).with_settings(_NETWORK_SETTINGS | header | no_rewriting)
 
-    async def fetch(self, remote: Remote, branch: str = PREFIX, base: str = "") -> dict[str, str]:
-        """The commit of each ref, once GitHub's are fetched. Slots that wait together share one fetch."""
+    async def fetch(
+        self, remote: RemoteRepository, branch: str = BRANCH_PREFIX, base: str = ""
+    ) -> dict[str, str]:
+        """Fetch from GitHub, and return the commit of each ref of the clone.
+
+        The default branch, the runner's branches, ``branch`` and ``base`` are fetched. Slots that wait
+        together share one fetch.
+        """
         # A pattern, unlike a name, may match nothing.
-        others = (name for name in (branch, base) if name and name != remote.default_branch)
-        patterns = (f"{name}*" for name in others if not name.startswith(PREFIX))
-        wanted = (remote.default_branch, f"{PREFIX}*", *patterns)
-        asked = next(self._moments)
-        async with self._turn:
-            if self._fetched.get(wanted, (-1,))[0] < asked:
-                began = next(self._moments)
-                async with self.plain_git.locked(self.folder / "git.lock") as git:
-                    self._fetched[wanted] = began, await self._fetch(git, remote, wanted)
-            refs = self._fetched[wanted][1]
-        if base and ORIGIN + base not in refs:
+        other_branches = (name for name in (branch, base) if name and name != remote.default_branch)
+        patterns = (f"{name}*" for name in other_branches if not name.startswith(BRANCH_PREFIX))
+        branch_patterns = (remote.default_branch, f"{BRANCH_PREFIX}*", *patterns)
+        requested_at = next(self._logical_clock)
+        async with self._lock:
+            if self._last_fetches.get(branch_patterns, (-1,))[0] < requested_at:
+                started_at = next(self._logical_clock)
+                async with self.unbound_git.hold_lock(self.folder / "git.lock") as git:
+                    self._last_fetches[branch_patterns] = (
+                        started_at,
+                        await self._fetch_branches(git, remote, branch_patterns),
+                    )
+            refs = self._last_fetches[branch_patterns][1]
+        if base and ORIGIN_REF_PREFIX + base not in refs:
             raise GitFailed(f"its repository has no branch {base}")
         return refs
 
-    async def fetch_tip(self, remote: Remote, branch: str) -> str:
+    async def fetch_tip(self, remote: RemoteRepository, branch: str) -> str:
         """Return the newest commit of ``branch``, or else of the default branch; empty if there is neither.
 
         It fetches only if the clone is behind.
         """
         self.make_folder()
         if not self.path.exists():
-            async with self.plain_git.locked(self.folder / "git.lock") as git:
-                await self._create(git)
-        wanted = {f"refs/heads/{name}": name for name in (branch, remote.default_branch) if name}
-        listed = await self._online(self.plain_git, remote)(
-            "ls-remote", "--", remote.clone_url, *wanted
+            async with self.unbound_git.hold_lock(self.folder / "git.lock") as git:
+                await self._create_if_missing(git)
+        branches_by_ref = {
+            f"refs/heads/{name}": name for name in (branch, remote.default_branch) if name
+        }
+        output = await self._bind_with_credentials(self.unbound_git, remote)(
+            "ls-remote", "--", remote.clone_url, *branches_by_ref
         )
-        tips = {ref: commit for commit, ref in map(str.split, listed.splitlines())}
-        for ref, name in wanted.items():
+        tips = {ref: commit for commit, ref in map(str.split, output.splitlines())}
+        for ref, name in branches_by_ref.items():
             if ref in tips:
                 refs = await self.read_refs()
-                if refs.get(ORIGIN + name) != tips[ref]:
+                if refs.get(ORIGIN_REF_PREFIX + name) != tips[ref]:
                     refs = await self.fetch(remote, name, name)
-                return refs[ORIGIN + name]
+                return refs[ORIGIN_REF_PREFIX + name]
         return ""
 
-    async def _create(self, git: Git) -> None:
+    async def _create_if_missing(self, git: Git) -> None:
         if not self.path.exists():
-            new = self.path.with_suffix(".new")
-            remove_tree(new)
-            await git.at(self.folder)("init", "--bare", "--template=", new.name)
-            replace_file(new, self.path)
+            temporary_path = self.path.with_suffix(".new")
+            remove_tree(temporary_path)
+            await git.in_folder(self.folder)("init", "--bare", "--template=", temporary_path.name)
+            replace_file(temporary_path, self.path)
 
-    async def _fetch(self, git: Git, remote: Remote, wanted: tuple[str, ...]) -> dict[str, str]:
-        await self._create(git)
-        self._unlock("*.lock", "refs/remotes/**/*.lock", "refs/tags/**/*.lock")
-        specs = (f"+refs/heads/{name}:{ORIGIN}{name}" for name in wanted)
+    async def _fetch_branches(
+        self, git: Git, remote: RemoteRepository, branch_patterns: tuple[str, ...]
+    ) -> dict[str, str]:
+        await self._create_if_missing(git)
+        self._remove_stale_locks("*.lock", "refs/remotes/**/*.lock", "refs/tags/**/*.lock")
+        refspecs = (f"+refs/heads/{name}:{ORIGIN_REF_PREFIX}{name}" for name in branch_patterns)
         options = ("--quiet", "--prune", "--no-write-fetch-head")
         try:
-            await self._online(git, remote)("fetch", *options, "--", remote.clone_url, *specs)
+            await self._bind_with_credentials(git, remote)(
+                "fetch", *options, "--", remote.clone_url, *refspecs
+            )
         except GitFailed as failure:
             if "couldn't find remote ref" not in str(failure):
                 raise
@@ -162,100 +192,107 @@ class Clone:
         return await self.read_refs()
 
     async def read_refs(self) -> dict[str, str]:
-        listed = await self.git("for-each-ref", "--format=%(refname) %(objectname)")
-        return dict(line.split(" ") for line in listed.split("\n") if line)
+        output = await self.git("for-each-ref", "--format=%(refname) %(objectname)")
+        return dict(line.split(" ") for line in output.split("\n") if line)
 
-    def _unlock(self, *patterns: str) -> None:
+    def _remove_stale_locks(self, *patterns: str) -> None:
         for pattern in patterns:
-            for stale in list(self.path.glob(pattern)):
-                remove_file(stale)
+            for lock_file in list(self.path.glob(pattern)):
+                remove_file(lock_file)
 
-    async def take(self, git: Git, tree: Path, branch: str) -> None:
-        """Fetch the branch from a working tree."""
+    async def import_branch(self, git: Git, tree: Path, branch: str) -> None:
+        """Fetch ``branch`` from the working tree at ``tree`` into this clone."""
         remove_file(self.path / f"refs/heads/{branch}.lock")
-        await self._take(git, tree, f"+refs/heads/{branch}:refs/heads/{branch}")
+        await self._fetch_from_tree(git, tree, f"+refs/heads/{branch}:refs/heads/{branch}")
 
-    async def take_the_rest(self, git: Git, tree: Path, record: Record) -> None:
-        """Fetch the other branches and the stash of a working tree that is about to go."""
-        kept = f"refs/kept/{record.ref.number}"
-        self._unlock(f"{kept}/**/*.lock")
-        specs = (f"+refs/heads/*:{kept}/heads/*", f"+refs/stash*:{kept}/stash*")
-        await self._take(git, tree, *specs, f"^refs/heads/{record.branch}")
+    async def import_other_refs(self, git: Git, tree: Path, record: WorkspaceRecord) -> None:
+        """Fetch the other branches and the stash of a working tree that is about to be removed."""
+        ref_prefix = f"refs/kept/{record.ref.number}"
+        self._remove_stale_locks(f"{ref_prefix}/**/*.lock")
+        refspecs = (f"+refs/heads/*:{ref_prefix}/heads/*", f"+refs/stash*:{ref_prefix}/stash*")
+        await self._fetch_from_tree(git, tree, *refspecs, f"^refs/heads/{record.branch}")
 
-    async def _take(self, git: Git, tree: Path, *specs: str) -> None:
-        local = self._here(git).with_settings({"protocol.file.allow": "always"})
+    async def _fetch_from_tree(self, git: Git, tree: Path, *refspecs: str) -> None:
+        local_git = self._bind_to_clone(git).with_settings({"protocol.file.allow": "always"})
         options = ("--quiet", "--no-tags", "--no-prune", "--no-write-fetch-head")
-        await local("fetch", *options, "--", str(tree / ".git"), *specs)
+        await local_git("fetch", *options, "--", str(tree / ".git"), *refspecs)
 
-    async def put_away(self, record: Record) -> str:
-        """Delete the branch of a removed workspace. Returns the ref that keeps its unpublished work, if it has any.
+    async def archive_branch(self, record: WorkspaceRecord) -> str:
+        """Delete the branch of a removed workspace, and return the ref that keeps its unpublished work, if it has any.
 
         Work that was never pushed stays on its branch, where a later attempt finds it.
         """
         branch = f"refs/heads/{record.branch}"
         start = record.start or record.pushed
-        kept = ""
-        async with self._turn, self.plain_git.locked(self.folder / "git.lock") as locked:
-            git = self._here(locked)
-            self._unlock("*.lock", f"refs/kept/{record.ref.number}/*.lock")
+        kept_ref = ""
+        async with self._lock, self.unbound_git.hold_lock(self.folder / "git.lock") as locked_git:
+            git = self._bind_to_clone(locked_git)
+            self._remove_stale_locks("*.lock", f"refs/kept/{record.ref.number}/*.lock")
             remove_file(self.path / f"{branch}.lock")
             if not start or await read_diff(git, start, record.commit):
-                aside = f"refs/kept/{record.ref.number}/{record.commit[:12]}"
-                kept = aside if record.pushed or record.sent else branch
-                await git("update-ref", kept, record.commit)
-            if kept != branch:
+                archive_ref = f"refs/kept/{record.ref.number}/{record.commit[:12]}"
+                kept_ref = archive_ref if record.pushed or record.sent else branch
+                await git("update-ref", kept_ref, record.commit)
+            if kept_ref != branch:
                 await git("update-ref", "-d", branch)
             await git("gc", "--auto", "--quiet")
-        return kept
+        return kept_ref
 
     async def is_ancestor(self, older: str, newer: str) -> bool:
         return older == newer or not await self.git("rev-list", "-1", older, f"^{newer}")
 
-    async def was_received(self, record: Record, tip: str) -> bool:
-        """Whether GitHub got the commit that ``record`` has sent, even if the branch's ``tip`` no longer has it."""
+    async def was_push_received(self, record: WorkspaceRecord, tip: str) -> bool:
+        """Return whether GitHub received the commit ``record.sent``, even if the branch's ``tip`` no longer has it."""
         if tip and await self.is_ancestor(record.sent, tip):
             return True
         if record.joint_branch:  # Another issue's push may have won, or the round has ended.
             return False
-        git = self._online(self.plain_git, record.remote).with_settings({"protocol.version": "2"})
-        question = ("--negotiate-only", f"--negotiation-tip={record.sent}")
+        git = self._bind_with_credentials(self.unbound_git, record.remote).with_settings(
+            {"protocol.version": "2"}
+        )
+        options = ("--negotiate-only", f"--negotiation-tip={record.sent}")
         try:
-            common = await git("fetch", *question, "--", record.remote.clone_url)
+            common_commits = await git("fetch", *options, "--", record.remote.clone_url)
         except GitFailed as failure:
-            if not _CANNOT_NEGOTIATE.search(failure.errors):
+            if not _CANNOT_NEGOTIATE_PATTERN.search(failure.errors):
                 raise
             # This is a guess. A wrong yes drops work, but a wrong no undoes a person's change.
             return tip != record.pushed
-        return record.sent in common.split()
+        return record.sent in common_commits.split()
 
-    async def read_template(self, commit: str) -> str:
+    async def read_pull_template(self, commit: str) -> str:
         """Read the template for pull requests from the first of the places where GitHub looks for it."""
-        listed = await self.git("ls-tree", "-z", commit, "--", ".", ".github/", "docs/")
-        rows = (row.partition("\t") for row in names(listed) if row.startswith("100"))
-        paths = [path for _, _, path in rows if _TEMPLATE.fullmatch(path)]
+        output = await self.git("ls-tree", "-z", commit, "--", ".", ".github/", "docs/")
+        rows = (row.partition("\t") for row in split_nul_separated(output) if row.startswith("100"))
+        paths = [path for _, _, path in rows if _PULL_TEMPLATE_PATTERN.fullmatch(path)]
         if not paths:
             return ""
         path = min(paths, key=lambda path: (path.startswith("docs/"), path))
         text = await self.git("cat-file", "blob", f"{commit}:{path}")
         return decode_leniently(text.encode(errors="surrogateescape"))
 
-    async def rehearse_push(self, remote: Remote) -> None:
-        """Raise GitFailed if the token may not push. Nothing is sent: GitHub refuses before it lists its branches."""
-        await self._create(self.plain_git)
+    async def check_push_access(self, remote: RemoteRepository) -> None:
+        """Raise GitFailed if the token may not push to ``remote``.
+
+        Nothing is sent: GitHub refuses before it lists its branches.
+        """
+        await self._create_if_missing(self.unbound_git)
         no_refs = "refs/none/*:refs/none/*"
-        await self._online(self.plain_git, remote)(
+        await self._bind_with_credentials(self.unbound_git, remote)(
             "push", "--dry-run", "--", remote.clone_url, no_refs
         )
 
-    async def push(self, git: Git, record: Record, commit: str) -> None:
-        """Push ``commit``, which descends from the tip that ``record`` knows. Raises PushRejected."""
+    async def push(self, git: Git, record: WorkspaceRecord, commit: str) -> None:
+        """Push ``commit``, which must descend from ``record.pushed``, to the work's branch. Raises PushRejected."""
         ref = f"refs/heads/{record.joint_branch or record.branch}"
         # This forces nothing, since the commit descends from the expected tip. It refuses more than a plain push,
         # which would restore a branch that a person has just deleted or set back.
-        unchanged = f"--force-with-lease={ref}:{record.pushed}"
+        lease_option = f"--force-with-lease={ref}:{record.pushed}"
         target = (record.remote.clone_url, f"{commit}:{ref}")
         try:
-            await self._online(git, record.remote)("push", "--porcelain", unchanged, "--", *target)
+            await self._bind_with_credentials(git, record.remote)(
+                "push", "--porcelain", lease_option, "--", *target
+            )
         except GitFailed as failure:
             reasons = [
                 line.split("\t")[-1] for line in failure.output.split("\n") if "rejected]" in line
@@ -263,5 +300,5 @@ class Clone:
             if not reasons:
                 raise
             raise PushRejected(
-                shown(f"{failure} {reasons[0]}"), failure.output, failure.errors
+                sanitize_message(f"{failure} {reasons[0]}"), failure.output, failure.errors
             ) from None

@@ -1,17 +1,22 @@
-"""Reads how two commits differ, and the contents of their files. The time grows with the difference alone."""
+"""Reads how two commits differ, and the contents of their files.
+
+The time that this takes depends only on the size of the difference.
+"""
 
 from collections.abc import Iterable
 from dataclasses import dataclass
 
 from bot.runner.git.program import Git
 
-ABSENT = "000000"
-"""The mode of a file that one side lacks."""
-SUBMODULE = "160000"
+ABSENT_MODE = "000000"
+"""The file mode that git reports for a path that one of the two commits lacks."""
+SUBMODULE_MODE = "160000"
 
 
 @dataclass(frozen=True, slots=True)
 class FileChange:
+    """The change of one path between two commits: its file mode and object id before and after."""
+
     path: str
     old_mode: str
     new_mode: str
@@ -20,12 +25,12 @@ class FileChange:
 
     @property
     def is_new(self) -> bool:
-        return self.old_mode == ABSENT
+        return self.old_mode == ABSENT_MODE
 
     @property
     def has_content(self) -> bool:
-        """Whether the path is a file or a symbolic link afterwards."""
-        return self.new_mode not in (ABSENT, SUBMODULE)
+        """Whether the path is a file or a symbolic link after the change."""
+        return self.new_mode not in (ABSENT_MODE, SUBMODULE_MODE)
 
 
 async def read_diff(git: Git, old: str, new: str) -> dict[str, FileChange]:
@@ -40,18 +45,18 @@ async def read_diff(git: Git, old: str, new: str) -> dict[str, FileChange]:
     }
 
 
-async def read_sizes(git: Git, ids: Iterable[str]) -> dict[str, int]:
-    """Read the size in bytes of each of ``ids`` that is the content of a file."""
-    asked = "".join(f"{object_id}\n" for object_id in ids)
-    lines = (await git("cat-file", "--batch-check", stdin=asked)).splitlines() if asked else []
+async def read_blob_sizes(git: Git, ids: Iterable[str]) -> dict[str, int]:
+    """Return the size in bytes of each of the objects ``ids`` that is a blob, that is, the content of a file."""
+    request = "".join(f"{object_id}\n" for object_id in ids)
+    lines = (await git("cat-file", "--batch-check", stdin=request)).splitlines() if request else []
     rows = (line.split(" ") for line in lines)
     return {row[0]: int(row[2]) for row in rows if row[1] == "blob"}
 
 
-async def read_contents(git: Git, ids: Iterable[str]) -> dict[str, bytes]:
-    """Read the files with these ``ids``, which must exist."""
-    asked = "".join(f"{object_id}\n" for object_id in ids)
-    output = (await git("cat-file", "--batch", stdin=asked)).encode(errors="surrogateescape")
+async def read_blob_contents(git: Git, ids: Iterable[str]) -> dict[str, bytes]:
+    """Return the content of each of the blobs ``ids``, which must all exist."""
+    request = "".join(f"{object_id}\n" for object_id in ids)
+    output = (await git("cat-file", "--batch", stdin=request)).encode(errors="surrogateescape")
     contents = {}
     position = 0
     while position < len(output):

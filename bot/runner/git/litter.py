@@ -1,4 +1,6 @@
-"""Tells the files that are no work: caches, installed packages, and what coding agents write for themselves."""
+"""Recognizes litter: files that are not part of the work, such as caches, installed packages, and the files
+that coding agents write for themselves.
+"""
 
 import os
 import re
@@ -6,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 from pathlib import Path
 
-_GENERATED = re.compile(
+_GENERATED_PATH_PATTERN = re.compile(
     r"""(?:^|/)(?:
         (?: __pycache__ | node_modules | bower_components | site-packages | htmlcov | [^/]+\.egg-info
           | \.(?:venv|tox|nox|eggs|hypothesis|cache|gradle|terraform|next|nuxt|turbo|svelte-kit|parcel-cache|npm)
@@ -16,52 +18,64 @@ _GENERATED = re.compile(
     )""",
     re.VERBOSE,
 )
-_OF_AGENTS = re.compile(
+_AGENT_FILE_PATTERN = re.compile(
     r"""\.aider\.\w+\.history(?:\.md)? | [^/]*\.traj\.json | \.claude/settings\.local\.json | opencode\.jsonc?
       | \.(?:kilo|kilocode|opencode)/(?:[^/]+\.jsonc? | bun\.lock | \.gitignore)""",
     re.VERBOSE,
 )
-_MARKS = ("pyvenv.cfg", "CACHEDIR.TAG")
-"""The files by which an environment of Python and a cache show what their folder is."""
-_SOURCE = re.compile(
+_LITTER_FOLDER_MARKERS = ("pyvenv.cfg", "CACHEDIR.TAG")
+"""The names of the files that mark their folder as a Python environment or as a cache."""
+_SOURCE_FILE_PATTERN = re.compile(
     r"\.(?:py|[cm]?[jt]sx?|vue|svelte|go|rs|java|kt|swift|cs|c|cc|cpp|h|hpp|rb|php"
     r"|sh|psm?1|sql|html|s?css|md|ya?ml|json|toml)$"
 )
-_BUILT = re.compile(r"(?:^|/)(?:dist|target|obj|coverage)/")
-MOST_VISITED = 2_000
-"""The most files of one ignored folder that are looked at."""
+_BUILD_FOLDER_PATTERN = re.compile(r"(?:^|/)(?:dist|target|obj|coverage)/")
+MAX_FILES_PER_IGNORED_FOLDER = 2_000
+"""The largest number of files that are inspected in one folder that git ignores."""
 
 
-def is_agents_own(path: str) -> bool:
-    """Whether an agent writes or rewrites this file for itself, whatever its task."""
-    return bool(_OF_AGENTS.fullmatch(path))
+def is_agent_state_file(path: str) -> bool:
+    """Return whether a coding agent writes or rewrites the file ``path`` for itself, whatever its task is."""
+    return bool(_AGENT_FILE_PATTERN.fullmatch(path))
 
 
 def find_litter(new_files: Iterable[str]) -> dict[str, str]:
-    """Map each of ``new_files`` that is no work to what should be ignored for it: its folder, or the file itself."""
+    """Find those of ``new_files`` that are caches, installed packages or an agent's own files.
+
+    Each is mapped to the path that git should ignore for it: its folder, or the file itself.
+    """
     paths = [*new_files]
     parts = (path.rpartition("/") for path in paths)
-    marked = [f"{folder}/" for folder, _, name in parts if folder and name in _MARKS]
+    marked_folders = [
+        f"{folder}/" for folder, _, name in parts if folder and name in _LITTER_FOLDER_MARKERS
+    ]
     litter = {}
     for path in paths:
-        if folder := next(filter(path.startswith, marked), ""):
+        if folder := next(filter(path.startswith, marked_folders), ""):
             litter[path] = folder
-        elif generated := _GENERATED.search(path):
-            litter[path] = path[: generated.end()]
-        elif is_agents_own(path):
+        elif match := _GENERATED_PATH_PATTERN.search(path):
+            litter[path] = path[: match.end()]
+        elif is_agent_state_file(path):
             litter[path] = path
     return litter
 
 
 def find_source_files(root: Path, ignored: Iterable[str]) -> tuple[str, ...]:
     """Find the files that look written by hand among the ``ignored`` files and folders."""
-    paths = [path for entry in ignored for path in islice(_list_files(root, entry), MOST_VISITED)]
+    paths = [
+        path
+        for entry in ignored
+        for path in islice(_list_candidate_files(root, entry), MAX_FILES_PER_IGNORED_FOLDER)
+    ]
     litter = find_litter(paths)
-    return tuple(sorted({path for path in paths if _SOURCE.search(path) and path not in litter}))
+    return tuple(
+        sorted({path for path in paths if _SOURCE_FILE_PATTERN.search(path) and path not in litter})
+    )
 
 
-def _list_files(root: Path, entry: str) -> Iterator[str]:
-    if _GENERATED.search(entry) or _BUILT.search(entry):
+def _list_candidate_files(root: Path, entry: str) -> Iterator[str]:
+    """Yield ``entry`` and, if it is a folder, the files in it. Yield nothing if it is generated or build output."""
+    if _GENERATED_PATH_PATTERN.search(entry) or _BUILD_FOLDER_PATTERN.search(entry):
         return
     yield entry
     if not entry.endswith("/"):

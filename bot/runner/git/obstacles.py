@@ -1,10 +1,10 @@
-"""Why work is not pushed."""
+"""The exceptions that say why an agent's work is not pushed."""
 
 from bot.errors import UserMistake
 
 
-class Refused(UserMistake):
-    """The check or GitHub refused the content of the work. The message is for the agent."""
+class ContentRefused(UserMistake):
+    """The runner's check or GitHub refused the content of the work. The message is for the agent."""
 
 
 class PullClosed(UserMistake):
@@ -12,12 +12,15 @@ class PullClosed(UserMistake):
 
 
 class NeedsPerson(UserMistake):
-    """The work is kept, and is not pushed. The message is for the terminal: it names a folder of this machine."""
+    """The work is kept but not pushed, because a person has to act.
+
+    The message is for the terminal only, since it names a folder of this machine.
+    """
 
 
-class ForeignCommits(NeedsPerson):
-    """What came to GitHub meanwhile conflicts with the work. A later attempt gets the conflicts."""
+class ForeignCommitsConflict(NeedsPerson):
+    """Commits that reached GitHub meanwhile conflict with the work. A later attempt gets the conflicts."""
 
 
-class JointConflict(UserMistake):
-    """What came to the plan's branch meanwhile conflicts with the work. The issue's agent gets the conflicts."""
+class PlanBranchConflict(UserMistake):
+    """Commits that reached the plan's branch meanwhile conflict with the work. The issue's agent gets the conflicts."""

@@ -1,4 +1,4 @@
-"""Finds the files of a working tree whose commit would damage a submodule's entry or a pointer of Git LFS."""
+"""Finds the files of a working tree that would damage a submodule entry or a Git LFS pointer if committed."""
 
 import asyncio
 import hashlib
@@ -6,45 +6,59 @@ import os
 from collections.abc import Sequence
 from pathlib import Path
 
-from bot.runner.git.program import Git, names
+from bot.runner.git.program import Git, split_nul_separated
 
-_POINTER = b"version https://git-lfs.github.com/spec/"
-_IN_LFS = ":(attr:filter=lfs)"
+_LFS_POINTER_PREFIX = b"version https://git-lfs.github.com/spec/"
+_LFS_PATHSPEC = ":(attr:filter=lfs)"
 
 
-async def missing_submodules(git: Git, tree: Path, files: Sequence[str]) -> set[str]:
-    """A submodule that is not checked out is an empty folder, which a clean-up may remove."""
-    gone = {name for name in files if not _exists(tree / name)}
-    if not gone or not _exists(tree / ".gitmodules"):
+async def find_missing_submodules(git: Git, tree: Path, files: Sequence[str]) -> set[str]:
+    """Return those of ``files`` that are submodules whose folder is missing from the working tree.
+
+    A submodule that is not checked out is an empty folder, which a clean-up may remove.
+    """
+    missing_paths = {name for name in files if not _exists_or_is_link(tree / name)}
+    if not missing_paths or not _exists_or_is_link(tree / ".gitmodules"):
         return set()
-    entries = names(await git("ls-files", "-z", "--stage"))
-    return gone & {one.partition("\t")[2] for one in entries if one.startswith("160000 ")}
+    entries = split_nul_separated(await git("ls-files", "-z", "--stage"))
+    return missing_paths & {
+        entry.partition("\t")[2] for entry in entries if entry.startswith("160000 ")
+    }
 
 
-async def lfs_contents(git: Git, tree: Path, files: Sequence[str]) -> dict[str, bool]:
-    """Those of ``files`` that have content where a pointer belongs, and whether it is other than the pointer's."""
+async def find_lfs_contents(git: Git, tree: Path, files: Sequence[str]) -> dict[str, bool]:
+    """Find those of ``files`` that hold real content where a Git LFS pointer belongs.
+
+    Each is mapped to whether its content differs from the content that its pointer in the index names.
+    """
     folders = {folder for name in files for folder in Path(name).parents}
-    if not any(_exists(tree / folder / ".gitattributes") for folder in folders):
+    if not any(_exists_or_is_link(tree / folder / ".gitattributes") for folder in folders):
         return {}
-    listed = await git("ls-files", "-z", "--cached", "--others", "--exclude-standard", _IN_LFS)
-    if not (found := {*files} & {*names(listed)}):
+    output = await git(
+        "ls-files", "-z", "--cached", "--others", "--exclude-standard", _LFS_PATHSPEC
+    )
+    if not (lfs_paths := {*files} & {*split_nul_separated(output)}):
         return {}
-    pointers = await git("grep", "--cached", "-z", "^oid sha256:", "--", _IN_LFS, ok=(0, 1))
-    known = set(pointers.split("\n"))
-    digests = {name: await asyncio.to_thread(_digest, tree / name) for name in found}
-    return {name: f"{name}\0oid sha256:{one}" not in known for name, one in digests.items() if one}
+    pointers = await git("grep", "--cached", "-z", "^oid sha256:", "--", _LFS_PATHSPEC, ok=(0, 1))
+    pointer_lines = set(pointers.split("\n"))
+    digests = {name: await asyncio.to_thread(_hash_lfs_content, tree / name) for name in lfs_paths}
+    return {
+        name: f"{name}\0oid sha256:{digest}" not in pointer_lines
+        for name, digest in digests.items()
+        if digest
+    }
 
 
-def _exists(path: Path) -> bool:
+def _exists_or_is_link(path: Path) -> bool:
     return os.path.lexists(path)
 
 
-def _digest(path: Path) -> str | None:
-    """``None`` for a pointer, and for what Git LFS does not store."""
+def _hash_lfs_content(path: Path) -> str | None:
+    """Return the SHA-256 digest of a file, or ``None`` if it is an LFS pointer or a thing that LFS does not store."""
     if path.is_symlink() or not path.is_file():
         return None
     with path.open("rb") as file:
-        if file.read(len(_POINTER)) in (_POINTER, b""):
+        if file.read(len(_LFS_POINTER_PREFIX)) in (_LFS_POINTER_PREFIX, b""):
             return None
         file.seek(0)
         return hashlib.file_digest(file, "sha256").hexdigest()

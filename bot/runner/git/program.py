@@ -1,4 +1,4 @@
-"""Runs git: without a shell, prompts or hooks, and under a lock that lasts as long as git does."""
+"""Runs git without a shell, prompts or hooks, and under a lock that is held for as long as git runs."""
 
 import asyncio
 import os
@@ -17,13 +17,13 @@ from bot.system.child_process import ChildProcess
 from bot.system.locks import FileLock
 from bot.system.places import find_program
 
-OLDEST = (2, 32)
-"""An older git ignores the variables that turn off hooks and the user's settings."""
-TIMEOUT = 1800
-"""Seconds for one command, which may be a large clone. A transfer that stalls ends after a minute."""
-NOTHING = "/dev/null"
-"""Git knows this name on Windows too."""
-_KEPT = (
+MIN_GIT_VERSION = (2, 32)
+"""The oldest supported git. An older one ignores the variables that turn off hooks and the user's settings."""
+GIT_TIMEOUT_SECONDS = 1800
+"""The time limit for one git command, which may be a large clone. A transfer that stalls ends after a minute."""
+NULL_DEVICE = "/dev/null"
+"""The path of the null device. Git understands this name on Windows too."""
+_INHERITED_VARIABLE_PREFIXES = (
     "GIT_SSL_",
     "GIT_SSH",
     "GIT_PROXY_",
@@ -32,15 +32,18 @@ _KEPT = (
     "GIT_CONFIG_SYSTEM",
     "GIT_CONFIG_NOSYSTEM",
 )
-"""Git's other variables name another repository, or trace the token."""
-_SETTINGS = {
-    "core.hooksPath": NOTHING,
+"""The prefixes of the ``GIT_`` environment variables that are passed on to git.
+
+Git's other variables could name another repository, or trace the token.
+"""
+_DEFAULT_SETTINGS = {
+    "core.hooksPath": NULL_DEVICE,
     "core.fsmonitor": "false",
     "core.longpaths": "true",
     "maintenance.auto": "false",
     "submodule.recurse": "false",
 }
-_REMEDIES = {
+_REMEDIES_BY_ERROR_PATTERN = {
     "certificate": (
         "git has its own list of authorities: on Windows run `git config --global http.sslBackend schannel`, "
         "or name the authority's PEM file in SSL_CERT_FILE"
@@ -50,62 +53,77 @@ _REMEDIES = {
 }
 
 
-def check_git(oldest: tuple[int, int] = OLDEST) -> None:
-    """Raises Misconfigured if git is missing or too old."""
-    found = None
+def check_git_version(min_version: tuple[int, int] = MIN_GIT_VERSION) -> None:
+    """Raise Misconfigured if git is missing or older than ``min_version``."""
+    version_match = None
     if program := find_program("git"):
         with suppress(OSError):
-            said = subprocess.run([program, "version"], capture_output=True, check=False)  # noqa: S603
-            found = re.search(rb"(\d+)\.(\d+)", said.stdout)
-    if found is None or (int(found[1]), int(found[2])) < oldest:
+            result = subprocess.run([program, "version"], capture_output=True, check=False)  # noqa: S603
+            version_match = re.search(rb"(\d+)\.(\d+)", result.stdout)
+    if version_match is None or (int(version_match[1]), int(version_match[2])) < min_version:
         raise Misconfigured(
-            "This needs git {}.{} or newer on the PATH: install it.".format(*oldest)
+            "This needs git {}.{} or newer on the PATH: install it.".format(*min_version)
         )
 
 
 @lru_cache(maxsize=1)
-def _git_on(path: str | None) -> str:
-    """``path`` is only the key of the cache."""
+def _find_git_program(path: str | None) -> str:
+    """Return the path of git, or raise Outage. ``path`` is the value of PATH, and only serves as the cache key."""
     if (program := find_program("git")) is None:
         raise Outage("git is not on the PATH: install it")
     return program
 
 
 class GitFailed(Outage):
-    """``output`` and ``errors`` are all that git printed before it failed."""
+    """A git command failed."""
 
     def __init__(self, message: str, output: str = "", errors: str = "") -> None:
         super().__init__(message)
         self.output = output
+        """Everything that git printed on standard output before it failed."""
         self.errors = errors
+        """Everything that git printed on standard error before it failed."""
 
 
 @dataclass(frozen=True, slots=True, repr=False)
 class Git:
-    """``settings`` go through the environment, since other users can read a command line."""
+    """An immutable way to run git, with its environment, settings, folder and locks. Call it to run a command."""
 
     environment: Mapping[str, str]
     settings: Mapping[str, str]
+    """Git's configuration values. They are passed in the environment, since other users can read a command line."""
     folder: Path | None = None
     locks: tuple[int, ...] = ()
+    """The descriptors of the lock files that git inherits."""
 
     @classmethod
-    def of_user(cls, environment: Mapping[str, str]) -> Self:
-        kept = {k: v for k, v in environment.items() if k[:4] != "GIT_" or k.startswith(_KEPT)}
-        quiet = {"GIT_TERMINAL_PROMPT": "0", "GIT_ASKPASS": "", "LC_ALL": "C"}
-        if authorities := environment.get("SSL_CERT_FILE", "").strip().strip('"'):
-            kept.setdefault("GIT_SSL_CAINFO", authorities)
-        return cls(kept | quiet, _SETTINGS)
+    def from_user_environment(cls, environment: Mapping[str, str]) -> Self:
+        """Create a ``Git`` from the user's environment, with prompts turned off and unsafe ``GIT_`` variables
+        removed.
+        """
+        inherited = {
+            name: value
+            for name, value in environment.items()
+            if name[:4] != "GIT_" or name.startswith(_INHERITED_VARIABLE_PREFIXES)
+        }
+        noninteractive = {"GIT_TERMINAL_PROMPT": "0", "GIT_ASKPASS": "", "LC_ALL": "C"}
+        if certificate_file := environment.get("SSL_CERT_FILE", "").strip().strip('"'):
+            inherited.setdefault("GIT_SSL_CAINFO", certificate_file)
+        return cls(inherited | noninteractive, _DEFAULT_SETTINGS)
 
-    def at(self, folder: Path, **variables: str) -> Self:
+    def in_folder(self, folder: Path, **variables: str) -> Self:
+        """Return a copy that runs in ``folder``, with ``variables`` added to its environment."""
         return replace(self, folder=folder, environment={**self.environment, **variables})
 
     def with_settings(self, settings: Mapping[str, str]) -> Self:
         return replace(self, settings={**self.settings, **settings})
 
     @asynccontextmanager
-    async def locked(self, path: Path) -> AsyncIterator[Self]:
-        """Git inherits the lock. So whoever gets it knows that the lock files of git itself are stale."""
+    async def hold_lock(self, path: Path) -> AsyncIterator[Self]:
+        """Wait for the file lock at ``path``, and yield a ``Git`` whose processes inherit that lock.
+
+        Since git inherits the lock, whoever acquires it knows that any lock files of git itself are stale.
+        """
         while True:
             try:
                 lock = FileLock(path)
@@ -115,9 +133,12 @@ class Git:
         with closing(lock):
             yield replace(self, locks=lock.inherited)
 
-    async def __call__(self, *arguments: str, given: str = "", ok: tuple[int, ...] = (0,)) -> str:
-        """Its output. ``given`` is its input, and ``ok`` the exit codes that are no failure. Raises Outage."""
-        program = _git_on(os.environ.get("PATH"))
+    async def __call__(self, *arguments: str, stdin: str = "", ok: tuple[int, ...] = (0,)) -> str:
+        """Run git with ``arguments``, and return its standard output.
+
+        ``stdin`` is its input, and ``ok`` lists the exit codes that are no failure. Raises Outage.
+        """
+        program = _find_git_program(os.environ.get("PATH"))
         environment = {**self.environment, "GIT_CONFIG_COUNT": str(len(self.settings))}
         for number, (key, value) in enumerate(self.settings.items()):
             environment |= {f"GIT_CONFIG_KEY_{number}": key, f"GIT_CONFIG_VALUE_{number}": value}
@@ -131,38 +152,42 @@ class Git:
         )
         await child.start()
         try:
-            async with asyncio.timeout(TIMEOUT):
-                child.write(given.encode(errors="surrogateescape"))
+            async with asyncio.timeout(GIT_TIMEOUT_SECONDS):
+                child.write(stdin.encode(errors="surrogateescape"))
                 child.stdin.close()
-                printed, errors = await asyncio.gather(child.stdout.read(), child.stderr.read())
-                code = await child.wait()
+                raw_output, errors = await asyncio.gather(child.stdout.read(), child.stderr.read())
+                exit_code = await child.wait()
         except TimeoutError:
-            raise GitFailed(f"git {arguments[0]} did not end within {TIMEOUT} s") from None
+            raise GitFailed(
+                f"git {arguments[0]} did not end within {GIT_TIMEOUT_SECONDS} s"
+            ) from None
         finally:
             await child.stop()
-        output = printed.decode(errors="surrogateescape")
-        if code not in ok:
+        output = raw_output.decode(errors="surrogateescape")
+        if exit_code not in ok:
             reason = errors.decode(errors="replace")
-            message = shown(reason) or f"exit code {code}"
+            message = sanitize_message(reason) or f"exit code {exit_code}"
             raise GitFailed(message + _find_remedy(reason), output, reason)
         return output
 
 
 def _find_remedy(errors: str) -> str:
-    """Return what to add to git's ``errors`` if they are about a certificate or a proxy, and else nothing."""
-    for words, remedy in _REMEDIES.items():
-        if re.search(f"unable to access .*(?:{words})", errors):
+    """Return advice to append to git's ``errors`` if they are about a certificate or a proxy, else an empty text."""
+    for pattern, remedy in _REMEDIES_BY_ERROR_PATTERN.items():
+        if re.search(f"unable to access .*(?:{pattern})", errors):
             return f" ({remedy})"
     return ""
 
 
-def names(output: str) -> tuple[str, ...]:
-    """Of output that ``-z`` has separated, each once."""
+def split_nul_separated(output: str) -> tuple[str, ...]:
+    """Split the output of a git command with ``-z`` into its entries, without duplicates."""
     return tuple(dict.fromkeys(name for name in output.split("\0") if name))
 
 
-def shown(text: str) -> str:
-    """The end of what git or a server said, as one line without hints or terminal escapes."""
+def sanitize_message(text: str) -> str:
+    """Return the end of a message from git or a server as one line, without hints or terminal escapes."""
     lines = (line for line in text.splitlines() if not line.startswith("hint:"))
-    words = " ".join(" ".join(lines).split())
-    return "".join(letter if letter.isprintable() else "?" for letter in words[-500:])
+    single_line = " ".join(" ".join(lines).split())
+    return "".join(
+        character if character.isprintable() else "?" for character in single_line[-500:]
+    )

@@ -1,4 +1,4 @@
-"""What the runner remembers of a workspace, in a file beside it."""
+"""Stores what the runner remembers of a workspace, in a JSON file beside it."""
 
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -6,53 +6,62 @@ from pathlib import Path
 
 import msgspec
 
-from bot.runner.pulls import Remote
+from bot.runner.pulls import RemoteRepository
 from bot.system.files import replace_file
 from bot.vocabulary import IssueRef
 
 
 @dataclass(frozen=True, slots=True)
-class Conflict:
+class FileConflict:
+    """An unresolved merge conflict in one file of a workspace."""
+
     stages: tuple[str, ...]
-    """Its entries in git's index: each has a mode, an object and a stage."""
+    """The file's entries in git's index. Each has a mode, an object id and a stage."""
     content: str
-    """The object that the file was when the conflict arose."""
+    """The object id that the file had when the conflict arose."""
     is_deleted: bool
-    """GitHub has deleted the file, so only deleting it resolves the conflict."""
+    """Whether the file was deleted on GitHub, so that only deleting it resolves the conflict."""
     is_with_base: bool
-    """It arose from merging the base, and not from carrying the work over."""
+    """Whether the conflict arose from merging the base, and not from rebasing the work."""
 
 
 @dataclass(slots=True)
-class Record:
-    """The unpublished work is the difference from ``start`` to ``commit``."""
+class WorkspaceRecord:
+    """The stored state of one issue's workspace.
+
+    The unpublished work is the difference from ``start`` to ``commit``.
+    """
 
     ref: IssueRef
-    remote: Remote
+    remote: RemoteRepository
     branch: str
     commit: str = ""
-    """The files of the workspace when the runner last saw them. This commit is never pushed."""
+    """The commit that has the workspace's files as the runner last saw them. This commit is never pushed."""
     pushed: str = ""
     """The tip of the branch on GitHub that the work builds on; empty if GitHub has no such branch."""
     base: str = ""
     """The commit of the base branch that the work builds on."""
     start: str = ""
-    """``pushed`` with ``base`` merged in, or ``base`` alone. Records of earlier versions lack it."""
+    """The commit on which the work began: ``pushed`` with ``base`` merged in, or ``base`` alone.
+
+    Records of earlier versions of ecos lack it.
+    """
     sent: str = ""
     """The commit of a push whose outcome is not known, or that was left to a person."""
-    conflicts: dict[str, Conflict] = field(default_factory=dict)
+    conflicts: dict[str, FileConflict] = field(default_factory=dict)
     """The unresolved conflicts, by path."""
     shows_conflicts: bool = False
-    """The index has ``conflicts`` as unmerged, so an agent can resolve them with ``git add``."""
+    """Whether git's index has ``conflicts`` as unmerged, so that an agent can resolve them with ``git add``."""
     had_conflicts: bool = False
-    """Merging the base had conflicts, so even an unchanged ``start`` is a decision of the agent."""
+    """Whether merging the base had conflicts. If so, even leaving ``start`` unchanged is a decision of the agent."""
     busy: bool = False
-    """All work is in ``commit``, and the files may be half written."""
+    """Whether the files may be half written. If so, all work is in ``commit``, and the files are restored from it."""
     set_up: bool = False
+    """Whether the set-up commands have run, and need not run again."""
     installed: tuple[str, ...] = ()
     """The ignored files and folders that the set-up command made."""
     siblings: tuple[str, ...] = ()
-    """The commits of the copies beside the workspace."""
+    """The commits of the sibling repositories that are copied beside the workspace."""
     joint_branch: str = ""
     """The plan's branch on GitHub, if the work joins one. ``branch`` is then only on this machine."""
 
@@ -64,15 +73,19 @@ class Record:
         return (self.pushed,) if self.start == self.pushed else (self.pushed, self.base)
 
 
-def read_record(path: Path) -> Record | None:
-    """Return ``None`` also for a file that a power loss has damaged: the work is then found in the clone."""
+def read_record(path: Path) -> WorkspaceRecord | None:
+    """Read the workspace record at ``path``, or return ``None`` if the file is missing or damaged.
+
+    A power loss may damage the file. The work is then found in the clone.
+    """
     with suppress(FileNotFoundError, msgspec.DecodeError):
-        return msgspec.json.decode(path.read_bytes(), type=Record)
+        return msgspec.json.decode(path.read_bytes(), type=WorkspaceRecord)
     return None
 
 
-def write_record(path: Path, record: Record) -> None:
+def write_record(path: Path, record: WorkspaceRecord) -> None:
+    """Replace the file at ``path`` atomically with ``record``, unless it already has that content."""
     if read_record(path) != record:
-        new = path.with_suffix(".new")
-        new.write_bytes(msgspec.json.encode(record))
-        replace_file(new, path)
+        temporary_file = path.with_suffix(".new")
+        temporary_file.write_bytes(msgspec.json.encode(record))
+        replace_file(temporary_file, path)

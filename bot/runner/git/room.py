@@ -1,6 +1,7 @@
-"""The folder that has one working tree, and beside it copies of other repositories under their names.
+"""Manages the folder that has one working tree and, beside it, copies of other repositories under their names.
 
-A copy is only files: it has no ``.git``, and so no history, remote or credential. Its index is kept outside the room.
+A copy consists only of files: it has no ``.git``, and so no history, remote or credential. Its git index is
+kept outside the folder.
 """
 
 import asyncio
@@ -13,39 +14,47 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from bot.runner.git.clone import Clone
-from bot.runner.git.program import NOTHING, Git, names
+from bot.runner.git.program import NULL_DEVICE, Git, split_nul_separated
 from bot.system.files import is_link, remove_file, remove_tree
 
-TREE_NAME = "ecos-work"
-"""It is not the repository's name, which may be long, change, or be that of a sibling."""
-_NOT_ON_WINDOWS = re.compile(r"(con|prn|aux|nul|com[0-9]|lpt[0-9])(\..*)?|.*\.", re.IGNORECASE)
+WORKING_TREE_NAME = "ecos-work"
+"""The name of the working tree's folder.
 
-Stamps = dict[str, str]
-"""The size and the time of the last change of each file."""
+The repository's name is not used, since it may be long, may change, or may be that of a sibling.
+"""
+_WINDOWS_RESERVED_NAME_PATTERN = re.compile(
+    r"(con|prn|aux|nul|com[0-9]|lpt[0-9])(\..*)?|.*\.", re.IGNORECASE
+)
+
+FileStamps = dict[str, str]
+"""The size and the modification time of each file, by path."""
 
 
 @dataclass(frozen=True, slots=True)
 class Copy:
-    """The files of ``commit``, which ``clone`` has, in the folder ``name``."""
+    """A copy of another repository to put beside a working tree: the files of ``commit`` in the folder ``name``."""
 
     name: str
     clone: Clone
+    """The runner's clone that has ``commit``."""
     commit: str
 
 
-def is_usable_name(name: str) -> bool:
-    """Tell whether a copy can have this name."""
-    if sys.platform == "win32" and _NOT_ON_WINDOWS.fullmatch(name):
+def is_valid_copy_name(name: str) -> bool:
+    """Return whether the folder of a sibling copy can be called ``name``."""
+    if sys.platform == "win32" and _WINDOWS_RESERVED_NAME_PATTERN.fullmatch(name):
         return False
-    is_taken = name.casefold() in (TREE_NAME, ".git", ".", "..")
+    is_taken = name.casefold() in (WORKING_TREE_NAME, ".git", ".", "..")
     return not is_taken and re.fullmatch(r"[\w.-]+", name) is not None
 
 
-def _is_folder(path: Path) -> bool:
+def _is_real_folder(path: Path) -> bool:
+    """Return whether ``path`` is a folder, and not a link to one."""
     return path.is_dir() and not is_link(path)
 
 
-def _stamp_files(folder: Path, paths: Iterable[str]) -> Stamps:
+def _stamp_files(folder: Path, paths: Iterable[str]) -> FileStamps:
+    """Return the size and modification time of each of ``paths``. The stamp is empty if they cannot be read."""
     stamps = dict.fromkeys(paths, "")
     for path in stamps:
         with suppress(OSError):  # Its path may be too long for Windows.
@@ -54,70 +63,78 @@ def _stamp_files(folder: Path, paths: Iterable[str]) -> Stamps:
     return stamps
 
 
-def _read_stamps(file: Path) -> Stamps | None:
-    """Return ``None`` if the file is missing, or was not written to its end."""
+def _read_stamps(file: Path) -> FileStamps | None:
+    """Read the stamps that were saved in ``file``. Return ``None`` if it is missing or was not written to its end."""
     with suppress(FileNotFoundError, ValueError):
         return dict(json.loads(file.read_bytes()))
     return None
 
 
-class Room:
-    """``key``: an issue's number, or ``base``. Callers hold its lock. Methods raise Outage and OSError."""
+class WorkFolder:
+    """The folder that holds one working tree and the copies of its sibling repositories.
+
+    ``key`` is an issue's number, or ``base``. Callers must hold the folder's lock. Its methods raise Outage
+    and OSError.
+    """
 
     def __init__(self, clone: Clone, key: int | str) -> None:
         self.path = clone.folder / f"w{key}"
-        self.tree = self.path / TREE_NAME
-        self._indexes = self.path.with_suffix(".indexes")
-        self._furnished: Sequence[Copy] = ()
+        self.tree = self.path / WORKING_TREE_NAME
+        self._indexes_folder = self.path.with_suffix(".indexes")
+        self._synced_copies: Sequence[Copy] = ()
 
     def list_copies(self) -> tuple[Path, ...]:
-        """List the copies that the runner has put here."""
-        return tuple(self.path / index.name for index in sorted(self._indexes.glob("*")))
+        """List the folders of the sibling copies that the runner has put here."""
+        return tuple(self.path / index.name for index in sorted(self._indexes_folder.glob("*")))
 
-    async def furnish(self, git: Git, copies: Sequence[Copy]) -> bool:
-        """Put each copy back to its commit, and remove all else that lies beside the working tree.
+    async def sync_copies(self, git: Git, copies: Sequence[Copy]) -> bool:
+        """Reset each of ``copies`` to its commit, and remove everything else that lies beside the working tree.
 
-        Returns whether what the set-up has built in the copies is still there.
+        Return whether the files that the set-up has built in the copies are still there.
         """
         self.path.mkdir(exist_ok=True)
-        wanted = {copy.name for copy in copies}
-        for entry in (*self._indexes.glob("*"), *self.path.iterdir()):
-            if entry != self.tree and entry.name not in wanted:
+        wanted_names = {copy.name for copy in copies}
+        for entry in (*self._indexes_folder.glob("*"), *self.path.iterdir()):
+            if entry != self.tree and entry.name not in wanted_names:
                 await asyncio.to_thread(remove_tree, entry)
-        self._furnished = copies
-        is_built = True
+        self._synced_copies = copies
+        has_built_files = True
         for copy in copies:
-            await self._restore(git, copy)
-            is_built &= await self._remove_untracked(git, copy)
-        return is_built
+            await self._restore_tracked_files(git, copy)
+            has_built_files &= await self._remove_untracked(git, copy)
+        return has_built_files
 
-    async def note_built_files(self, git: Git) -> None:
-        """Note what the set-up has added since :meth:`furnish`. That may stay as long as nobody changes it."""
-        for copy in self._furnished:
+    async def record_built_files(self, git: Git) -> None:
+        """Record the files that the set-up has added to the copies since :meth:`sync_copies`.
+
+        Those files may stay as long as nobody changes them.
+        """
+        for copy in self._synced_copies:
             stamps = await self._stamp_untracked(git, copy)
-            self._get_index(copy).with_suffix(".built").write_text(json.dumps(stamps), "ascii")
+            self._get_index_path(copy).with_suffix(".built").write_text(json.dumps(stamps), "ascii")
 
-    def _get_index(self, copy: Copy) -> Path:
-        return self._indexes / copy.name / copy.clone.folder.name
+    def _get_index_path(self, copy: Copy) -> Path:
+        return self._indexes_folder / copy.name / copy.clone.folder.name
 
     def _bind_git(self, git: Git, copy: Copy) -> Git:
+        """Return ``git`` bound to the folder and the index of ``copy``."""
         folder = self.path / copy.name
         # Without the user's configuration, no `.gitattributes` of an agent can start a filter.
-        return git.at(
+        return git.in_folder(
             folder,
             GIT_DIR=str(copy.clone.path),
             GIT_WORK_TREE=str(folder),
-            GIT_INDEX_FILE=str(self._get_index(copy)),
-            GIT_CONFIG_GLOBAL=NOTHING,
+            GIT_INDEX_FILE=str(self._get_index_path(copy)),
+            GIT_CONFIG_GLOBAL=NULL_DEVICE,
             GIT_CONFIG_NOSYSTEM="1",
         )
 
-    async def _restore(self, git: Git, copy: Copy) -> None:
-        """Write only the files that differ."""
+    async def _restore_tracked_files(self, git: Git, copy: Copy) -> None:
+        """Reset the tracked files of ``copy`` to its commit, writing only those that differ."""
         folder = self.path / copy.name
-        index = self._get_index(copy)
+        index = self._get_index_path(copy)
         # Another repository may have had this name.
-        if not (_is_folder(folder) and index.exists()):
+        if not (_is_real_folder(folder) and index.exists()):
             await asyncio.to_thread(remove_tree, folder)
             remove_tree(index.parent)
             index.parent.mkdir(parents=True)
@@ -127,21 +144,27 @@ class Room:
         await self._bind_git(git, copy)("read-tree", "--reset", "-u", copy.commit)
 
     async def _remove_untracked(self, git: Git, copy: Copy) -> bool:
-        """Keep only what the set-up has built, and nothing if a part of that was changed. Returns whether it stays."""
-        built = _read_stamps(self._get_index(copy).with_suffix(".built"))
-        found = await self._stamp_untracked(git, copy) if built else {}
-        is_intact = built is not None and built.items() <= found.items()
-        if built and is_intact:
-            for name in found.keys() - built.keys():
+        """Remove the untracked files of ``copy``, except those that the set-up has built.
+
+        If any of the built files was changed, they are all removed too. Return whether the built files stay.
+        """
+        built_stamps = _read_stamps(self._get_index_path(copy).with_suffix(".built"))
+        current_stamps = await self._stamp_untracked(git, copy) if built_stamps else {}
+        is_intact = built_stamps is not None and built_stamps.items() <= current_stamps.items()
+        if built_stamps and is_intact:
+            for name in current_stamps.keys() - built_stamps.keys():
                 await asyncio.to_thread(remove_tree, self.path / copy.name / name)
         else:
             await self._bind_git(git, copy)("clean", "-ffdxq", "--exclude=[Nn][Uu][Ll]")
         return is_intact
 
-    async def _stamp_untracked(self, git: Git, copy: Copy) -> Stamps:
-        listed = await self._bind_git(git, copy)("ls-files", "-z", "--others")
-        return await asyncio.to_thread(_stamp_files, self.path / copy.name, names(listed))
+    async def _stamp_untracked(self, git: Git, copy: Copy) -> FileStamps:
+        """Return the size and modification time of each untracked file of ``copy``."""
+        output = await self._bind_git(git, copy)("ls-files", "-z", "--others")
+        return await asyncio.to_thread(
+            _stamp_files, self.path / copy.name, split_nul_separated(output)
+        )
 
     def remove(self) -> None:
-        remove_tree(self._indexes)
+        remove_tree(self._indexes_folder)
         remove_tree(self.path)

@@ -1,8 +1,8 @@
-"""The working tree of one issue. An agent may have written anything in it, also in its ``.git``.
+"""Runs git safely in the working tree of one issue, where an agent may have written anything, also in ``.git``.
 
-So call :meth:`Tree.secure` before git runs here, and only when the agent has ended. Git then reads no configuration but
-the runner's, has no credentials, and never enters a nested repository, which has a configuration of its own. That is
-why ``git add``, ``git commit`` and ``git status`` are not used.
+Call :meth:`WorkingTree.sanitize_git_folder` before git runs there, and only after the agent has ended. Git
+then reads no configuration but the runner's, has no credentials, and never enters a nested repository, which
+has a configuration of its own. That is why ``git add``, ``git commit`` and ``git status`` are not used.
 """
 
 import os
@@ -11,21 +11,31 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
-from bot.runner.git.check import Problem, Rules
-from bot.runner.git.clone import ORIGIN
+from bot.runner.git.check import PathProblem, PublishRules
+from bot.runner.git.clone import ORIGIN_REF_PREFIX
 from bot.runner.git.litter import find_litter
-from bot.runner.git.pointers import lfs_contents, missing_submodules
-from bot.runner.git.program import NOTHING, Git, GitFailed, names
+from bot.runner.git.pointers import find_lfs_contents, find_missing_submodules
+from bot.runner.git.program import NULL_DEVICE, Git, GitFailed, split_nul_separated
 from bot.system.files import is_link, remove_file, remove_tree
 from bot.system.places import SYSTEM_VARIABLES
 
-_VARIABLES = ("PATH", "HOME", "USERPROFILE", "XDG_CONFIG_HOME", "TMPDIR", "TEMP", "TMP", "TZ")
-_VARIABLES += ("LC_ALL", "GIT_EXEC_PATH", *SYSTEM_VARIABLES)
-_REDIRECTS = (
+_INHERITED_VARIABLES = (
+    "PATH",
+    "HOME",
+    "USERPROFILE",
+    "XDG_CONFIG_HOME",
+    "TMPDIR",
+    "TEMP",
+    "TMP",
+    "TZ",
+)
+_INHERITED_VARIABLES += ("LC_ALL", "GIT_EXEC_PATH", *SYSTEM_VARIABLES)
+_UNSAFE_GIT_FILES = (
     *(".git", "commondir", "config.worktree", "shallow"),
     *("info/grafts", "info/sparse-checkout", "info/attributes", "rr-cache"),
 )
-_SETTINGS = {
+"""The names in ``.git`` that could point git to other files or change what it sees, and are therefore removed."""
+_TREE_SETTINGS = {
     "core.bare": "false",
     "core.longpaths": "true",
     "gc.auto": "0",
@@ -33,8 +43,9 @@ _SETTINGS = {
     "commit.gpgsign": "false",
 }
 _LITTER_HEADING = "# no work\n"
-_LITTER_RULE = re.compile(f"\n{_LITTER_HEADING}.*\n")
-_UNFINISHED = (
+"""The comment in ``info/exclude`` that precedes each rule that the runner has added for litter."""
+_LITTER_RULE_PATTERN = re.compile(f"\n{_LITTER_HEADING}.*\n")
+_UNFINISHED_OPERATION_FILES = (
     "MERGE_HEAD",
     "MERGE_MSG",
     "MERGE_MODE",
@@ -44,239 +55,290 @@ _UNFINISHED = (
     "rebase-apply",
     "sequencer",
 )
+"""The names in ``.git`` that mark an unfinished merge, cherry-pick, revert or rebase."""
 
 
-class Tree:
-    def __init__(self, path: Path, branch: str, git: Git, rules: Rules) -> None:
+class WorkingTree:
+    """A git working tree whose content is not trusted, with the operations that the runner performs on it."""
+
+    def __init__(self, path: Path, branch: str, git: Git, rules: PublishRules) -> None:
         self._path = path
-        self._own = path / ".git"
+        self._git_folder = path / ".git"
         self._branch = branch
-        self._ref = f"refs/heads/{branch}"
+        self._branch_ref = f"refs/heads/{branch}"
         self.rules = rules
-        self.left_out: dict[str, Problem] = {}
-        """The work that :meth:`commit_files` could not commit."""
-        self.agent_committed = False
+        self.uncommittable_paths: dict[str, PathProblem] = {}
+        """The paths that :meth:`commit_files` could not commit, each with the reason."""
+        self.has_agent_committed = False
+        """Whether :meth:`commit_files` found HEAD at another commit than the runner had left it."""
         self.converts_line_ends = False
-        plain = {name: value for name, value in git.environment.items() if name in _VARIABLES}
-        self.git = Git(plain, git.settings, locks=git.locks).at(
+        environment = {
+            name: value for name, value in git.environment.items() if name in _INHERITED_VARIABLES
+        }
+        self.git = Git(environment, git.settings, locks=git.locks).in_folder(
             path,
-            GIT_DIR=str(self._own),
+            GIT_DIR=str(self._git_folder),
             GIT_WORK_TREE=str(path),
-            GIT_CONFIG_GLOBAL=NOTHING,
+            GIT_CONFIG_GLOBAL=NULL_DEVICE,
             GIT_CONFIG_NOSYSTEM="1",
             GIT_NO_REPLACE_OBJECTS="1",
         )
 
-    def secure(self, clone: Path, url: str, user: Mapping[str, str]) -> None:
-        """Make ``.git``, or remove from it stale locks and all that would run a program or reach other files."""
-        for folder in (self._path, self._own):
+    def sanitize_git_folder(self, clone: Path, url: str, user_settings: Mapping[str, str]) -> None:
+        """Create ``.git``, or clean an existing one, and write the runner's configuration into it.
+
+        Cleaning removes stale locks, and everything that would make git run a program or reach other files.
+        """
+        for folder in (self._path, self._git_folder):
             if os.path.lexists(folder) and (is_link(folder) or not folder.is_dir()):
                 remove_file(folder)
             folder.mkdir(exist_ok=True)
-        waiting = [self._own]
-        while waiting:
-            for one in list(waiting.pop().iterdir()):
-                if is_link(one) or one.suffix == ".lock" or not (one.is_dir() or one.is_file()):
-                    remove_tree(one)
-                elif one.is_dir():
-                    waiting.append(one)
-        for name in _REDIRECTS:
-            remove_tree(self._own / name)
-        (self._own / "refs").mkdir(exist_ok=True)
+        pending_folders = [self._git_folder]
+        while pending_folders:
+            for entry in list(pending_folders.pop().iterdir()):
+                if (
+                    is_link(entry)
+                    or entry.suffix == ".lock"
+                    or not (entry.is_dir() or entry.is_file())
+                ):
+                    remove_tree(entry)
+                elif entry.is_dir():
+                    pending_folders.append(entry)
+        for name in _UNSAFE_GIT_FILES:
+            remove_tree(self._git_folder / name)
+        (self._git_folder / "refs").mkdir(exist_ok=True)
         # The clone's configuration says what this file system can do.
-        config = (clone / "config").read_text("utf-8") + _format_settings({**user, **_SETTINGS})
+        config = (clone / "config").read_text("utf-8") + _format_settings(
+            {**user_settings, **_TREE_SETTINGS}
+        )
         # The address of a submodule may be relative to that of the branch's remote.
-        remote = {"remote.github.url": url, "remote.github.pushurl": NOTHING}
+        remote = {"remote.github.url": url, "remote.github.pushurl": NULL_DEVICE}
         config += _format_settings({**remote, f"branch.{self._branch}.remote": "github"})
-        self.converts_line_ends = user["core.autocrlf"] != "false"
-        self._write("config", config)
+        self.converts_line_ends = user_settings["core.autocrlf"] != "false"
+        self._write_git_file("config", config)
         # A whole path, since some libraries, such as aider's, cannot follow a relative one.
-        self._write("objects/info/alternates", f"{clone.absolute().as_posix()}/objects\n")
-        if not (self._own / "HEAD").is_file():
-            self._write("HEAD", f"ref: {self._ref}\n")
+        self._write_git_file("objects/info/alternates", f"{clone.absolute().as_posix()}/objects\n")
+        if not (self._git_folder / "HEAD").is_file():
+            self._write_git_file("HEAD", f"ref: {self._branch_ref}\n")
 
-    def _write(self, name: str, text: str) -> None:
-        path = self._own / name
+    def _write_git_file(self, name: str, text: str) -> None:
+        """Write the file ``name`` in ``.git`` without following a link, unless it already has this content."""
+        path = self._git_folder / name
         data = text.encode(errors="surrogateescape")
         with suppress(OSError):
-            found = path.lstat()
-            own = not is_link(path) and path.is_file() and found.st_nlink == 1
-            if own and found.st_size == len(data) and path.read_bytes() == data:
+            status = path.lstat()
+            is_plain_file = not is_link(path) and path.is_file() and status.st_nlink == 1
+            if is_plain_file and status.st_size == len(data) and path.read_bytes() == data:
                 return
         remove_tree(path)
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(data)
 
-    def show(self, refs: Mapping[str, str], *branches: str) -> None:
-        """Let the agent see these branches of GitHub, and a new tree the tags."""
-        if not (self._own / "packed-refs").exists():
+    def write_remote_refs(self, refs: Mapping[str, str], *branches: str) -> None:
+        """Write the refs that let the agent see these ``branches`` of GitHub. A new working tree also gets the tags."""
+        if not (self._git_folder / "packed-refs").exists():
             tags = (f"{refs[ref]} {ref}\n" for ref in refs if ref.startswith("refs/tags/"))
-            self._write("packed-refs", "".join(tags))
-        for ref in (ORIGIN + branch for branch in branches):
+            self._write_git_file("packed-refs", "".join(tags))
+        for ref in (ORIGIN_REF_PREFIX + branch for branch in branches):
             if ref in refs:
-                self._write(ref, f"{refs[ref]}\n")
+                self._write_git_file(ref, f"{refs[ref]}\n")
 
     async def check_out(self, commit: str, *, clean: bool) -> None:
-        """``clean``: also remove the files that git neither tracks nor ignores."""
-        self._write("HEAD", f"ref: {self._ref}\n")
+        """Reset the branch and the files to ``commit``.
+
+        With ``clean``, also remove the files that git neither tracks nor ignores.
+        """
+        self._write_git_file("HEAD", f"ref: {self._branch_ref}\n")
         await self.git("reset", "--quiet", "--hard", commit, "--")
         if clean:
             # Git for Windows fails on a file called `nul`. It is litter, so it is never committed.
             await self.git("clean", "-fdq", "--exclude=[Nn][Uu][Ll]")
 
-    def point_at(self, commit: str) -> None:
-        """Move the branch to a commit that has the files as they are."""
-        self._write(self._ref, f"{commit}\n")
+    def move_branch_to(self, commit: str) -> None:
+        """Move the branch to ``commit`` without touching the files, which must already match that commit."""
+        self._write_git_file(self._branch_ref, f"{commit}\n")
 
-    async def commit_files(self, known: str, start: str) -> str:
+    async def commit_files(self, last_known_commit: str, start: str) -> str:
         """Commit all files to the branch, wherever HEAD is, and return the commit.
 
-        ``known``: the commit to go on from if HEAD has none. ``start``: what the work began on, if that is known.
+        ``last_known_commit`` is the commit to continue from if HEAD has none. ``start`` is the commit on
+        which the work began, or empty if that is not known.
         """
-        left = ""
-        if (self._own / "HEAD").read_bytes().strip() != f"ref: {self._ref}".encode():
-            left = await self._commit_of(self._ref)
-        parent, parent_tree = await self._first_of("HEAD", left, known)
-        if not (self._own / "index").exists():
+        abandoned_tip = ""
+        if (self._git_folder / "HEAD").read_bytes().strip() != f"ref: {self._branch_ref}".encode():
+            abandoned_tip = await self._resolve_commit(self._branch_ref)
+        parent, parent_tree = await self._resolve_first_revision(
+            "HEAD", abandoned_tip, last_known_commit
+        )
+        if not (self._git_folder / "index").exists():
             await self.git("read-tree", parent)
-        await self._stage(await self._list_changed_files())
-        self.agent_committed = parent != known
-        origin = start or known
-        common = origin
-        if self.agent_committed:
-            common = (await self.git("merge-base", parent, origin, ok=(0, 1))).strip()
-        if common != origin and (not common or self._was_amended(known)):
+        await self._stage_files(await self._list_changed_files())
+        self.has_agent_committed = parent != last_known_commit
+        original_commit = start or last_known_commit
+        merge_base = original_commit
+        if self.has_agent_committed:
+            merge_base = (await self.git("merge-base", parent, original_commit, ok=(0, 1))).strip()
+        if merge_base != original_commit and (
+            not merge_base or self._was_amended(last_known_commit)
+        ):
             # The history is new, and the files are as the agent wants them.
-            self._write("MERGE_HEAD", f"{known}\n")
-            common = origin
-        if left:
-            await self.git("update-ref", f"refs/heads/left-{left[:12]}", left)
-        commit = await self._commit("Unpublished work", parent, parent_tree)
-        if left:
-            commit = await self._merge_back(commit, left)
-        if start and common != start:
+            self._write_git_file("MERGE_HEAD", f"{last_known_commit}\n")
+            merge_base = original_commit
+        if abandoned_tip:
+            await self.git("update-ref", f"refs/heads/left-{abandoned_tip[:12]}", abandoned_tip)
+        commit = await self._write_commit("Unpublished work", parent, parent_tree)
+        if abandoned_tip:
+            commit = await self._merge_back(commit, abandoned_tip)
+        if start and merge_base != start:
             # The agent has reset the branch. That must not undo what GitHub has.
             commit = await self._merge_back(commit, start)
         return commit
 
-    def _was_amended(self, known: str) -> bool:
-        """Whether only ``git commit`` has moved HEAD from ``known``. Unlike a reset, that takes no file back."""
-        reflog = self._own / "logs/HEAD"
+    def _was_amended(self, last_known_commit: str) -> bool:
+        """Return whether only ``git commit`` has moved HEAD away from ``last_known_commit``, according to the reflog.
+
+        Unlike a reset, a commit does not revert any file.
+        """
+        reflog = self._git_folder / "logs/HEAD"
         lines = reflog.read_text("utf-8", "replace").split("\n") if reflog.is_file() else []
         for line in reversed([*filter(None, lines)]):
             old, new, *_ = line.split(" ")
             if old != new and "\tcommit" not in line:
                 return False
-            if old == known:
+            if old == last_known_commit:
                 return old != new
         return False
 
     async def commit_index(self, message: str, head: str, files: Iterable[str]) -> str:
         """Commit the index on top of ``head``, with ``files`` as they are on the disk."""
-        await self._stage(files)
-        return await self._commit(message, *await self._first_of(head))
+        await self._stage_files(files)
+        return await self._write_commit(message, *await self._resolve_first_revision(head))
 
     async def hash_file(self, path: str) -> str:
-        """Return the id that the file would have in a commit; empty if it is missing, a link or a folder."""
+        """Return the object id that the file would have in a commit, or "" if it is missing, a link or a folder."""
         file = self._path / path
         if is_link(file) or not file.is_file():
             return ""
         return (await self.git("hash-object", "--", path)).strip()
 
     async def _list_changed_files(self) -> list[str]:
-        """List the files to commit, and note in ``left_out`` those that cannot be."""
+        """List the files to commit, and record in ``uncommittable_paths`` those that cannot be committed."""
         if self.rules.allowed:  # The profile may now allow what was litter before.
-            self._write("info/exclude", _LITTER_RULE.sub("", self._read_excludes()))
-        listed = await self.git(
+            self._write_git_file(
+                "info/exclude", _LITTER_RULE_PATTERN.sub("", self._read_excludes())
+            )
+        output = await self.git(
             "ls-files", "-z", "-t", "--modified", "--others", "--exclude-standard"
         )
         # Tracked names first: a file may have become a folder.
-        is_new = {line[2:]: line[0] == "?" for line in reversed(names(listed))}
+        is_new = {line[2:]: line[0] == "?" for line in reversed(split_nul_separated(output))}
         litter = find_litter(
-            path for path in is_new if is_new[path] and not self.rules.allows(path)
+            path for path in is_new if is_new[path] and not self.rules.is_allowed(path)
         )
-        self.ignore(litter.values(), is_litter=True)
+        self.ignore_paths(litter.values(), is_litter=True)
         files = []
         for path, is_untracked in is_new.items():
             # A submodule changes only if the agent stages it: after a merge, its checkout is behind.
-            if path not in litter and not self._is_repository(path):
+            if path not in litter and not self._is_nested_repository(path):
                 files.append(path)
             elif path not in litter and is_untracked:
-                self.left_out[path.rstrip("/")] = Problem.NESTED
-        lfs = await lfs_contents(self.git, self._path, files)
-        self.left_out |= {path: Problem.LFS for path, changed in sorted(lfs.items()) if changed}
-        kept = {*lfs, *await missing_submodules(self.git, self._path, files)}
-        return [path for path in files if path not in kept]
+                self.uncommittable_paths[path.rstrip("/")] = PathProblem.NESTED
+        lfs_files = await find_lfs_contents(self.git, self._path, files)
+        self.uncommittable_paths |= {
+            path: PathProblem.LFS for path, changed in sorted(lfs_files.items()) if changed
+        }
+        unchanged_paths = {*lfs_files, *await find_missing_submodules(self.git, self._path, files)}
+        return [path for path in files if path not in unchanged_paths]
 
-    async def _stage(self, files: Iterable[str]) -> None:
-        if given := "".join(f"{path}\0" for path in files):
+    async def _stage_files(self, files: Iterable[str]) -> None:
+        if path_list := "".join(f"{path}\0" for path in files):
             await self.git(
-                "update-index", "--add", "--remove", "--replace", "-z", "--stdin", stdin=given
+                "update-index", "--add", "--remove", "--replace", "-z", "--stdin", stdin=path_list
             )
 
-    async def _commit(self, message: str, parent: str, parent_tree: str) -> str:
-        """Commit the index unless nothing changed, and end a merge or the like that is under way."""
+    async def _write_commit(self, message: str, parent: str, parent_tree: str) -> str:
+        """Commit the index unless nothing changed, and end any merge or similar operation that is under way."""
         tree = (await self.git("write-tree")).strip()
-        merged = await self._commit_of("MERGE_HEAD") if (self._own / "MERGE_HEAD").exists() else ""
+        merge_head = (
+            await self._resolve_commit("MERGE_HEAD")
+            if (self._git_folder / "MERGE_HEAD").exists()
+            else ""
+        )
         commit = parent
-        if merged or tree != parent_tree:
-            parents = ("-p", parent, *(("-p", merged) if merged else ()))
+        if merge_head or tree != parent_tree:
+            parents = ("-p", parent, *(("-p", merge_head) if merge_head else ()))
             commit = (await self.git("commit-tree", *parents, "-m", message, tree)).strip()
-        if not self._has_branch_at(commit):
-            await self.git("update-ref", self._ref, commit)
-        self._write("HEAD", f"ref: {self._ref}\n")
-        for name in _UNFINISHED:
-            remove_tree(self._own / name)
+        if not self._is_branch_at(commit):
+            await self.git("update-ref", self._branch_ref, commit)
+        self._write_git_file("HEAD", f"ref: {self._branch_ref}\n")
+        for name in _UNFINISHED_OPERATION_FILES:
+            remove_tree(self._git_folder / name)
         return commit
 
     async def _merge_back(self, head: str, other: str) -> str:
-        """Merge a commit that the agent has left behind. The markers of conflicts stay, for the check to find."""
+        """Merge into ``head`` the commit ``other``, which the agent has left behind, and return the new commit.
+
+        Conflict markers stay in the files, so that the check before publishing finds them.
+        """
         await self.git("merge", "--quiet", "--no-ff", "--no-commit", other, ok=(0, 1))
         return await self.commit_index(
             "Bring back earlier commits", head, await self._list_changed_files()
         )
 
-    async def _first_of(self, *revisions: str) -> tuple[str, str]:
-        """The commit and the tree of the first that exists."""
-        asked = "".join(f"{one}^{{commit}}\n{one}^{{tree}}\n" for one in revisions if one)
-        lines = (await self.git("cat-file", "--batch-check=%(objectname)", stdin=asked)).split("\n")
+    async def _resolve_first_revision(self, *revisions: str) -> tuple[str, str]:
+        """Return the commit id and the tree id of the first of ``revisions`` that exists."""
+        request = "".join(
+            f"{revision}^{{commit}}\n{revision}^{{tree}}\n" for revision in revisions if revision
+        )
+        lines = (await self.git("cat-file", "--batch-check=%(objectname)", stdin=request)).split(
+            "\n"
+        )
         for commit, tree in zip(lines[::2], lines[1::2], strict=False):
             if commit.isalnum() and tree.isalnum():
                 return commit, tree
         raise GitFailed(f"the commit {revisions[-1]} is missing")
 
-    def _has_branch_at(self, commit: str) -> bool:
-        """False also if only git can tell."""
+    def _is_branch_at(self, commit: str) -> bool:
+        """Return whether the branch's ref file names ``commit``. The answer is also False if only git could tell."""
         with suppress(OSError):
-            return (self._own / self._ref).read_bytes() == f"{commit}\n".encode()
+            return (self._git_folder / self._branch_ref).read_bytes() == f"{commit}\n".encode()
         return False
 
     def has_other_work(self) -> bool:
-        """Whether there may be another branch or a stash."""
-        packed = self._own / "packed-refs"
-        own = self._own / self._ref
+        """Return whether the repository may have a stash, or a branch besides the issue's."""
+        packed_refs = self._git_folder / "packed-refs"
+        branch_file = self._git_folder / self._branch_ref
         try:
-            if packed.exists() and re.search(rb" refs/(heads/|stash)", packed.read_bytes()):
+            if packed_refs.exists() and re.search(
+                rb" refs/(heads/|stash)", packed_refs.read_bytes()
+            ):
                 return True
         except OSError:
             return True
-        loose = (*self._own.glob("refs/heads/**/*"), *self._own.glob("refs/stash*"))
-        return any(one != own and one not in own.parents for one in loose)
+        loose_refs = (
+            *self._git_folder.glob("refs/heads/**/*"),
+            *self._git_folder.glob("refs/stash*"),
+        )
+        return any(
+            ref_file != branch_file and ref_file not in branch_file.parents
+            for ref_file in loose_refs
+        )
 
-    def _is_repository(self, name: str) -> bool:
+    def _is_nested_repository(self, name: str) -> bool:
         path = self._path / name
         return not path.is_symlink() and os.path.lexists(path / ".git")
 
-    async def _commit_of(self, name: str) -> str:
-        found = await self.git("rev-parse", "-q", "--verify", f"{name}^{{commit}}", ok=(0, 1))
-        return found.strip()
+    async def _resolve_commit(self, name: str) -> str:
+        """Return the id of the commit that the revision ``name`` refers to, or an empty text if there is none."""
+        output = await self.git("rev-parse", "-q", "--verify", f"{name}^{{commit}}", ok=(0, 1))
+        return output.strip()
 
     async def list_untracked(self, *options: str) -> tuple[str, ...]:
-        """List the files that git does not track. A folder without tracked files is one name, with a slash."""
-        listing = ("--others", "--exclude-standard", "--directory", "--no-empty-directory")
-        return names(await self.git("ls-files", "-z", *listing, *options))
+        """List the files that git does not track. A folder without tracked files is listed as one name with a slash."""
+        listing_options = ("--others", "--exclude-standard", "--directory", "--no-empty-directory")
+        return split_nul_separated(await self.git("ls-files", "-z", *listing_options, *options))
 
-    def ignore(self, paths: Iterable[str], *, is_litter: bool = False) -> None:
+    def ignore_paths(self, paths: Iterable[str], *, is_litter: bool = False) -> None:
         """Make git ignore these files and folders in this workspace."""
         patterns = [
             re.sub(r"([\\*?\[ ])", r"\\\1", path).replace("\n", "?") for path in sorted({*paths})
@@ -284,14 +346,15 @@ class Tree:
         if patterns:
             heading = _LITTER_HEADING if is_litter else ""
             rules = "".join(f"\n{heading}/{pattern}\n" for pattern in patterns)
-            self._write("info/exclude", self._read_excludes() + rules)
+            self._write_git_file("info/exclude", self._read_excludes() + rules)
 
     def _read_excludes(self) -> str:
-        file = self._own / "info/exclude"
+        file = self._git_folder / "info/exclude"
         return file.read_text("utf-8", "surrogateescape") if file.is_file() else ""
 
 
 def _format_settings(settings: Mapping[str, str]) -> str:
+    """Format ``settings`` as the text of a git configuration file."""
     lines = []
     for name, value in settings.items():
         section, _, rest = name.partition(".")

@@ -1,8 +1,8 @@
-"""The workspace of an issue, from its first attempt to its removal.
+"""Manages the workspace of an issue, from its first attempt to its removal.
 
-The workspace is scratch: its commits are never pushed. Each push is one new commit, built in the runner's clone from
-the files that were checked and tested. Each step may be killed at any moment, and repeated. Each first commits what an
-agent has left, so nothing is lost.
+The workspace is scratch: its commits are never pushed. Each push is one new commit, built in the runner's
+clone from the files that were checked and tested. Each step may be killed at any moment, and repeated. Each
+step first commits what an agent has left, so nothing is lost.
 """
 
 import asyncio
@@ -14,79 +14,107 @@ from pathlib import Path
 
 from bot.errors import Outage
 from bot.runner.git import carrying
-from bot.runner.git.author import Author
+from bot.runner.git.author import CommitAuthor
 from bot.runner.git.branches import (
     check_not_rejected,
     choose_branch,
-    find_base,
+    find_base_branch,
     list_earlier_branches,
 )
-from bot.runner.git.changes import Changes
-from bot.runner.git.check import Problem, Rules, check_changes, describe_findings
-from bot.runner.git.clone import ORIGIN, Clone, PushRejected
+from bot.runner.git.changes import CheckedChanges
+from bot.runner.git.check import PathProblem, PublishRules, check_changes, describe_findings
+from bot.runner.git.clone import ORIGIN_REF_PREFIX, Clone, PushRejected
 from bot.runner.git.diff import read_diff
-from bot.runner.git.joint import list_joined, mark_message
+from bot.runner.git.joint import add_issue_trailer, find_joined_issues
 from bot.runner.git.litter import find_source_files
-from bot.runner.git.obstacles import ForeignCommits, JointConflict, NeedsPerson, PullClosed, Refused
-from bot.runner.git.program import Git, GitFailed, shown
-from bot.runner.git.record import Record, read_record, write_record
-from bot.runner.git.room import Copy, Room
+from bot.runner.git.obstacles import (
+    ContentRefused,
+    ForeignCommitsConflict,
+    NeedsPerson,
+    PlanBranchConflict,
+    PullClosed,
+)
+from bot.runner.git.program import Git, GitFailed, sanitize_message
+from bot.runner.git.record import WorkspaceRecord, read_record, write_record
+from bot.runner.git.room import Copy, WorkFolder
 from bot.runner.git.tidying import tidy_commit
-from bot.runner.git.tree import Tree
-from bot.runner.pulls import Pulls, Remote
+from bot.runner.git.tree import WorkingTree
+from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.terminal import join
 
 Refs = Mapping[str, str]
+"""The commit id of each git ref."""
 
 
 class Workspace:
-    """Call :meth:`prepare` first, and any method only while no agent runs here. They raise Outage."""
+    """The working tree in which agents work on one issue, with the steps that prepare, check and publish the work.
+
+    Call :meth:`prepare` first, and call any method only while no agent runs here. The methods raise Outage.
+    """
 
     def __init__(
-        self, clone: Clone, pulls: Pulls, record: Record, rules: Rules, *, is_repair: bool = False
+        self,
+        clone: Clone,
+        pulls: PullRequestClient,
+        record: WorkspaceRecord,
+        rules: PublishRules,
+        *,
+        is_repair: bool = False,
     ) -> None:
         self._pulls = pulls
-        self._git = clone.plain_git
+        self._git = clone.unbound_git
         self._record = record
         self._rules = rules
         self._is_repair = is_repair
         self._wanted_branch = record.joint_branch or record.branch
         self._joint_branch = record.joint_branch
         self._clone = clone
-        self._author = Author(self._git, self._clone.path, record.remote.clone_url)
-        self._before_set_up = set[str]()
+        self._author = CommitAuthor(self._git, self._clone.path, record.remote.clone_url)
+        self._untracked_before_set_up = set[str]()
         self.ref = record.ref
         self.base = record.remote.default_branch
-        self._room = Room(self._clone, self.ref.number)
-        self._stem = self._clone.folder / str(self.ref.number)
-        """Names the files about the workspace. Earlier versions had the workspace itself here."""
-        self.joined: dict[int, str] = {}
-        """The issues on the plan's branch, each with its newest commit."""
-        self.shared = self._clone.path / "objects"
-        """The objects that ``path`` borrows."""
-        self.set_aside = ""
-        """Where the unpublished work of a removed workspace or an ended pull request is, if there was any."""
-        self._file = self._stem.with_suffix(".json")
-        self._load()
+        self._work_folder = WorkFolder(self._clone, self.ref.number)
+        self._path_stem = self._clone.folder / str(self.ref.number)
+        """The path that, with different suffixes, names the files about the workspace.
+
+        Earlier versions of ecos had the workspace itself at this path.
+        """
+        self.joined_issues: dict[int, str] = {}
+        """The numbers of the issues that have work on the plan's branch, each with its newest commit."""
+        self.shared_objects_folder = self._clone.path / "objects"
+        """The clone's folder of git objects, which the working tree borrows."""
+        self.set_aside_location = ""
+        """Where the unpublished work of a removed workspace or an ended pull request is kept; empty if there
+        was none.
+        """
+        self._record_file = self._path_stem.with_suffix(".json")
+        self._load_record()
 
     @property
     def path(self) -> Path:
-        """A workspace of an earlier version stays where it is until it gets siblings."""
-        return self._stem if self._stem.exists() else self._room.tree
+        """The folder of the working tree.
+
+        A workspace that an earlier version of ecos made stays in its old place until it gets siblings.
+        """
+        return self._path_stem if self._path_stem.exists() else self._work_folder.tree
 
     @property
     def siblings(self) -> tuple[Path, ...]:
-        return self._room.list_copies()
+        """The folders of the sibling repositories that are copied beside the working tree."""
+        return self._work_folder.list_copies()
 
     @property
     def issues(self) -> tuple[int, ...]:
-        """The issues whose work is in the files."""
-        return tuple(sorted({self.ref.number, *self.joined}))
+        """The numbers of the issues whose work is in the workspace's files."""
+        return tuple(sorted({self.ref.number, *self.joined_issues}))
 
     @property
     def branch(self) -> str:
-        """The one on GitHub. :meth:`prepare` may find an earlier branch or need a new one."""
+        """The name of the work's branch on GitHub.
+
+        :meth:`prepare` may change it, if it finds an earlier branch or needs a new one.
+        """
         if self._is_repair:
             return self._wanted_branch
         return self._joint_branch or self._record.branch
@@ -94,7 +122,7 @@ class Workspace:
     @property
     def published_commit(self) -> str:
         """The commit on GitHub that has the issue's newest work."""
-        return self.joined.get(self.ref.number, self._record.pushed)
+        return self.joined_issues.get(self.ref.number, self._record.pushed)
 
     @property
     def needs_setup(self) -> bool:
@@ -102,7 +130,7 @@ class Workspace:
 
     @property
     def commit(self) -> str:
-        """The files when the runner last saw them."""
+        """The commit that has the workspace's files as the runner last saw them."""
         return self._record.commit
 
     @property
@@ -116,103 +144,117 @@ class Workspace:
         return len(self._record.parents) > 1
 
     @property
-    def remote(self) -> Remote:
+    def remote(self) -> RemoteRepository:
         return self._record.remote
 
-    def _load(self) -> None:
-        if stored := read_record(self._file):
-            self._record = replace(stored, ref=self.ref, remote=self._record.remote)
+    def _load_record(self) -> None:
+        if stored_record := read_record(self._record_file):
+            self._record = replace(stored_record, ref=self.ref, remote=self._record.remote)
 
-    def _save(self, *, busy: bool) -> None:
+    def _save_record(self, *, busy: bool) -> None:
+        """Save the record. ``busy`` says that the files may be half written from now on."""
         self._record.busy = busy
         self._record.shows_conflicts &= not busy
-        write_record(self._file, self._record)
+        write_record(self._record_file, self._record)
 
     @asynccontextmanager
-    async def _step(self, what: str) -> AsyncIterator[Git]:
+    async def _run_locked_step(self, activity: str) -> AsyncIterator[Git]:
+        """Lock the workspace, reload its record, and yield a ``Git`` that holds the lock.
+
+        An error of git or of the file system is raised as an Outage whose message names ``activity``.
+        """
         try:
             self._clone.make_folder()
-            async with self._git.locked(self._stem.with_suffix(".lock")) as git:
-                self._load()
+            async with self._git.hold_lock(self._path_stem.with_suffix(".lock")) as git:
+                self._load_record()
                 yield git
         except (GitFailed, OSError) as error:
-            kept = f". The work is kept in {self.path}" if self.path.exists() else ""
-            raise Outage(f"cannot {what} {self.ref}: {shown(str(error))}{kept}") from None
+            kept_note = f". The work is kept in {self.path}" if self.path.exists() else ""
+            raise Outage(
+                f"cannot {activity} {self.ref}: {sanitize_message(str(error))}{kept_note}"
+            ) from None
 
-    async def _open_tree(self, git: Git) -> Tree:
+    async def _open_tree(self, git: Git) -> WorkingTree:
+        """Return the working tree, after making its ``.git`` safe for the runner's git."""
         self.path.parent.mkdir(exist_ok=True)
-        tree = Tree(self.path, self._record.branch, git, self._rules)
+        tree = WorkingTree(self.path, self._record.branch, git, self._rules)
         settings = await self._author.read_workspace_settings()
-        tree.secure(self._clone.path, self._record.remote.clone_url, settings)
+        tree.sanitize_git_folder(self._clone.path, self._record.remote.clone_url, settings)
         return tree
 
-    async def _settle(self, git: Git) -> Tree:
-        """Afterwards the record's commit has the files of the workspace, and the clone has that commit."""
+    async def _sync_tree_and_record(self, git: Git) -> WorkingTree:
+        """Make the record's commit match the workspace's files, and make sure that the clone has that commit.
+
+        Files that are missing or may be half written are restored from the record. Otherwise, what the agent
+        has left is committed.
+        """
         record = self._record
         is_gone = not self.path.exists()
         if record.busy or is_gone:
             record.set_up &= not is_gone
-            self._save(busy=True)
+            self._save_record(busy=True)
             tree = await self._open_tree(git)
             await tree.check_out(record.commit, clean=not is_gone)
-            self._save(busy=False)
+            self._save_record(busy=False)
             return tree
         tree = await self._open_tree(git)
-        unmerged = await carrying.read_unmerged(tree)
-        await carrying.note_conflicts(tree, record, unmerged)
-        self._save(busy=False)
-        await carrying.clear_unmerged(tree, unmerged)
+        unmerged = await carrying.read_unmerged_entries(tree)
+        await carrying.record_remaining_conflicts(tree, record, unmerged)
+        self._save_record(busy=False)
+        await carrying.clear_unmerged_entries(tree, unmerged)
         commit = await tree.commit_files(record.commit, record.start)
         if record.start:
             commit = await tidy_commit(tree, record, commit)
         await carrying.drop_edited_conflicts(tree, record)
-        await self._keep(git, replace(record, commit=commit))
+        await self._store_commit_and_record(git, replace(record, commit=commit))
         return tree
 
-    async def _keep(self, git: Git, record: Record) -> None:
+    async def _store_commit_and_record(self, git: Git, record: WorkspaceRecord) -> None:
+        """Fetch the commit of ``record`` into the clone if it is new, and save ``record`` as the current record."""
         if record.commit != self._record.commit:
-            await self._clone.take(git, self.path, record.branch)
+            await self._clone.import_branch(git, self.path, record.branch)
         self._record = record
-        self._save(busy=False)
+        self._save_record(busy=False)
 
     async def prepare(self) -> tuple[str, ...]:
-        """Make the workspace, or carry its work over to what GitHub has now.
+        """Create the workspace, or rebase its work onto what GitHub has now, and return the files with conflicts.
 
-        Returns the files with conflicts. Raises PullClosed too.
+        Raises PullClosed as well as Outage.
         """
-        async with self._step("clone and check out") as git:
+        async with self._run_locked_step("clone and check out") as git:
             branch, refs = await self._choose_branch()
             if self._record.commit and self._record.branch != branch:
-                await self._remove(git)
+                await self._remove_while_locked(git)
             if not self._record.commit:
-                self._begin(branch, refs)
-            tree = await self._settle(git)
-            await self._catch_up(git, tree, refs)
-            await carrying.show_conflicts(tree, self._record)
-            self._save(busy=False)
+                self._initialize_record(branch, refs)
+            tree = await self._sync_tree_and_record(git)
+            await self._rebase_if_outdated(git, tree, refs)
+            await carrying.mark_conflicts_in_index(tree, self._record)
+            self._save_record(busy=False)
             return tuple(self._record.conflicts)
 
     async def _choose_branch(self) -> tuple[str, Refs]:
-        """Choose the workspace's branch and set its base. Also returns GitHub's refs."""
+        """Choose the workspace's branch, set ``base``, and return the branch together with the fetched refs."""
         if self._joint_branch:
-            return self._record.branch, await self._look_at_github()
+            return self._record.branch, await self._refresh_from_github()
         if self._is_repair:
-            return self.branch, await self._look_at_github()
+            return self.branch, await self._refresh_from_github()
         remote = self._record.remote
         refs = await self._clone.fetch(remote)
-        own = [self._record.branch] if self._record.commit else []
-        earlier = (*own, *list_earlier_branches(refs, self.ref.number))
+        current_branches = [self._record.branch] if self._record.commit else []
+        earlier_branches = (*current_branches, *list_earlier_branches(refs, self.ref.number))
         branch, self.base = await choose_branch(
-            self._pulls, self.ref, remote, earlier, self._wanted_branch
+            self._pulls, self.ref, remote, earlier_branches, self._wanted_branch
         )
         if self.base != remote.default_branch or branch != self._wanted_branch:
             refs = await self._clone.fetch(remote, branch, self.base)
         return branch, refs
 
-    async def _look_at_github(self) -> Refs:
-        """Set the base that the pull request has now, and fetch both branches. Raises PullClosed.
+    async def _refresh_from_github(self) -> Refs:
+        """Set ``base`` to the pull request's current base, fetch both branches, and return the refs.
 
-        Work that has not joined a plan's branch goes on to the next round once that pull request has ended.
+        Work that has not yet joined a plan's branch moves on to the branch of the next round once that pull
+        request has ended. Raises PullClosed.
         """
         pulls = self._pulls
         remote = self._record.remote
@@ -222,249 +264,286 @@ class Workspace:
                 pulls, self.ref, remote, (), self._wanted_branch
             )
         else:
-            base = await find_base(pulls, self.ref, remote, self.branch)
+            base = await find_base_branch(pulls, self.ref, remote, self.branch)
         if base is None:
             raise PullClosed("its pull request was closed meanwhile")
         self.base = base
         return await self._clone.fetch(self._record.remote, self.branch, base)
 
-    def _begin(self, branch: str, refs: Refs) -> None:
-        """Begin with the work that this machine still has, else with GitHub's branch, else with the base."""
+    def _initialize_record(self, branch: str, refs: Refs) -> None:
+        """Set the first commit of a new workspace in its record.
+
+        That is the work that this machine still has, or else the tip of GitHub's branch, or else the base.
+        """
         record = self._record
         record.branch = branch
-        record.pushed = refs.get(ORIGIN + self.branch, "")
-        kept = refs.get(f"refs/heads/{branch}") if not record.pushed else None
-        record.commit = kept or record.pushed or refs[ORIGIN + self.base]
-        if not kept and not self.path.exists():
+        record.pushed = refs.get(ORIGIN_REF_PREFIX + self.branch, "")
+        local_commit = refs.get(f"refs/heads/{branch}") if not record.pushed else None
+        record.commit = local_commit or record.pushed or refs[ORIGIN_REF_PREFIX + self.base]
+        if not local_commit and not self.path.exists():
             record.start = record.commit
             record.base = "" if record.pushed else record.commit
 
-    async def _catch_up(self, git: Git, tree: Tree, refs: Refs) -> None:
-        """Carry the work over, if the branch or the base on GitHub is not what it builds on."""
+    async def _rebase_if_outdated(self, git: Git, tree: WorkingTree, refs: Refs) -> None:
+        """Rebase the work if the branch or the base on GitHub is no longer the commit that the work builds on."""
         self._record.joint_branch = self._joint_branch
         record = replace(self._record)
-        tip = refs.get(ORIGIN + self.branch, "")
-        base = refs[ORIGIN + self.base]
-        was_received = bool(record.sent) and await self._clone.was_received(record, tip)
+        tip = refs.get(ORIGIN_REF_PREFIX + self.branch, "")
+        base = refs[ORIGIN_REF_PREFIX + self.base]
+        was_received = bool(record.sent) and await self._clone.was_push_received(record, tip)
         if was_received or (tip, base) != (record.pushed, record.base):
-            self._save(busy=True)
+            self._save_record(busy=True)
             if not record.start:
-                default = refs[ORIGIN + record.remote.default_branch]
-                record.start = await carrying.recover_start(tree, record, default)
+                default_tip = refs[ORIGIN_REF_PREFIX + record.remote.default_branch]
+                record.start = await carrying.recover_start_commit(tree, record, default_tip)
             if was_received:  # That work is published, and a person may have taken it back since.
                 record.start = record.sent
             record.sent = ""
-            await self._keep(git, await carrying.carry_over(tree, record, tip, base, self.base))
-        tree.show(refs, self.base, self.branch)
-        self.joined = await list_joined(self._clone.git, self._record)
+            await self._store_commit_and_record(
+                git, await carrying.rebase_work(tree, record, tip, base, self.base)
+            )
+        tree.write_remote_refs(refs, self.base, self.branch)
+        self.joined_issues = await find_joined_issues(self._clone.git, self._record)
 
     async def place_siblings(self, copies: Sequence[Copy]) -> None:
-        """Put exactly these copies beside the workspace. The set-up is due again if they have changed."""
-        async with self._step("place the siblings of") as git:
+        """Put exactly these ``copies`` beside the workspace. If they have changed, the set-up has to run again."""
+        async with self._run_locked_step("place the siblings of") as git:
             commits = tuple(copy.commit for copy in copies)
-            is_built = await self._room.furnish(git, copies)
-            if commits != self._record.siblings or not is_built:
+            has_built_files = await self._work_folder.sync_copies(git, copies)
+            if commits != self._record.siblings or not has_built_files:
                 self._record.siblings = commits
                 self._record.set_up = False
-                self._save(busy=self._record.busy)
-            if copies and self.path != self._room.tree:
-                await self._move_into_room(git)
+                self._save_record(busy=self._record.busy)
+            if copies and self.path != self._work_folder.tree:
+                await self._migrate_old_workspace(git)
 
-    async def _move_into_room(self, git: Git) -> None:
-        """Move the workspace of an earlier version. What its set-up installed goes: it may name the old path."""
+    async def _migrate_old_workspace(self, git: Git) -> None:
+        """Move a workspace that an earlier version of ecos made into its work folder.
+
+        The files that its set-up installed are removed, since they may name the old path.
+        """
         tree = await self._open_tree(git)
         for path in self._record.installed:
             await tree.git("--literal-pathspecs", "clean", "-fdqX", "--", path)
-        await asyncio.to_thread(remove_tree, self._room.tree)
-        replace_file(self.path, self._room.tree)
+        await asyncio.to_thread(remove_tree, self._work_folder.tree)
+        replace_file(self.path, self._work_folder.tree)
 
     @asynccontextmanager
-    async def joining(self, first_name: str) -> AsyncIterator[None]:
-        """Wait until no other work on this machine joins the plan's branch, in any of its rounds."""
-        lock = self._clone.folder / f"{first_name.rpartition('/')[2]}.lock"
-        async with self._git.locked(lock):
+    async def lock_plan_branch(self, first_name: str) -> AsyncIterator[None]:
+        """Hold the lock that keeps other work on this machine from joining the plan's branch at the same time.
+
+        ``first_name`` is the name of that branch in its first round, so the lock covers all rounds.
+        """
+        lock_file = self._clone.folder / f"{first_name.rpartition('/')[2]}.lock"
+        async with self._git.hold_lock(lock_file):
             yield
 
-    async def follow_branch(self) -> bool:
-        """Carry the collected work over to the newest tip. Returns whether it moved. Raises as :meth:`publish`."""
-        async with self._step("fetch the branch of") as git:
-            refs = await self._look_at_github()
-            if await self._builds_on(refs):
+    async def rebase_onto_newest_tip(self) -> bool:
+        """Rebase the collected work onto the newest tip of its branch, and return whether it had to move.
+
+        Raises the same exceptions as :meth:`publish`.
+        """
+        async with self._run_locked_step("fetch the branch of") as git:
+            refs = await self._refresh_from_github()
+            if await self._is_up_to_date(refs):
                 return False
-            await self._move_to(git, refs)
+            await self._rebase_finished_work(git, refs)
             return True
 
     async def begin_set_up(self) -> None:
-        """What is written from now on is no part of the work."""
-        async with self._step("set up") as git:
-            self._save(busy=True)
+        """Prepare the files for the set-up commands. Whatever is written from now on is not part of the work."""
+        async with self._run_locked_step("set up") as git:
+            self._save_record(busy=True)
             tree = await self._open_tree(git)
             record = self._record
             # A set-up could not read a file with conflict markers.
-            sound = (record.pushed or record.base) if record.conflicts else record.commit
-            await tree.check_out(sound, clean=False)
-            self._before_set_up = {
+            conflict_free_commit = (
+                (record.pushed or record.base) if record.conflicts else record.commit
+            )
+            await tree.check_out(conflict_free_commit, clean=False)
+            self._untracked_before_set_up = {
                 *await tree.list_untracked(),
                 *await tree.list_untracked("--ignored"),
             }
 
-    async def set_up_done(self) -> None:
-        """Files that the set-up command has added stay, and are ignored. Its changes to the others are undone."""
-        async with self._step("record the set-up of") as git:
+    async def finish_set_up(self) -> None:
+        """Record that the set-up has succeeded.
+
+        The files that it has added stay, and git ignores them. Its changes to other files are undone.
+        """
+        async with self._run_locked_step("record the set-up of") as git:
             tree = await self._open_tree(git)
             await tree.check_out(self._record.commit, clean=False)
-            tree.ignore({*await tree.list_untracked()} - self._before_set_up)
-            installed = {*await tree.list_untracked("--ignored")} - self._before_set_up
+            tree.ignore_paths({*await tree.list_untracked()} - self._untracked_before_set_up)
+            installed = {*await tree.list_untracked("--ignored")} - self._untracked_before_set_up
             self._record.installed = tuple(sorted(installed.union(self._record.installed)))
-            await self._room.note_built_files(git)
+            await self._work_folder.record_built_files(git)
             self._record.set_up = True
-            await carrying.show_conflicts(tree, self._record)
-            self._save(busy=False)
+            await carrying.mark_conflicts_in_index(tree, self._record)
+            self._save_record(busy=False)
 
     async def undo_set_up(self) -> None:
-        """Remove what a set-up that failed has written, so that an agent can work here."""
-        async with self._step("undo the set-up of") as git:
-            await carrying.show_conflicts(await self._settle(git), self._record)
-            self._save(busy=False)
+        """Remove what a failed set-up has written, so that an agent can work here."""
+        async with self._run_locked_step("undo the set-up of") as git:
+            await carrying.mark_conflicts_in_index(
+                await self._sync_tree_and_record(git), self._record
+            )
+            self._save_record(busy=False)
 
-    async def collect(self) -> Changes:
+    async def collect_changes(self) -> CheckedChanges:
         """Commit what the agent has left, fetch it into the clone, and check it there."""
-        async with self._step("collect the work on") as git:
-            tree = await self._settle(git)
+        async with self._run_locked_step("collect the work on") as git:
+            tree = await self._sync_tree_and_record(git)
             record = self._record
-            olds = {record.start, record.base, *record.parents}
-            diffs = {old: await read_diff(self._clone.git, old, record.commit) for old in olds}
-            in_workspace = tree.left_out | {
-                path: Problem.DELETED if conflict.is_deleted else Problem.CONFLICT
+            old_commits = {record.start, record.base, *record.parents}
+            diffs = {
+                old: await read_diff(self._clone.git, old, record.commit) for old in old_commits
+            }
+            workspace_findings = tree.uncommittable_paths | {
+                path: PathProblem.DELETED if conflict.is_deleted else PathProblem.CONFLICT
                 for path, conflict in record.conflicts.items()
             }
-            from_parents = [diffs[parent] for parent in record.parents]
-            return Changes(
+            diffs_from_parents = [diffs[parent] for parent in record.parents]
+            return CheckedChanges(
                 commit=record.commit,
                 files=tuple(diffs[record.base]),
                 unpublished=tuple(diffs[record.start]),
                 edited=bool(diffs[record.start]) or record.had_conflicts,
                 findings=await check_changes(
-                    self._clone.git, from_parents, in_workspace, self._rules
+                    self._clone.git, diffs_from_parents, workspace_findings, self._rules
                 ),
             )
 
     async def has_changed_since(self, commit: str) -> bool:
-        """Whether the files differ from those of an earlier :attr:`commit`."""
-        async with self._step("collect the work on") as git:
-            await self._settle(git)
+        """Return whether the files differ from those of ``commit``, which is an earlier value of :attr:`commit`."""
+        async with self._run_locked_step("collect the work on") as git:
+            await self._sync_tree_and_record(git)
             return bool(await read_diff(self._clone.git, commit, self.commit))
 
     async def find_ignored_sources(self) -> tuple[str, ...]:
-        """Find the source files that an agent wrote and that git ignores. The tests see them, and GitHub will not."""
-        async with self._step("look at the work on") as git:
+        """Find the source files that an agent wrote and that git ignores. The tests see them, but GitHub will not."""
+        async with self._run_locked_step("look at the work on") as git:
             tree = await self._open_tree(git)
             ignored = await tree.list_untracked("--ignored")
             return find_source_files(self.path, {*ignored}.difference(self._record.installed))
 
-    async def read_template(self) -> str:
+    async def read_pull_template(self) -> str:
         """Read the repository's template for pull requests; empty if it has none."""
-        return await self._clone.read_template(self._record.base)
+        return await self._clone.read_pull_template(self._record.base)
 
     @asynccontextmanager
-    async def testing(self) -> AsyncIterator[None]:
-        """After :meth:`collect`. What is written meanwhile is discarded, unless git ignores it."""
-        async with self._step("test"):
-            self._save(busy=True)
-        yield
-        async with self._step("clean up after the tests of") as git:
-            await self._settle(git)
+    async def discard_test_writes(self) -> AsyncIterator[None]:
+        """Discard the files that are written inside the block, except those that git ignores.
 
-    def refuse_findings(self, changes: Changes) -> None:
-        """Raise Refused if the check has found anything."""
-        if changes.findings:
-            raise Refused(describe_findings(changes.findings, self._rules.secrets))
-
-    async def publish(self, changes: Changes, message: str) -> bool:
-        """Push the tree of ``changes`` as one new commit.
-
-        Returns False if people changed the branch or its base meanwhile. The work was then carried over, and must be
-        collected and tested again. Raises Refused, PullClosed, JointConflict, NeedsPerson and SigningFailed too.
+        Use this around the tests, after :meth:`collect_changes`.
         """
-        self.refuse_findings(changes)
-        async with self._step("push the branch of") as git:
-            refs = await self._look_at_github()
-            if changes.commit == self.commit and await self._builds_on(refs):
+        async with self._run_locked_step("test"):
+            self._save_record(busy=True)
+        yield
+        async with self._run_locked_step("clean up after the tests of") as git:
+            await self._sync_tree_and_record(git)
+
+    def raise_for_findings(self, changes: CheckedChanges) -> None:
+        """Raise ContentRefused if the check has found any problem in ``changes``."""
+        if changes.findings:
+            raise ContentRefused(describe_findings(changes.findings, self._rules.secrets))
+
+    async def publish(self, changes: CheckedChanges, message: str) -> bool:
+        """Push the tree of ``changes`` as one new commit, and return whether the work is published.
+
+        The result is False if people changed the branch or its base meanwhile. The work was then rebased, and
+        must be collected and tested again. Besides Outage, this raises ContentRefused, PullClosed,
+        PlanBranchConflict, NeedsPerson and SigningFailed.
+        """
+        self.raise_for_findings(changes)
+        async with self._run_locked_step("push the branch of") as git:
+            refs = await self._refresh_from_github()
+            if changes.commit == self.commit and await self._is_up_to_date(refs):
                 is_merge_wanted = self.merges_base and (self._is_repair or not self._joint_branch)
                 is_published = not changes.edited and not is_merge_wanted
-                if is_published or await self._push(git, changes, message):
+                if is_published or await self._commit_and_push(git, changes, message):
                     return True
-                refs = await self._look_at_github()
-            await self._move_to(git, refs)
+                refs = await self._refresh_from_github()
+            await self._rebase_finished_work(git, refs)
             return False
 
-    async def _move_to(self, git: Git, refs: Refs) -> None:
-        """Carry finished work over. Raises PullClosed, and for conflicts JointConflict or ForeignCommits."""
+    async def _rebase_finished_work(self, git: Git, refs: Refs) -> None:
+        """Rebase finished work onto ``refs``.
+
+        Raises PullClosed, and for conflicts PlanBranchConflict or ForeignCommitsConflict.
+        """
         if self._joint_branch != self._record.joint_branch:
             await check_not_rejected(self._pulls, self.ref, self._record.joint_branch)
-        await self._catch_up(git, await self._settle(git), refs)
-        self._save(busy=False)
+        await self._rebase_if_outdated(git, await self._sync_tree_and_record(git), refs)
+        self._save_record(busy=False)
         if not self._record.conflicts:
             return
-        files = shown(", ".join(self._record.conflicts))
+        files = sanitize_message(", ".join(self._record.conflicts))
         problem = f"new commits on {self.branch} conflict in {files}"
         if self._joint_branch:
-            raise JointConflict(f"{problem}, which its agent will resolve")
-        raise ForeignCommits(f"{problem}. The work is kept in {self.path}")
+            raise PlanBranchConflict(f"{problem}, which its agent will resolve")
+        raise ForeignCommitsConflict(f"{problem}. The work is kept in {self.path}")
 
-    async def _builds_on(self, refs: Refs) -> bool:
-        """Whether GitHub's branch is where the work began, and its base has at most grown."""
+    async def _is_up_to_date(self, refs: Refs) -> bool:
+        """Return whether GitHub's branch is still where the work began, and its base has at most gained commits."""
         if self._joint_branch != self._record.joint_branch:
             return False
-        if refs.get(ORIGIN + self.branch, "") != self._record.pushed:
+        if refs.get(ORIGIN_REF_PREFIX + self.branch, "") != self._record.pushed:
             return False
-        return await self._clone.is_ancestor(self._record.base, refs[ORIGIN + self.base])
+        return await self._clone.is_ancestor(self._record.base, refs[ORIGIN_REF_PREFIX + self.base])
 
-    async def _push(self, git: Git, changes: Changes, message: str) -> bool:
+    async def _commit_and_push(self, git: Git, changes: CheckedChanges, message: str) -> bool:
+        """Build the commit and push it. Return False if the branch changed or its pull request ended meanwhile."""
         record = self._record
         if self.branch == record.remote.default_branch:
             raise GitFailed("it is the default branch")
         commit = await self._build_commit(changes, self._rules.secrets.mask(message))
         record.sent = commit
-        self._save(busy=record.busy)
-        self._hold_workflows(changes, commit)
+        self._save_record(busy=record.busy)
+        self._refuse_workflow_changes(changes, commit)
         try:
             await self._clone.push(git, record, commit)
         except PushRejected as rejection:
             record.sent = ""
-            self._save(busy=record.busy)
+            self._save_record(busy=record.busy)
             if rejection.is_stale:
                 return False
             if rejection.is_about_content(changes.unpublished):
-                raise Refused(
-                    f"GitHub refused the push: {rejection.describe(self._rules.secrets)}"
+                raise ContentRefused(
+                    f"GitHub refused the push: {rejection.describe_reason(self._rules.secrets)}"
                 ) from None
             raise
-        if self._joint_branch and not await find_base(
+        if self._joint_branch and not await find_base_branch(
             self._pulls, self.ref, record.remote, self.branch
         ):
             return False  # Its pull request has just ended, perhaps without this commit.
         self._record = replace(
             record, commit=commit, pushed=commit, start=commit, sent="", had_conflicts=False
         )
-        self._save(busy=True)
-        (await self._open_tree(git)).point_at(commit)
-        self._save(busy=record.busy)
-        self.joined = await list_joined(self._clone.git, self._record)
+        self._save_record(busy=True)
+        (await self._open_tree(git)).move_branch_to(commit)
+        self._save_record(busy=record.busy)
+        self.joined_issues = await find_joined_issues(self._clone.git, self._record)
         return True
 
-    async def _build_commit(self, changes: Changes, message: str) -> str:
-        """On a plan's branch, a clean merge of the base is a commit apart, so that the issue's has only its work."""
+    async def _build_commit(self, changes: CheckedChanges, message: str) -> str:
+        """Create the commit that publishes ``changes``, and return its id.
+
+        On a plan's branch, a clean merge of the base becomes a separate commit, so that the issue's commit
+        has only the issue's work.
+        """
         record = self._record
         parents = record.parents
         if self._joint_branch:
-            message = mark_message(message, self.ref.number, closes=not self._is_repair)
+            message = add_issue_trailer(message, self.ref.number, closes=not self._is_repair)
             if self.merges_base and changes.edited and not record.had_conflicts:
                 subject = f"Merge branch '{self.base}'"
-                parents = (await self._author.commit(f"{record.start}^{{tree}}", parents, subject),)
-        return await self._author.commit(changes.tree, parents, message)
+                parents = (
+                    await self._author.create_commit(f"{record.start}^{{tree}}", parents, subject),
+                )
+        return await self._author.create_commit(changes.tree, parents, message)
 
-    def _hold_workflows(self, changes: Changes, commit: str) -> None:
+    def _refuse_workflow_changes(self, changes: CheckedChanges, commit: str) -> None:
         """Raise NeedsPerson if the work changes a workflow, which would run with the repository's secrets."""
         if workflows := [
             path for path in changes.unpublished if path.lower().startswith(".github/workflows/")
@@ -472,30 +551,34 @@ class Workspace:
             target = (self._record.remote.clone_url, f"{commit}:refs/heads/{self.branch}")
             command = join(("git", f"--git-dir={self._clone.path}", "push", *target))
             raise NeedsPerson(
-                f"the work on {self.ref} changes {shown(', '.join(workflows))}. "
+                f"the work on {self.ref} changes {sanitize_message(', '.join(workflows))}. "
                 f"Review it in {self.path}, and push it yourself: {command}"
             )
 
     async def remove(self) -> None:
-        """Remove the workspace. Unpublished work stays on this machine, and ``set_aside`` says where."""
-        async with self._step("remove the workspace of") as git:
-            if self._file.exists():
-                await self._remove(git)
+        """Remove the workspace. Unpublished work stays on this machine, and ``set_aside_location`` says where."""
+        async with self._run_locked_step("remove the workspace of") as git:
+            if self._record_file.exists():
+                await self._remove_while_locked(git)
 
-    async def _remove(self, git: Git) -> None:
-        trash = self._stem.with_suffix(".old")
+    async def _remove_while_locked(self, git: Git) -> None:
+        trash = self._path_stem.with_suffix(".old")
         await asyncio.to_thread(remove_tree, trash)
         if self.path.exists():
-            tree = await self._settle(git)
+            tree = await self._sync_tree_and_record(git)
             if tree.has_other_work():
-                await self._clone.take_the_rest(git, self.path, self._record)
-            if tree.left_out:  # No commit has these files.
-                self.set_aside = str(self._stem.with_suffix(f".kept-{secrets.token_hex(4)}"))
+                await self._clone.import_other_refs(git, self.path, self._record)
+            if tree.uncommittable_paths:  # No commit has these files.
+                self.set_aside_location = str(
+                    self._path_stem.with_suffix(f".kept-{secrets.token_hex(4)}")
+                )
             # Rename it first, since a half-deleted tree would look like the agent's work.
-            replace_file(self.path, Path(self.set_aside) if tree.left_out else trash)
+            replace_file(
+                self.path, Path(self.set_aside_location) if tree.uncommittable_paths else trash
+            )
             await asyncio.to_thread(remove_tree, trash)
-        await asyncio.to_thread(self._room.remove)
-        if ref := await self._clone.put_away(self._record):
-            self.set_aside = self.set_aside or f"{ref} of {self._clone.path}"
-        remove_file(self._file)
-        self._record = Record(self.ref, self._record.remote, self.branch)
+        await asyncio.to_thread(self._work_folder.remove)
+        if ref := await self._clone.archive_branch(self._record):
+            self.set_aside_location = self.set_aside_location or f"{ref} of {self._clone.path}"
+        remove_file(self._record_file)
+        self._record = WorkspaceRecord(self.ref, self._record.remote, self.branch)

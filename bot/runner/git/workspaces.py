@@ -5,60 +5,66 @@ from pathlib import Path
 
 from bot.errors import Outage
 from bot.runner.git.branches import (
-    branch_for,
+    build_branch_name,
     check_branch_name,
 )
-from bot.runner.git.check import Rules
+from bot.runner.git.check import PublishRules
 from bot.runner.git.clone import Clone
 from bot.runner.git.program import Git
-from bot.runner.git.record import Record, read_record
+from bot.runner.git.record import WorkspaceRecord, read_record
 from bot.runner.git.workspace import Workspace
-from bot.runner.pulls import Pulls, Remote
+from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.vocabulary import IssueRef
 
 
 class Workspaces:
-    """Several slots and several runners may share ``folder``."""
+    """The workspaces and clones that are stored in ``folder``. Several slots and several runners may share it."""
 
-    def __init__(self, folder: Path, pulls: Pulls, environment: Mapping[str, str]) -> None:
+    def __init__(
+        self, folder: Path, pulls: PullRequestClient, environment: Mapping[str, str]
+    ) -> None:
         self._folder = folder.resolve()
         self.pulls = pulls
-        self.git = Git.of_user(environment)
+        self.git = Git.from_user_environment(environment)
         self._clones: dict[int, Clone] = {}
 
-    async def of(
+    async def open_for_issue(
         self,
         ref: IssueRef,
         title: str,
         branch: str | None = None,
-        rules: Rules | None = None,
+        rules: PublishRules | None = None,
         joint: str = "",
     ) -> Workspace:
-        """Nothing is written yet. ``branch`` is that of the issue's pull request, if it has one. Raises Outage.
+        """Return the workspace of the issue ``ref``, without writing anything yet. Raises Outage.
 
-        ``joint``: the first name of the plan's branch, if the work joins one.
+        ``branch`` is the branch of the issue's pull request, if it has one. ``joint`` is the first name of
+        the plan's branch, if the work joins one.
         """
-        remote = await self.pulls.remote(ref.repo)
-        own_branch = branch_for(ref.number, title)
-        wanted = (joint or own_branch) if branch is None else branch
+        remote = await self.pulls.fetch_repository(ref.repo)
+        own_branch = build_branch_name(ref.number, title)
+        target_branch = (joint or own_branch) if branch is None else branch
         check_branch_name(remote.default_branch, ref)
-        check_branch_name(wanted, ref)
-        if wanted == remote.default_branch:
+        check_branch_name(target_branch, ref)
+        if target_branch == remote.default_branch:
             raise Outage(f"the branch of {ref} is the default branch, which is never pushed")
-        record = Record(ref, remote, wanted)
+        record = WorkspaceRecord(ref, remote, target_branch)
         if joint:
-            record = Record(ref, remote, own_branch, joint_branch=wanted)
-        return self._open(record, rules or Rules(), is_repair=branch is not None)
+            record = WorkspaceRecord(ref, remote, own_branch, joint_branch=target_branch)
+        return self._open_from_record(record, rules or PublishRules(), is_repair=branch is not None)
 
-    def kept(self) -> list[Workspace]:
+    def list_stored(self) -> list[Workspace]:
+        """List the workspaces that have a record on this machine."""
         records = map(read_record, sorted(self._folder.glob("[0-9]*/[0-9]*.json")))
-        return [self._open(record, Rules()) for record in records if record]
+        return [self._open_from_record(record, PublishRules()) for record in records if record]
 
-    def _open(self, record: Record, rules: Rules, *, is_repair: bool = False) -> Workspace:
+    def _open_from_record(
+        self, record: WorkspaceRecord, rules: PublishRules, *, is_repair: bool = False
+    ) -> Workspace:
         clone = self.get_clone(record.remote)
         return Workspace(clone, self.pulls, record, rules, is_repair=is_repair)
 
-    def get_clone(self, remote: Remote) -> Clone:
+    def get_clone(self, remote: RemoteRepository) -> Clone:
         if remote.id not in self._clones:
             folder = self._folder / str(remote.id)
             self._clones[remote.id] = Clone(folder, self.git, self.pulls.token)

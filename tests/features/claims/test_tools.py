@@ -16,7 +16,7 @@ from bot.lab.sandbox import acts
 from bot.log.outcome import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
-from bot.runner.prompt import Situation, prompt_for
+from bot.runner.prompt import AttemptSituation, render_prompt
 from bot.text.skills import priority_of
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.virtual import Course
@@ -57,7 +57,7 @@ def test_an_agent_gets_what_maintainers_wrote_under_its_plan():
 
     comments = [(comment["on"], comment["text"]) for comment in context["plan_comments"]]
     assert comments == [("gerivdb/WAZAA#29", "Decided: postcards.")]
-    assert "> Decided: postcards." in prompt_for(Situation(CHORE), context)
+    assert "> Decided: postcards." in render_prompt(AttemptSituation(CHORE), context)
 
 
 def test_a_context_is_shortened_also_if_github_listed_only_a_part_of_the_plans_comments(

@@ -13,7 +13,7 @@ from typing import Any
 import anyio
 import pytest
 
-from bot.runner.agents.launch import Job
+from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import load_profile
 
 TOKEN = "the-token-of-this-issue"
@@ -30,11 +30,11 @@ def python(script: str) -> list[str]:
     return [sys.executable, "-S", "-c", script]
 
 
-def job_of(folder: Path, **profile: Any) -> Job:
+def job_of(folder: Path, **profile: Any) -> LaunchJob:
     (file := folder / "profiles.yml").write_text(json.dumps({"a": profile}), "utf-8")
     for name in ("work", "clone", "home"):
         (folder / name).mkdir(exist_ok=True)
-    return Job(
+    return LaunchJob(
         load_profile("a", file, {}),
         "acme/api",
         workspace=folder / "work",
@@ -46,7 +46,7 @@ def job_of(folder: Path, **profile: Any) -> Job:
     )
 
 
-def with_variables(job: Job, **variables: str) -> Job:
+def with_variables(job: LaunchJob, **variables: str) -> LaunchJob:
     return replace(job, environment={**job.environment, **variables})
 
 

@@ -2,13 +2,15 @@
 
 import pytest
 
-from bot.runner.agents.dollars import write_dollar_warning
+from bot.runner.agents.dollars import build_dollar_limit_warning
 from bot.runner.agents.profiles import Profile, load_profile
 
 
 @pytest.mark.parametrize("name", ["opencode", "codex", "cursor", "aider"])
 def test_the_warning_names_the_limit_that_works(name):
-    assert f"ecos run set {name} --minutes" in write_dollar_warning(load_profile(name, None, {}))
+    assert f"ecos run set {name} --minutes" in build_dollar_limit_warning(
+        load_profile(name, None, {})
+    )
 
 
 @pytest.mark.parametrize(
@@ -20,4 +22,4 @@ def test_the_warning_names_the_limit_that_works(name):
     ],
 )
 def test_a_limit_that_works_gets_no_warning(settings):
-    assert write_dollar_warning(Profile("own", ("agent",), **settings)) is None
+    assert build_dollar_limit_warning(Profile("own", ("agent",), **settings)) is None

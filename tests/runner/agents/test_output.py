@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from bot.runner.agents import log
-from bot.runner.agents.output import READERS, Updates
+from bot.runner.agents.output import READERS_BY_FORMAT, AcpUpdateReader
 from bot.text.secrets import Secrets
 
 PRINTED = "FAILED: quota exceeded, not logged in"
@@ -41,34 +41,39 @@ def failed(words: str) -> dict[str, object]:
 def test_only_the_agents_own_report_counts(
     kind: str, events: list[Any], end: str | None, dollars: float | None
 ) -> None:
-    reader = READERS[kind](Path())
+    reader = READERS_BY_FORMAT[kind](Path())
     for line in ("a warning", "[" * 5_000, "[]", *map(json.dumps, events)):
-        reader.line(line)
+        reader.feed_line(line)
 
     assert (reader.end, reader.dollars) == (end, dollars)
 
 
 def test_events_are_logged_as_their_words() -> None:
-    reader = READERS["gemini"](Path())
+    reader = READERS_BY_FORMAT["gemini"](Path())
     parts = [{"type": "message", "content": one, "delta": True} for one in ("I re", "ad.\nThen")]
     events = [{"type": "init"}, *parts, {"type": "tool_use", "parameters": {"command": "ls"}}]
 
-    assert [reader.line(json.dumps(one)) for one in events] == [None, None, "I read.", "Then\nls"]
+    assert [reader.feed_line(json.dumps(one)) for one in events] == [
+        None,
+        None,
+        "I read.",
+        "Then\nls",
+    ]
 
 
 def test_a_log_has_no_escapes_and_no_secret(tmp_path: Path) -> None:
-    written = log.Log(tmp_path / "log", Secrets(["the-secret"]))
-    last = written.add("\x1b]52;c;eA==\x07\x1b[31mé\x9b\ud800\r\nthe-\x1b[0msecret\x1b\n\n")
+    written = log.ProgramLog(tmp_path / "log", Secrets(["the-secret"]))
+    last = written.append_text("\x1b]52;c;eA==\x07\x1b[31mé\x9b\ud800\r\nthe-\x1b[0msecret\x1b\n\n")
     written.close()
 
     assert (last, (tmp_path / "log").read_text("utf-8")) == ("***", "é\n***\n")
 
 
 def test_a_log_keeps_its_end(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(log, "HALF", 10)
-    written = log.Log(tmp_path / "log")
+    monkeypatch.setattr(log, "ROTATE_AFTER_BYTES", 10)
+    written = log.ProgramLog(tmp_path / "log")
     for number in range(1_000, 1_010):
-        written.add(str(number))
+        written.append_text(str(number))
     written.close()
 
     kept = [path.read_text("utf-8").split() for path in sorted(tmp_path.iterdir())]
@@ -79,24 +84,24 @@ def test_a_log_keeps_its_end(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) ->
 def test_a_reader_gets_each_line_once_while_the_log_rotates(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, between: int
 ) -> None:
-    monkeypatch.setattr(log, "HALF", 10)
-    written, reader = log.Log(tmp_path / "log"), log.LogReader(tmp_path / "log")
+    monkeypatch.setattr(log, "ROTATE_AFTER_BYTES", 10)
+    written, reader = log.ProgramLog(tmp_path / "log"), log.LogReader(tmp_path / "log")
     lines, read = [str(number) for number in range(1_000, 1_024)], []
     for count, line in enumerate(lines, 1):
-        written.add(line)
+        written.append_text(line)
         if count % between == 0:
-            read += reader.new_lines()
+            read += reader.read_new_lines()
     written.close()
 
-    assert (read, reader.new_lines()) == (lines, [])
+    assert (read, reader.read_new_lines()) == (lines, [])
 
 
 def test_the_end_of_a_log_has_whole_lines_also_across_a_rotation(tmp_path: Path) -> None:
     path = tmp_path / "log"
-    assert log.end_of(path, 9) == ""
+    assert log.read_log_tail(path, 9) == ""
     (tmp_path / "log.1").write_bytes(b"one\ntwo\n")
     path.write_bytes(b"three\n")
-    assert [log.end_of(path, size) for size in (99, 10, 9, 3)] == [
+    assert [log.read_log_tail(path, size) for size in (99, 10, 9, 3)] == [
         "one\ntwo\nthree\n",
         "two\nthree\n",
         "three\n",
@@ -105,12 +110,12 @@ def test_the_end_of_a_log_has_whole_lines_also_across_a_rotation(tmp_path: Path)
 
 
 def test_fields_that_each_update_of_a_tool_repeats_are_logged_once(tmp_path: Path) -> None:
-    reader = Updates(tmp_path)
+    reader = AcpUpdateReader(tmp_path)
     updates = [
         {"toolCallId": "1", "title": "ls", "rawInput": {"command": "ls"}},
         {"toolCallId": "1", "title": "ls"},
         {"toolCallId": "1", "title": "ls", "content": "a.py", "rawOutput": {"output": "a.py"}},
         {"toolCallId": "2", "title": "ls"},
     ]
-    logged = [reader.line(json.dumps({"params": {"update": update}})) for update in updates]
+    logged = [reader.feed_line(json.dumps({"params": {"update": update}})) for update in updates]
     assert logged == ["ls", None, "a.py", "ls"]

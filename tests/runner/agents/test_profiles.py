@@ -11,7 +11,7 @@ from bot.errors import Misconfigured
 from bot.features.claims.runs import arguments
 from bot.runner.agents import profiles
 from bot.runner.agents.launch import CannotStart
-from bot.runner.agents.profiles import Profile, load_profile, load_profiles, own_profiles
+from bot.runner.agents.profiles import Profile, list_user_profile_names, load_profile, load_profiles
 from tests.runner.agents.jobs import job_of, with_variables
 
 MANUAL = (Path(__file__).parents[3] / "docs/profiles.md").read_text("utf-8")
@@ -45,8 +45,11 @@ fast:
     assert fast.arguments == ("--model", "4.50", "no", "{workspace}", " a ")
     assert {"ANTHROPIC_API_KEY", "NPM_TOKEN"} <= set(fast.variables)
     assert (fast.limits, found["claude"].limits["attempts"]) == ({"attempts": 1, "dollars": 2.5}, 2)
-    assert (fast.test_for("acme/api"), fast.test_for("acme/WEB")) == ((("pytest", "-q"),), ())
-    assert fast.setup_for("acme/web") == (("npm", "ci"), ("npm", "run", "build"))
+    assert (fast.test_commands_for("acme/api"), fast.test_commands_for("acme/WEB")) == (
+        (("pytest", "-q"),),
+        (),
+    )
+    assert fast.setup_commands_for("acme/web") == (("npm", "ci"), ("npm", "run", "build"))
 
 
 def test_allowed_paths_are_read_as_git_writes_them(tmp_path: Path) -> None:
@@ -94,7 +97,7 @@ def test_only_the_users_folder_is_searched(tmp_path: Path, monkeypatch: pytest.M
     (tmp_path / "ecos/profiles.yml").write_text("mine: {extends: codex}", "utf-8")
     monkeypatch.chdir(tmp_path)
 
-    assert own_profiles({"XDG_CONFIG_HOME": str(tmp_path)}) == ["mine"]
+    assert list_user_profile_names({"XDG_CONFIG_HOME": str(tmp_path)}) == ["mine"]
     with pytest.raises(Misconfigured, match="there is no profile 'mine': take one of aider, "):
         load_profile("mine", None, {"XDG_CONFIG_HOME": "."})
 
@@ -104,14 +107,26 @@ def test_an_option_goes_and_comes_with_its_placeholder(tmp_path: Path) -> None:
     job = job_of(tmp_path, command=command, wrapper=["box", "-e", "{variable}"])
     rest = "${id}", f"{tmp_path}/home/x"
 
-    assert job.command()[-7:] == ("GIT_CONFIG_PARAMETERS", "-e", "ECOS_TOKEN", "a", "-v", *rest)
-    assert replace(job, dollars=0.001).command()[-6:-2] == ("--most", "0.01", "-v", "--also=0.01")
-    assert "ECOS_TOKEN" not in job.wrapped(("pytest",))
+    assert job.build_agent_command()[-7:] == (
+        "GIT_CONFIG_PARAMETERS",
+        "-e",
+        "ECOS_TOKEN",
+        "a",
+        "-v",
+        *rest,
+    )
+    assert replace(job, dollars=0.001).build_agent_command()[-6:-2] == (
+        "--most",
+        "0.01",
+        "-v",
+        "--also=0.01",
+    )
+    assert "ECOS_TOKEN" not in job.wrap_command(("pytest",))
 
 
 def test_a_missing_program_is_named(tmp_path: Path) -> None:
     with pytest.raises(CannotStart, match="needs the program no-such-agent, "):
-        job_of(tmp_path, command=["no-such-agent"]).check()
+        job_of(tmp_path, command=["no-such-agent"]).check_can_start()
 
 
 @pytest.mark.parametrize("value", [f"github_pat_{'a' * 30}", "https://me:of-the-user@example.org"])
@@ -119,18 +134,18 @@ def test_a_credential_is_refused_under_another_name(tmp_path: Path, value: str) 
     job = job_of(tmp_path, command=["true"], variables=["REGISTRY"])
 
     with pytest.raises(CannotStart, match="REGISTRY holds a credential"):
-        with_variables(job, REGISTRY=value, GH_TOKEN="of-the-user").check()
+        with_variables(job, REGISTRY=value, GH_TOKEN="of-the-user").check_can_start()
 
 
 def test_the_limits_are_those_of_the_bot() -> None:
-    assert get_args(arguments.LimitName) == profiles.LIMITS
-    assert arguments.MOST_SLOTS == profiles.MOST_SLOTS
+    assert get_args(arguments.LimitName) == profiles.LIMIT_NAMES
+    assert arguments.MOST_SLOTS == profiles.MAX_SLOTS
 
 
 def test_the_manual_has_valid_examples_and_names_everything(tmp_path: Path) -> None:
     for example in re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL):
         assert read(tmp_path, example)
-    placeholders = (f"{{{name}}}" for name in profiles.PLACEHOLDERS)
-    names = (*load_profiles(None, {}), *profiles._KEYS, *placeholders)
+    placeholders = (f"{{{name}}}" for name in profiles.PLACEHOLDER_NAMES)
+    names = (*load_profiles(None, {}), *profiles._PARSERS_BY_KEY, *placeholders)
 
     assert [name for name in names if f"`{name}`" not in MANUAL] == []

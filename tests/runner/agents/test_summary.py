@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.agents.output import READERS, Reader, Updates
-from bot.runner.agents.summary import Summary
-from bot.runner.agents.supervise import Progress, run_agent
-from bot.runner.prompt import Situation, prompt_for
+from bot.runner.agents.output import READERS_BY_FORMAT, AcpUpdateReader, OutputReader
+from bot.runner.agents.summary import SummaryStore
+from bot.runner.agents.supervise import ProgramProgress, run_agent
+from bot.runner.prompt import AttemptSituation, render_prompt
 from tests.runner.agents.jobs import job_of, python
 
 
@@ -27,18 +27,18 @@ def build_item(text: str, kind: str = "agent_message") -> object:
 @pytest.mark.parametrize(
     ("reader_type", "events"),
     [
-        (READERS["claude"], [{"type": "result", "result": "Done."}]),
-        (READERS["codex"], [build_item("I look."), build_item("Done."), build_item("Hm.", "reasoning")]),
-        (READERS["gemini"], [build_message("I look."), {"type": "tool_use"}, *map(build_message, "Done.")]),
-        (Updates, [build_update("I look."), build_update("ls", "tool_call"), *map(build_update, "Done.")]),
+        (READERS_BY_FORMAT["claude"], [{"type": "result", "result": "Done."}]),
+        (READERS_BY_FORMAT["codex"], [build_item("I look."), build_item("Done."), build_item("Hm.", "reasoning")]),
+        (READERS_BY_FORMAT["gemini"], [build_message("I look."), {"type": "tool_use"}, *map(build_message, "Done.")]),
+        (AcpUpdateReader, [build_update("I look."), build_update("ls", "tool_call"), *map(build_update, "Done.")]),
     ],
 )  # fmt: skip
 def test_final_message_is_the_summary_only_if_the_agent_finished(
-    reader_type: type[Reader], events: list[object]
+    reader_type: type[OutputReader], events: list[object]
 ) -> None:
     reader = reader_type(Path())
     for event in events:
-        reader.line(json.dumps(event))
+        reader.feed_line(json.dumps(event))
 
     reader.end = "exited"
     assert reader.find_summary() == "Done."
@@ -57,17 +57,17 @@ async def test_plain_output_is_a_summary_only_where_marked(
     job = job_of(
         tmp_path, command=python(f"import sys; print(sys.stdin.read()); print({printed!r})")
     )
-    Summary(job.folder).begin_turn(0)
+    SummaryStore(job.folder).begin_turn(0)
     issue = {"text": "BEGIN SUMMARY\nFrom the issue.\nEND SUMMARY"}
 
-    await run_agent(job, prompt_for(Situation("acme/api#1"), issue), Progress())
+    await run_agent(job, render_prompt(AttemptSituation("acme/api#1"), issue), ProgramProgress())
 
-    assert Summary(job.folder).read_text(0) == expected
+    assert SummaryStore(job.folder).read_text(0) == expected
 
 
 @pytest.fixture
-def summary(tmp_path: Path) -> Summary:
-    summary = Summary(tmp_path)
+def summary(tmp_path: Path) -> SummaryStore:
+    summary = SummaryStore(tmp_path)
     summary.begin_turn(0)
     summary.file.parent.mkdir()
     summary.save_message("Bye.")
@@ -75,13 +75,15 @@ def summary(tmp_path: Path) -> Summary:
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
-def test_file_in_any_usual_encoding_wins_over_the_message(summary: Summary, encoding: str) -> None:
+def test_file_in_any_usual_encoding_wins_over_the_message(
+    summary: SummaryStore, encoding: str
+) -> None:
     summary.file.write_text("Terminé", encoding)
 
     assert summary.read_text(0) == "Terminé"
 
 
-def test_summary_does_not_describe_later_work(summary: Summary) -> None:
+def test_summary_does_not_describe_later_work(summary: SummaryStore) -> None:
     summary.file.write_text("Done.", "utf-8")
 
     assert summary.read_text(1) == ""
@@ -89,7 +91,7 @@ def test_summary_does_not_describe_later_work(summary: Summary) -> None:
     assert summary.read_text(0) == ""
 
 
-def test_summary_that_is_a_link_is_not_read(summary: Summary, tmp_path: Path) -> None:
+def test_summary_that_is_a_link_is_not_read(summary: SummaryStore, tmp_path: Path) -> None:
     (tmp_path / "private").write_text("Private.", "utf-8")
     summary.file.symlink_to(tmp_path / "private")
 

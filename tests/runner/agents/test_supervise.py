@@ -12,7 +12,13 @@ from pathlib import Path
 import pytest
 
 from bot.runner.agents.launch import CannotStart
-from bot.runner.agents.supervise import Progress, end_leftovers, run_agent, run_setup, run_tests
+from bot.runner.agents.supervise import (
+    ProgramProgress,
+    end_leftover_processes,
+    run_agent,
+    run_setup,
+    run_tests,
+)
 from bot.system.keeper import MARK
 from tests.runner.agents.jobs import (
     ACP_AGENT,
@@ -42,7 +48,7 @@ def sh(script: str) -> list[str]:
     ],
 )
 async def test_how_an_agent_ended(tmp_path: Path, script: str, kind: str, detail: str) -> None:
-    ending = await run_agent(job_of(tmp_path, command=sh(script)), "x" * 500_000, Progress())
+    ending = await run_agent(job_of(tmp_path, command=sh(script)), "x" * 500_000, ProgramProgress())
 
     assert (ending.kind, ending.detail) == (kind, detail)
 
@@ -62,7 +68,7 @@ async def test_success_code_counts_unless_the_agent_reports_an_error(
     tmp_path: Path, script: str, kind: str
 ) -> None:
     job = job_of(tmp_path, command=sh(script), output="claude", success_codes=[2])
-    assert (await run_agent(job, "", Progress())).kind == kind
+    assert (await run_agent(job, "", ProgramProgress())).kind == kind
 
 
 async def test_success_code_does_not_make_the_tests_pass(tmp_path: Path) -> None:
@@ -72,18 +78,18 @@ async def test_success_code_does_not_make_the_tests_pass(tmp_path: Path) -> None
 
 async def test_agent_is_ended_when_its_minutes_are_used_up(tmp_path: Path) -> None:
     job = job_of(tmp_path, command=["sleep", "20"])
-    assert (await run_agent(replace(job, minutes=0.001), "", Progress())).kind == "limit"
+    assert (await run_agent(replace(job, minutes=0.001), "", ProgramProgress())).kind == "limit"
 
 
 async def test_agent_is_ended_when_it_reports_more_than_its_dollars(tmp_path: Path) -> None:
     report = '{"info": {"model_stats": {"instance_cost": 2}}}'
     command = [*sh(f"echo '{report}' > \"$0\"; sleep 20"), "{files}/mini.json"]
     job = job_of(tmp_path, command=command, output="mini")
-    assert (await run_agent(replace(job, dollars=1), "", Progress())).kind == "limit"
+    assert (await run_agent(replace(job, dollars=1), "", ProgramProgress())).kind == "limit"
 
 
 async def test_silence_ends_an_agent_and_is_no_time_alive(tmp_path: Path) -> None:
-    progress = Progress()
+    progress = ProgramProgress()
     ending = await run_agent(
         job_of(tmp_path, command=["sleep", "1h"], silence="0.1s"), "", progress
     )
@@ -92,7 +98,7 @@ async def test_silence_ends_an_agent_and_is_no_time_alive(tmp_path: Path) -> Non
 
 
 async def test_a_stopped_agent_was_alive_until_the_stop(tmp_path: Path) -> None:
-    progress = Progress()
+    progress = ProgramProgress()
     task = asyncio.create_task(run_agent(job_of(tmp_path, command=["sleep", "1h"]), "", progress))
     await until(lambda: progress.seconds)
     task.cancel()
@@ -105,13 +111,16 @@ async def test_a_stopped_agent_was_alive_until_the_stop(tmp_path: Path) -> None:
 async def test_output_without_an_end_of_line_is_life_until_the_time_is_over(tmp_path: Path) -> None:
     job = job_of(tmp_path, command=sh("while :; do printf .; sleep 0.1; done"), silence="3s")
 
-    assert (await run_agent(replace(job, minutes=0.1), "", Progress())).kind == "limit"
+    assert (await run_agent(replace(job, minutes=0.1), "", ProgramProgress())).kind == "limit"
 
 
 @pytest.mark.long
 async def test_an_agent_that_stays_after_its_result_has_finished(tmp_path: Path) -> None:
     script = """echo '{"type": "result", "total_cost_usd": 3}'; sleep 1h"""
-    job, progress = job_of(tmp_path, command=sh(script), output="claude", silence="3s"), Progress()
+    job, progress = (
+        job_of(tmp_path, command=sh(script), output="claude", silence="3s"),
+        ProgramProgress(),
+    )
 
     assert (await run_agent(replace(job, dollars=3), "", progress)).kind == "exited"
     assert progress.dollars == 3
@@ -120,7 +129,7 @@ async def test_an_agent_that_stays_after_its_result_has_finished(tmp_path: Path)
 @pytest.mark.long
 async def test_a_stop_returns_only_when_those_that_ignore_it_are_gone(tmp_path: Path) -> None:
     script = "trap '' TERM; (env -i setsid sleep 1h & echo $! $$); while :; do sleep 1; done"
-    progress = Progress()
+    progress = ProgramProgress()
     task = asyncio.create_task(run_agent(job_of(tmp_path, command=sh(script)), "", progress))
     await until(lambda: progress.line)
 
@@ -135,7 +144,7 @@ async def test_a_stop_returns_only_when_those_that_ignore_it_are_gone(tmp_path: 
 async def test_nothing_is_left_if_the_keeper_is_killed(tmp_path: Path) -> None:
     job, progress = (
         job_of(tmp_path, command=sh("setsid sleep 1h & echo $! $PPID; wait")),
-        Progress(),
+        ProgramProgress(),
     )
     task = asyncio.create_task(run_agent(job, "", progress))
     await until(lambda: progress.line)
@@ -155,7 +164,7 @@ async def test_the_next_runner_ends_what_is_left_of_this_issue_only(tmp_path: Pa
         for mark in (job.id, f"{job.id}0")
     ]
 
-    await end_leftovers(job)
+    await end_leftover_processes(job)
 
     other.terminate()
     assert (await left.wait(), await other.wait()) == (-signal.SIGKILL, -signal.SIGTERM)
@@ -165,7 +174,7 @@ async def test_the_next_runner_ends_what_is_left_of_this_issue_only(tmp_path: Pa
 async def test_a_program_that_cannot_run_is_a_fault_of_the_machine(tmp_path: Path) -> None:
     (tmp_path / "agent").write_text("#!/no/such/interpreter\n", "utf-8")
     (tmp_path / "agent").chmod(0o755)
-    progress = Progress(on_start=lambda: pytest.fail("it did not start"))
+    progress = ProgramProgress(on_start=lambda: pytest.fail("it did not start"))
 
     with pytest.raises(CannotStart, match="agent cannot be started"):
         await run_agent(job_of(tmp_path, command=["{profiles}/agent"]), "", progress)
@@ -175,7 +184,7 @@ async def test_no_agent_starts_without_the_program_that_tests(tmp_path: Path) ->
     job = job_of(tmp_path, command=["touch", "ran"], test=[["./later.sh"], ["no-such-tester"]])
 
     with pytest.raises(CannotStart, match="needs the program no-such-tester"):
-        await run_agent(job, "", Progress())
+        await run_agent(job, "", ProgramProgress())
     assert not (job.workspace / "ran").exists()
 
 
@@ -211,7 +220,7 @@ async def test_an_agent_has_no_credential_of_the_user(tmp_path: Path) -> None:
     )
     plain = await asyncio.to_thread(subprocess.check_output, sh(asks_git), env=job.environment)
 
-    await run_agent(job, "", Progress())
+    await run_agent(job, "", ProgramProgress())
 
     seen, log = (path.read_text("utf-8") for path in (job.workspace / "seen", job.log))
     assert b"password=secret-1" in plain
@@ -223,7 +232,7 @@ async def test_an_agent_has_no_credential_of_the_user(tmp_path: Path) -> None:
 @pytest.mark.long
 async def test_a_flood_of_output_fills_no_disk(tmp_path: Path) -> None:
     script = "print('x' * 40_000_000); print(('y' * 99 + '\\n') * 300_000, 'end')"
-    ending = await run_agent(job_of(tmp_path, command=python(script)), "", Progress())
+    ending = await run_agent(job_of(tmp_path, command=python(script)), "", ProgramProgress())
 
     assert ending.output.endswith(" end")
     assert sum(os.stat(f"{tmp_path}/log{end}").st_size for end in ("", ".1")) < 10_200_000  # noqa: PTH116
@@ -241,7 +250,7 @@ async def test_a_flood_of_output_fills_no_disk(tmp_path: Path) -> None:
     ],
 )
 async def test_a_turn_over_acp(tmp_path: Path, how: str, kind: str) -> None:
-    job, progress = job_of(tmp_path, command=[*ACP_AGENT, how], acp=True), Progress()
+    job, progress = job_of(tmp_path, command=[*ACP_AGENT, how], acp=True), ProgramProgress()
     job, prompt = replace(job, dollars=0.2 if how == "hangs" else 1), "é\n" * 200_000
 
     ending = await run_agent(job, prompt, progress)
@@ -250,7 +259,7 @@ async def test_a_turn_over_acp(tmp_path: Path, how: str, kind: str) -> None:
     if how == "works":
         assert (job.workspace / "prompt.txt").read_text("utf-8") == prompt
         assert ("\nI write a file.\n" in ending.output, progress.dollars) == (True, 0.25)
-        server = json.loads((job.files / "server.json").read_text("utf-8"))
+        server = json.loads((job.agent_files_folder / "server.json").read_text("utf-8"))
         assert (Path(server["command"]).stem, server["args"]) == ("ecos-bot", ["mcp"])
         assert [variable["value"] for variable in server["env"]] == [TOKEN]
 
@@ -279,12 +288,18 @@ print(json.dumps([[one for one in paths if may(one, mode)] for mode in ("r", "r+
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).touch()
 
-    for ending in await run_setup(job), await run_agent(job, "", Progress()), await run_tests(job):
+    for ending in (
+        await run_setup(job),
+        await run_agent(job, "", ProgramProgress()),
+        await run_tests(job),
+    ):
         readable, writable = json.loads(ending.output.splitlines()[-1])
         assert readable == ["~/tools/a", "~/cache/a", "../clone/a", "a"]
         assert writable == ["~/cache/a", "a"]
     with pytest.raises(CannotStart, match="exists inside the wrapper"):
-        await run_agent(job_of(tmp_path, command=["missing"], bubblewrap=True), "", Progress())
+        await run_agent(
+            job_of(tmp_path, command=["missing"], bubblewrap=True), "", ProgramProgress()
+        )
 
 
 async def test_gh_has_a_useless_token_in_place_of_that_in_the_keyring(tmp_path):
@@ -294,7 +309,7 @@ async def test_gh_has_a_useless_token_in_place_of_that_in_the_keyring(tmp_path):
     leave_link = f'ln -sf "{outside}" "$GH_CONFIG_DIR/hosts.yml"'
     job = job_of(tmp_path, command=sh(f"{show_hosts}; {leave_link}"), test=[sh(show_hosts)])
 
-    await run_agent(job, "", Progress())
+    await run_agent(job, "", ProgramProgress())
     await run_tests(job)
 
     assert (job.workspace / "seen").read_text("utf-8").count("oauth_token: agents-have-no") == 2

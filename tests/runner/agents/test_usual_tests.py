@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.runner.agents.profiles import load_profile, locate_accepted
+from bot.runner.agents.profiles import load_profile, locate_accepted_tests
 from bot.runner.agents.usual_tests import accept_tests, propose_tests
 
 PROFILES = """
@@ -43,20 +43,26 @@ def test_a_name_comes_before_patterns_and_a_later_pattern_before_an_earlier(envi
     profile = load_profile("claude", None, environment)
 
     names = ("acme/Web-Shop", "acme/web-blog", "acme/api")
-    assert [profile.test_for(name)[0][0] for name in names] == ["shop", "web", "all"]
-    assert profile.setup_for("acme/web-shop") == (("prepare",),)
+    assert [profile.test_commands_for(name)[0][0] for name in names] == ["shop", "web", "all"]
+    assert profile.setup_commands_for("acme/web-shop") == (("prepare",),)
     assert [*map(profile.lacks_tests, ("other/docs", "other/api"))] == [False, True]
 
 
 def test_an_accepted_command_counts_only_where_the_profile_has_no_other(environment):
-    locate_accepted(environment).write_text("# Mine.", "utf-16")
+    locate_accepted_tests(environment).write_text("# Mine.", "utf-16")
     proposal = propose_tests(["package-lock.json"])
     accept_tests({"other/API": proposal}, environment)
     accept_tests({"other/api": propose_tests(["go.mod"]), "other/docs": proposal}, environment)
 
     claude = load_profile("claude", None, environment)
     codex = load_profile("codex", None, environment)
-    assert claude.setup_for("other/api") == (("npm", "ci"),)
-    assert (claude.test_for("other/api"), claude.test_for("other/docs")) == ((("npm", "test"),), ())
-    assert (codex.setup_for("other/api"), codex.test_for("other/api")) == ((), (("own",),))
-    assert locate_accepted(environment).read_text().startswith("# Mine.\n")
+    assert claude.setup_commands_for("other/api") == (("npm", "ci"),)
+    assert (claude.test_commands_for("other/api"), claude.test_commands_for("other/docs")) == (
+        (("npm", "test"),),
+        (),
+    )
+    assert (codex.setup_commands_for("other/api"), codex.test_commands_for("other/api")) == (
+        (),
+        (("own",),),
+    )
+    assert locate_accepted_tests(environment).read_text().startswith("# Mine.\n")

@@ -9,7 +9,7 @@ import msgspec
 
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import Workspaces
-from bot.runner.pulls import PullRequest, Remote
+from bot.runner.pulls import PullRequest, RemoteRepository
 from bot.vocabulary import IssueRef, RepoName
 
 TOKEN = "the-token-of-the-user"
@@ -43,7 +43,7 @@ def commit(folder: Path, files: dict[str, str]) -> str:
 async def publish(work, files=None):
     """Write ``files``, and collect and publish until the push is on GitHub's tip."""
     write(work.path, files or {})
-    while not await work.publish(await work.collect(), "Add it"):
+    while not await work.publish(await work.collect_changes(), "Add it"):
         pass
 
 
@@ -69,7 +69,9 @@ class Origin:
         return TOKEN
 
     async def remote(self, repo):
-        return msgspec.convert({"id": 7, "clone_url": self.url, "default_branch": "main"}, Remote)
+        return msgspec.convert(
+            {"id": 7, "clone_url": self.url, "default_branch": "main"}, RemoteRepository
+        )
 
     async def newest(self, repo, branch):
         return self.pulls.get(branch)
@@ -78,7 +80,7 @@ class Origin:
         return Workspaces(self.folder / "runner", self, self.environment)
 
     async def prepared(self, number=1, title="Add it", rules=None) -> Workspace:
-        workspace = await self.runner().of(IssueRef(REPO, number), title, rules=rules)
+        workspace = await self.runner().open_for_issue(IssueRef(REPO, number), title, rules=rules)
         assert await workspace.prepare() == ()
         return workspace
 

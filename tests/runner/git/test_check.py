@@ -3,8 +3,8 @@
 import pytest
 
 from bot.runner.git import check
-from bot.runner.git.check import Problem, Rules
-from bot.runner.git.obstacles import Refused
+from bot.runner.git.check import PathProblem, PublishRules
+from bot.runner.git.obstacles import ContentRefused
 from bot.text.secrets import Secrets
 from tests.runner.git.origin import Origin, commit, git, publish, write
 
@@ -19,23 +19,23 @@ def origin(tmp_path):
 
 
 async def test_findings_stop_the_push_and_reach_no_later_commit(origin, monkeypatch):
-    monkeypatch.setattr(check, "LARGEST", 1_000)
-    work = await origin.prepared(rules=Rules(Secrets([KEY])))
+    monkeypatch.setattr(check, "MAX_FILE_BYTES", 1_000)
+    work = await origin.prepared(rules=PublishRules(Secrets([KEY])))
     files = {"key.py": KEY, "web/.env.local": "A=1", "big.bin": "x" * 1_001, "notes.md": MARKERS}
     (work.path / "wide.txt").write_bytes(KEY.encode("utf-16"))
     commit(work.path, files | {".env.example": "A=", "site/page.js": "hello"})
     write(work.path, {"app/page.js": "hello"})
     git(work.path, "init", "app")
 
-    assert (await work.collect()).findings == {
-        "key.py": Problem.SECRET,
-        "wide.txt": Problem.SECRET,
-        "web/.env.local": Problem.PRIVATE_FILE,
-        "big.bin": Problem.TOO_LARGE,
-        "notes.md": Problem.MARKERS,
-        "app": Problem.NESTED,
+    assert (await work.collect_changes()).findings == {
+        "key.py": PathProblem.SECRET,
+        "wide.txt": PathProblem.SECRET,
+        "web/.env.local": PathProblem.PRIVATE_FILE,
+        "big.bin": PathProblem.TOO_LARGE,
+        "notes.md": PathProblem.MARKERS,
+        "app": PathProblem.NESTED,
     }
-    with pytest.raises(Refused, match=r"key\.py holds a secret") as refusal:
+    with pytest.raises(ContentRefused, match=r"key\.py holds a secret") as refusal:
         await publish(work)
     assert KEY not in str(refusal.value)
     assert origin.branches() == ["main"]
@@ -48,11 +48,11 @@ async def test_findings_stop_the_push_and_reach_no_later_commit(origin, monkeypa
 
 async def test_allowed_path_is_published_unless_it_holds_a_known_secret(origin):
     origin.push("main", {"old.md": f"{MARKERS}{KEY}\n"})
-    work = await origin.prepared(rules=Rules(Secrets([KEY]), ["fixtures/*"]))
+    work = await origin.prepared(rules=PublishRules(Secrets([KEY]), ["fixtures/*"]))
     files = {"fixtures/.env": MARKERS, "fixtures/a.pyc": "", "old.md": f"{MARKERS}{KEY}\nmore\n"}
     write(work.path, files | {"fixtures/key": KEY})
-    changes = await work.collect()
-    assert changes.findings == {"fixtures/key": Problem.SECRET}
+    changes = await work.collect_changes()
+    assert changes.findings == {"fixtures/key": PathProblem.SECRET}
     assert {*files} < {*changes.files}
 
 
@@ -68,7 +68,7 @@ async def test_litter_and_line_ends_are_no_work(origin, save):
         ".aider.chat.history.md",
     )
     save(work.path, dict.fromkeys(litter, "x") | {"a.txt": "one\r\n", "opencode.json": "{ }"})
-    assert (await work.collect()).files == ()
+    assert (await work.collect_changes()).files == ()
     assert (work.path / "a.txt").read_bytes() == b"one\n"
     assert await work.find_ignored_sources() == ()
 
@@ -88,7 +88,7 @@ async def test_ignored_source_files_are_found_unless_the_set_up_made_them(origin
     work = await origin.prepared()
     await work.begin_set_up()
     write(work.path, {"generated/schema.py": ""})
-    await work.set_up_done()
+    await work.finish_set_up()
     write(work.path, {"src/lib/cart.ts": "", "run.log": ""})
     assert await work.find_ignored_sources() == ("src/lib/cart.ts",)
 
@@ -99,7 +99,7 @@ async def test_file_that_github_deleted_stays_a_conflict_until_it_is_deleted(ori
     origin.push("main", {"a.txt": None})
     assert await work.prepare() == ("a.txt",)
     commit(work.path, {"a.txt": "still more\n"})
-    assert (await work.collect()).findings == {"a.txt": Problem.DELETED}
+    assert (await work.collect_changes()).findings == {"a.txt": PathProblem.DELETED}
 
     await publish(work, {"a.txt": None})
     assert origin.files(work.branch) == ["b.txt"]
@@ -110,7 +110,7 @@ async def test_binary_conflict_needs_a_decision_of_the_agent(origin):
     await publish(work, {"logo.png": "\0ours"})
     base = origin.push("main", {"logo.png": "\0theirs"})
     await work.prepare()
-    assert (await work.collect()).findings == {"logo.png": Problem.CONFLICT}
+    assert (await work.collect_changes()).findings == {"logo.png": PathProblem.CONFLICT}
 
     await work.prepare()
     git(work.path, "add", "logo.png")
@@ -123,28 +123,28 @@ async def test_removal_keeps_a_nested_repository_and_says_where(origin):
     write(work.path, {"site/page.js": "hello"})
     git(work.path, "init", "site")
     await work.remove()
-    assert (origin.folder / work.set_aside / "site/page.js").exists()
+    assert (origin.folder / work.set_aside_location / "site/page.js").exists()
 
 
 async def test_line_break_at_the_end_of_a_file_is_work(origin):
     origin.push("main", {"cart.py": "total = 1"})
     work = await origin.prepared()
     write(work.path, {"cart.py": "total = 1\n"})
-    assert (await work.collect()).files == ("cart.py",)
+    assert (await work.collect_changes()).files == ("cart.py",)
 
 
 async def test_litter_is_published_once_the_profile_allows_it(origin):
     work = await origin.prepared()
     write(work.path, {"opencode.json": "{}", "a.pyc": ""})
-    assert (await work.collect()).files == ()
-    again = await origin.prepared(rules=Rules(allowed=["opencode.json"]))
-    assert (await again.collect()).files == ("opencode.json",)
+    assert (await work.collect_changes()).files == ()
+    again = await origin.prepared(rules=PublishRules(allowed=["opencode.json"]))
+    assert (await again.collect_changes()).files == ("opencode.json",)
 
 
 async def test_file_of_a_failed_attempt_is_left_out_once_git_ignores_it(origin):
     work = await origin.prepared()
     write(work.path, {".env": "A=1", "out/page.html": ""})
-    assert (await work.collect()).findings
+    assert (await work.collect_changes()).findings
     write(work.path, {".gitignore": ".env\nout/\n", "out/wanted.html": ""})
     git(work.path, "add", "--force", "out/wanted.html")
     await publish(work)
@@ -159,7 +159,9 @@ async def test_new_key_files_are_found_and_one_that_was_only_moved_is_not(origin
     private = {"deploy.pem": f"{heading}c2hvcnQ=\n", ".env-prod": "A=1", "id_rsa_deploy": "x"}
     harmless = {"old/key.pem": None, "new/key.pem": sample, ".env_example": "", "id_rsa_a.pub": ""}
     write(work.path, private | harmless)
-    assert (await work.collect()).findings == dict.fromkeys(private, Problem.PRIVATE_FILE)
+    assert (await work.collect_changes()).findings == dict.fromkeys(
+        private, PathProblem.PRIVATE_FILE
+    )
 
 
 @pytest.mark.parametrize("committed", [None, "\0other"])
@@ -170,7 +172,7 @@ async def test_agents_own_conflict_without_markers_is_found(origin, committed):
     commit(work.path, {"a.txt": committed})
     with pytest.raises(AssertionError):
         git(work.path, "stash", "pop")
-    assert (await work.collect()).findings == {"a.txt": Problem.CONFLICT}
+    assert (await work.collect_changes()).findings == {"a.txt": PathProblem.CONFLICT}
 
 
 async def test_conflict_of_two_new_names_is_found_and_can_be_resolved(origin):
@@ -178,7 +180,7 @@ async def test_conflict_of_two_new_names_is_found_and_can_be_resolved(origin):
     await publish(work, {"a.txt": None, "ours.txt": "one\n"})
     origin.push("main", {"a.txt": None, "theirs.txt": "one\n"})
     await work.prepare()
-    assert {*(await work.collect()).findings} == {"ours.txt", "theirs.txt"}
+    assert {*(await work.collect_changes()).findings} == {"ours.txt", "theirs.txt"}
 
     await work.prepare()
     git(work.path, "add", "theirs.txt")
@@ -200,10 +202,10 @@ async def test_conflict_in_a_submodule_goes_to_the_agent(origin):
     point_submodule(work.branch, "2")
     point_submodule("main", "3")
     assert await work.prepare() == ("lib",)
-    assert (await work.collect()).findings == {"lib": Problem.CONFLICT}
+    assert (await work.collect_changes()).findings == {"lib": PathProblem.CONFLICT}
 
 
 async def test_secret_in_the_name_of_a_file_is_found_and_masked(origin):
-    work = await origin.prepared(rules=Rules(Secrets([KEY])))
-    with pytest.raises(Refused, match=r"^\*\*\*\.json holds a secret"):
+    work = await origin.prepared(rules=PublishRules(Secrets([KEY])))
+    with pytest.raises(ContentRefused, match=r"^\*\*\*\.json holds a secret"):
         await publish(work, {f"{KEY}.json": "{}"})

@@ -9,7 +9,7 @@ import pytest
 
 from bot.errors import Outage
 from bot.runner.git.author import SigningFailed
-from bot.runner.git.obstacles import NeedsPerson, PullClosed, Refused
+from bot.runner.git.obstacles import ContentRefused, NeedsPerson, PullClosed
 from bot.runner.pulls import PullRequest
 from tests.runner.git.origin import Origin, commit, git, publish, write
 
@@ -53,7 +53,14 @@ async def test_work_after_a_rejection_starts_from_the_base_on_a_new_branch(origi
     await publish(again, {"b.txt": "b"})
 
     assert origin.files("ecos/1-add-it-2") == ["a.txt", "b.txt"]
-    assert git(work.shared.parent, "show", f"{again.set_aside.split()[0]}:late.txt") == "late"
+    assert (
+        git(
+            work.shared_objects_folder.parent,
+            "show",
+            f"{again.set_aside_location.split()[0]}:late.txt",
+        )
+        == "late"
+    )
 
 
 async def test_agent_that_resets_the_branch_undoes_no_persons_commit(origin):
@@ -69,7 +76,7 @@ async def test_agent_that_resets_the_branch_undoes_no_persons_commit(origin):
 async def test_work_that_changed_after_its_check_is_not_published(origin):
     work = await origin.prepared()
     write(work.path, {"b.txt": "b"})
-    stale = await work.collect()
+    stale = await work.collect_changes()
     origin.push("main", {"theirs.txt": "theirs"})
     await work.prepare()
     assert not await work.publish(stale, "Add it")
@@ -95,8 +102,8 @@ async def test_branch_that_is_set_back_just_before_the_push_is_not_restored(orig
 @pytest.mark.parametrize(
     ("reason", "error"),
     [
-        ("GH013: GITHUB PUSH PROTECTION", Refused),
-        ("no b.txt here", Refused),
+        ("GH013: GITHUB PUSH PROTECTION", ContentRefused),
+        ("no b.txt here", ContentRefused),
         ("GH007: private address", Outage),
     ],
 )
@@ -211,7 +218,12 @@ async def test_held_work_that_a_person_pushed_and_trimmed_does_not_come_back(ori
     work = await origin.prepared()
     with pytest.raises(NeedsPerson) as held:
         await publish(work, {".github/workflows/ci.yml": "on: fork\n", "private.txt": "private"})
-    git(work.shared.parent, "push", str(origin.bare), str(held.value).split()[-1].strip("'\""))
+    git(
+        work.shared_objects_folder.parent,
+        "push",
+        str(origin.bare),
+        str(held.value).split()[-1].strip("'\""),
+    )
     origin.push(work.branch, {"private.txt": None})
 
     await publish(await origin.prepared(), {"b.txt": "b"})

@@ -8,7 +8,7 @@ from bot.errors import Outage
 from bot.github.app_auth import UserAuth, given_token
 from bot.github.port import Answer, Call, Outcome
 from bot.runner.github import RunnerGitHub
-from bot.runner.pulls import PullRequest, Pulls
+from bot.runner.pulls import PullRequest, PullRequestClient
 from bot.vocabulary import Instant, IssueRef
 from tests.github.tiny_server import Asked, HangUp, Say, TinyServer
 from tests.runner.git.origin import REPO, TOKEN
@@ -39,7 +39,9 @@ async def opened(pulls: list[Any], fault: str = "") -> PullRequest:
         TinyServer(github) as server,
         RunnerGitHub(server.url, AUTH) as client,
     ):
-        return await Pulls(client, server.url, str).open(IssueRef(REPO, 1), "ecos/1", "T", "B")
+        return await PullRequestClient(client, server.url, str).find_or_open_pull(
+            IssueRef(REPO, 1), "ecos/1", "T", "B"
+        )
 
 
 @pytest.mark.parametrize("fault", ["", "lost", "no drafts"])
@@ -79,7 +81,7 @@ async def test_a_clone_comes_from_the_configured_github(url: str, *, good: bool)
         async def send(self, call: Call) -> Outcome:
             return Answer(200, body={"id": 7, "clone_url": url, "default_branch": "main"})
 
-    asked = Pulls(GitHub(), "https://api.git.example", str).remote(REPO)
+    asked = PullRequestClient(GitHub(), "https://api.git.example", str).fetch_repository(REPO)
     if good:
         assert (await asked).clone_url == url
     else:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.runner.git.check import Problem
+from bot.runner.git.check import PathProblem
 from tests.runner.git.origin import Origin, commit, git, publish, write
 
 pytestmark = [pytest.mark.anyio, pytest.mark.long]
@@ -22,14 +22,14 @@ async def test_a_branch_that_a_person_deleted_is_no_new_work(origin: Origin) -> 
     await publish(work)
     git(origin.bare, "branch", "-D", work.branch)
     await work.prepare()
-    assert not (await work.collect()).edited
+    assert not (await work.collect_changes()).edited
 
 
 async def test_a_workspace_cannot_pass_for_another_repository(origin: Origin) -> None:
     work = await origin.prepared()
     write(work.path, {".git/.git": f"gitdir: {origin.person / '.git'}\n"})
     await work.remove()
-    assert git(work.shared.parent, "for-each-ref", "refs/kept") == ""
+    assert git(work.shared_objects_folder.parent, "for-each-ref", "refs/kept") == ""
 
 
 async def test_an_address_is_not_rewritten_as_for_ssh(origin: Origin) -> None:
@@ -57,7 +57,7 @@ async def test_a_submodule_that_was_not_updated_undoes_no_upgrade(origin: Origin
     write(work.path, {"b.txt": ""})
     upgrade()
     await work.prepare()
-    assert (await work.collect()).files == ("b.txt",)
+    assert (await work.collect_changes()).files == ("b.txt",)
 
 
 async def test_a_submodule_whose_empty_folder_is_gone_stays(origin: Origin) -> None:
@@ -67,9 +67,9 @@ async def test_a_submodule_whose_empty_folder_is_gone_stays(origin: Origin) -> N
     work = await origin.prepared()
     (work.path / "lib").rmdir()
     (work.path / "a.txt").unlink()
-    assert (await work.collect()).files == ("a.txt",)
+    assert (await work.collect_changes()).files == ("a.txt",)
     git(work.path, "rm", "lib")
-    assert "lib" in (await work.collect()).files
+    assert "lib" in (await work.collect_changes()).files
 
 
 async def test_no_content_is_committed_in_place_of_an_lfs_pointer(origin: Origin) -> None:
@@ -81,8 +81,8 @@ async def test_no_content_is_committed_in_place_of_an_lfs_pointer(origin: Origin
     write(work.path, {"art/fetched.bin": "old", "art/edited.bin": "new", "art/new.bin": "new"})
     (work.path / "art/moved.bin").rename(work.path / "art/there.bin")
 
-    changes = await work.collect()
+    changes = await work.collect_changes()
 
     assert changes.files == ("art/moved.bin", "art/there.bin")
-    assert changes.findings == {"art/edited.bin": Problem.LFS, "art/new.bin": Problem.LFS}
+    assert changes.findings == {"art/edited.bin": PathProblem.LFS, "art/new.bin": PathProblem.LFS}
     assert (work.path / "art/edited.bin").read_bytes() == b"new"

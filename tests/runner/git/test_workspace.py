@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 from bot.errors import Outage
-from bot.runner.git.branches import branch_for
-from bot.runner.git.check import Problem
-from bot.runner.git.obstacles import ForeignCommits, NeedsPerson
+from bot.runner.git.branches import build_branch_name
+from bot.runner.git.check import PathProblem
+from bot.runner.git.obstacles import ForeignCommitsConflict, NeedsPerson
 from bot.system.child_process import ChildProcess
 from bot.vocabulary import IssueRef
 from tests.github.tiny_server import Asked, Say, TinyServer
@@ -39,36 +39,36 @@ def origin(tmp_path: Path) -> Origin:
     ],
 )
 def test_a_branch_has_only_letters_and_digits_of_the_title(title: str, branch: str) -> None:
-    assert branch_for(7, title) == branch
+    assert build_branch_name(7, title) == branch
 
 
 async def test_committed_and_uncommitted_work_is_pushed_as_one_commit(origin: Origin) -> None:
     work = await origin.prepared()
-    assert (await work.collect()).files == ()
+    assert (await work.collect_changes()).files == ()
     commit(work.path, {"b.txt": "b"})
     (work.path / "a.txt").unlink()
     write(work.path, {"a.txt/-é x": "now a folder", ".gitignore": "*.log", "x.log": ""})
-    changes = await work.collect()
+    changes = await work.collect_changes()
     assert changes.files == (".gitignore", "a.txt", "a.txt/-é x", "b.txt")
     assert changes.edited
     await publish(work)
     assert origin.history("ecos/1-add-it")[1:] == origin.history("main")
     assert len(origin.history("main")) == 1
-    assert not (await work.collect()).edited
+    assert not (await work.collect_changes()).edited
 
 
 @long
 async def test_what_set_up_and_tests_write_is_no_work(origin: Origin) -> None:
     work = await origin.prepared()
     write(work.path, {"venv [1]/x": ""})
-    await work.set_up_done()
+    await work.finish_set_up()
     write(work.path, {"b.txt": "b"})
-    await work.collect()
-    async with work.testing():
+    await work.collect_changes()
+    async with work.discard_test_writes():
         write(work.path, {"report.xml": "", "b.txt": "changed by a test"})
     again = await origin.prepared(title="Another title")
     assert (again.branch, again.needs_setup) == ("ecos/1-add-it", False)
-    assert (await again.collect()).files == ("b.txt",)
+    assert (await again.collect_changes()).files == ("b.txt",)
     assert (work.path / "b.txt").read_text() == "b"
     assert (work.path / "venv [1]/x").exists()
 
@@ -80,14 +80,14 @@ async def test_conflicts_go_to_the_agent_and_markers_are_found(origin: Origin) -
     await publish(work)
     origin.push("main", {"other.txt": ""})
     assert await work.prepare() == ()
-    merely = await work.collect()
+    merely = await work.collect_changes()
     assert not merely.edited
     theirs = origin.push("main", {"a.txt": "theirs\n"})
     assert await work.prepare() == ("a.txt",)
-    assert (await work.collect()).findings == {"a.txt": Problem.MARKERS}
+    assert (await work.collect_changes()).findings == {"a.txt": PathProblem.MARKERS}
     assert await work.prepare() == ("a.txt",)
     write(work.path, {"a.txt": "both\n"})
-    changes = await work.collect()
+    changes = await work.collect_changes()
     assert (changes.files, changes.findings, changes.edited) == (("a.txt",), {}, True)
     await publish(work)
     assert theirs in origin.history(work.branch)
@@ -104,8 +104,8 @@ async def test_a_persons_commits_are_never_overwritten(origin: Origin) -> None:
     assert "c.txt" in origin.files(work.branch)
     second = origin.push(work.branch, {"b.txt": "theirs\n"})
     commit(work.path, {"b.txt": "ours\n"})
-    await work.collect()
-    with pytest.raises(ForeignCommits, match=r"conflict in b\.txt\. The work is kept"):
+    await work.collect_changes()
+    with pytest.raises(ForeignCommitsConflict, match=r"conflict in b\.txt\. The work is kept"):
         await publish(work)
     assert origin.history(work.branch)[0] == second
     assert await work.prepare() == ("b.txt",)
@@ -151,7 +151,7 @@ async def test_workflow_files_need_a_person(origin: Origin, way: str) -> None:
 @pytest.mark.parametrize("branch", ["main", "-x", "../../x", "a:main", "+a*"])
 async def test_no_other_branch_is_written(origin: Origin, branch: str) -> None:
     with pytest.raises(Outage, match="branch"):
-        await (await origin.runner().of(IssueRef(REPO, 1), "", branch)).prepare()
+        await (await origin.runner().open_for_issue(IssueRef(REPO, 1), "", branch)).prepare()
 
 
 @posix
@@ -174,11 +174,11 @@ async def test_nothing_that_the_agent_configured_runs(origin: Origin) -> None:
     (work.path / ".git/logs/HEAD").unlink()
     (work.path / ".git/logs/HEAD").symlink_to(outside)
     origin.push("main", {"c.txt": ""})
-    await work.collect()
-    async with work.testing():
+    await work.collect_changes()
+    async with work.discard_test_writes():
         write(work.path, {"nested/n.txt": "3"})
     await work.prepare()
-    assert (await work.collect()).findings == {"nested": Problem.NESTED}
+    assert (await work.collect_changes()).findings == {"nested": PathProblem.NESTED}
     shutil.rmtree(nested)
     await publish(work)
     await work.remove()
@@ -198,7 +198,10 @@ async def test_work_survives_what_agents_do_to_git(origin: Origin, mess: str) ->
     elif mess == "stale locks":
         locks = ("index.lock", "HEAD.lock", f"refs/heads/{work.branch}.lock")
         write(work.path / ".git", dict.fromkeys(locks, ""))
-        write(work.shared.parent, dict.fromkeys((*locks, "refs/remotes/origin/main.lock"), ""))
+        write(
+            work.shared_objects_folder.parent,
+            dict.fromkeys((*locks, "refs/remotes/origin/main.lock"), ""),
+        )
         origin.push("main", {})
     else:
         (work.path / ".git").rename(origin.folder / "away")
@@ -207,7 +210,7 @@ async def test_work_survives_what_agents_do_to_git(origin: Origin, mess: str) ->
         commit(work.path, {})
     write(work.path, {"c.txt": ""})
     await work.prepare()
-    assert (await work.collect()).files == ("b.txt", "c.txt")
+    assert (await work.collect_changes()).files == ("b.txt", "c.txt")
     assert git(work.path, "branch", "--show-current") == work.branch
 
 
@@ -220,12 +223,12 @@ async def test_removal_keeps_what_was_not_pushed(origin: Origin) -> None:
     write(work.path, {"b.txt": ""})
     commit(done.path, {"c.txt": ""})
     await publish(done)
-    for one in origin.runner().kept():
+    for one in origin.runner().list_stored():
         await one.remove()
-    assert (origin.runner().kept(), work.path.exists()) == ([], False)
-    assert git(work.shared.parent, "rev-parse", "refs/kept/1/heads/side") == side
-    assert git(work.shared.parent, "branch") == work.branch
-    assert (await (await origin.prepared()).collect()).files == ("b.txt",)
+    assert (origin.runner().list_stored(), work.path.exists()) == ([], False)
+    assert git(work.shared_objects_folder.parent, "rev-parse", "refs/kept/1/heads/side") == side
+    assert git(work.shared_objects_folder.parent, "branch") == work.branch
+    assert (await (await origin.prepared()).collect_changes()).files == ("b.txt",)
 
 
 @long
@@ -235,7 +238,7 @@ async def test_a_rejected_push_says_why_and_keeps_the_work(origin: Origin) -> No
     write(origin.bare, {"hooks/pre-receive": "#!/bin/sh\nprintf 'no \\033[31mway'\nexit 1\n"})
     (origin.bare / "hooks/pre-receive").chmod(0o700)
     commit(work.path, {"b.txt": ""})
-    await work.collect()
+    await work.collect_changes()
     with pytest.raises(Outage, match=r"cannot push .*api#1: remote: no \?.31mway.* is kept in"):
         await publish(work)
 
@@ -261,10 +264,10 @@ async def test_slots_of_two_runners_share_one_clone(origin: Origin) -> None:
     runners = origin.runner(), origin.runner()
 
     async def slot(number: int) -> None:
-        work = await runners[number % 2].of(IssueRef(REPO, number), "x")
+        work = await runners[number % 2].open_for_issue(IssueRef(REPO, number), "x")
         await work.prepare()
         write(work.path, {f"{number}.txt": ""})
-        assert (await work.collect()).files == (f"{number}.txt",)
+        assert (await work.collect_changes()).files == (f"{number}.txt",)
         await publish(work)
         await work.remove()
 
@@ -303,7 +306,7 @@ async def test_no_work_is_lost_when_the_runner_is_killed(origin: Origin) -> None
         worker.kill()
         written |= {*(await worker.stdout.read()).decode().split()}
         await worker.stop()
-    files = {*(await (await origin.prepared()).collect()).files}
+    files = {*(await (await origin.prepared()).collect_changes()).files}
     clone = origin.folder / "runner/7/git"
     kept = git(clone, "log", "--glob=refs/kept/*", "--name-only", "--format=").split()
     assert written
@@ -313,7 +316,7 @@ async def test_no_work_is_lost_when_the_runner_is_killed(origin: Origin) -> None
 
 @long
 async def test_the_set_up_is_due_again_after_a_merge(origin: Origin) -> None:
-    await (await origin.prepared()).set_up_done()
+    await (await origin.prepared()).finish_set_up()
     assert not (await origin.prepared()).needs_setup
     origin.push("main", {"requirements.txt": "a-new-library\n"})
     assert (await origin.prepared()).needs_setup
@@ -338,8 +341,8 @@ async def test_commit_that_a_person_removed_from_the_base_does_not_come_back(ori
 async def test_git_is_not_asked_to_remove_a_file_called_nul(origin):
     work = await origin.prepared()
     write(work.path, {"b.txt": "b"})
-    await work.collect()
-    async with work.testing():
+    await work.collect_changes()
+    async with work.discard_test_writes():
         write(work.path, {"out/NUL": "", "out/report.xml": ""})
     assert [path.name for path in (work.path / "out").iterdir()] == ["NUL"]
-    assert (await work.collect()).files == ("b.txt",)
+    assert (await work.collect_changes()).files == ("b.txt",)

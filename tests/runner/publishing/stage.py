@@ -15,13 +15,13 @@ from bot.features.claims.runs.operations import ENROLL, NEXT
 from bot.lab.runs.lab import PROFILE, TOKEN, Lab
 from bot.runner.agents.profiles import Profile
 from bot.runner.attempt import Attempt
-from bot.runner.connection import Connection
+from bot.runner.connection import BotConnection
 from bot.runner.folder import Folder
 from bot.runner.git.workspaces import Workspaces
 from bot.runner.github import RunnerGitHub
-from bot.runner.parts import Parts
-from bot.runner.pulls import Pulls
-from bot.runner.result import Result
+from bot.runner.parts import RunnerParts
+from bot.runner.pulls import PullRequestClient
+from bot.runner.result import AttemptResult
 from bot.vocabulary import Duration
 
 _PUPPET = """
@@ -56,14 +56,14 @@ async def serve_command(play: Callable[[Path], int]) -> AsyncIterator[tuple[str,
 class Slot:
     """One slot of ``ecos run``, which takes work only when it is told to."""
 
-    parts: Parts
+    parts: RunnerParts
     runner: str
     why_idle: str = ""
 
-    async def run_attempt(self) -> Result | None:
+    async def run_attempt(self) -> AttemptResult | None:
         """Run the next attempt, if the bot has one."""
         request = runs.Next(PROFILE, self.runner, limits=runs.Limits(slots=1))
-        answer = await self.parts.bot.insist(NEXT, request)
+        answer = await self.parts.bot.call_with_retry(NEXT, request)
         if answer.job is None:
             self.why_idle = answer.message
             return None
@@ -78,19 +78,19 @@ async def open_slot(lab: Lab, profile: Profile) -> AsyncIterator[Slot]:
     environment = lab.environment()
     api = lab.stage.box.api_url
     folder = Folder(lab.folder / "runner")
-    bot = Connection(partial(remote.address, environment), Duration(60_000))
+    bot = BotConnection(partial(remote.address, environment), Duration(60_000))
     auth = user_auth("127.0.0.1", environment)
     async with aclosing(bot), RunnerGitHub(api, auth) as github:
         await bot.call(ENROLL, runs.Enroll(PROFILE))
-        pulls = Pulls(github, api, lambda: TOKEN)
-        parts = Parts(
+        pulls = PullRequestClient(github, api, lambda: TOKEN)
+        parts = RunnerParts(
             profile=profile,
             bot=bot,
             folder=folder,
             pulls=pulls,
-            workspaces=Workspaces(folder.work, pulls, environment),
+            workspaces=Workspaces(folder.work_folder, pulls, environment),
             environment=environment,
             report=lambda _: None,
         )
-        with folder.named(PROFILE) as runner:
+        with folder.reserve_runner_name(PROFILE) as runner:
             yield Slot(parts, runner)

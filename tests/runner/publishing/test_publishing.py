@@ -21,7 +21,7 @@ from bot.lab.runs.push_rules import PushRules
 from bot.lab.sandbox.shapes.pull import branch_of
 from bot.record.clients import NOT_STARTED_ENDINGS, AttemptEnding
 from bot.runner.agents.profiles import Profile
-from bot.runner.judge import PUSHES
+from bot.runner.judge import MAX_PUSH_TRIES
 from tests.runner.publishing.agent import BROKEN, Agent, read_files
 from tests.runner.publishing.people import People
 from tests.runner.publishing.properties import check_push, check_secrets
@@ -41,7 +41,7 @@ class Play:
     people: People
     faults: list[str] = field(default_factory=list)
     test_runs: int = 0
-    """In this attempt. The runner gives up after ``PUSHES`` rounds, so people leave it the last one."""
+    """In this attempt. The runner gives up after ``MAX_PUSH_TRIES`` rounds, so people leave it the last one."""
 
     def run_agent(self, folder: Path) -> int:
         exit_code = Agent(self.scene, folder).work()
@@ -55,14 +55,14 @@ class Play:
             self.scene.tested.append(files)
         (folder / "report.xml").write_bytes(b"written by the tests\n")
         self.test_runs += 1
-        if self.test_runs < PUSHES:
+        if self.test_runs < MAX_PUSH_TRIES:
             self.people.interfere(0.2)
         return int(BROKEN in files)
 
     async def serve_git(self, request: Request) -> Response:
         scene = self.scene
         # During a push, git guards only the branch itself: nobody can notice other acts in time.
-        may_race = PUSH in str(request.url) and self.test_runs < PUSHES
+        may_race = PUSH in str(request.url) and self.test_runs < MAX_PUSH_TRIES
         if may_race and scene.pulls and scene.happens(0.15):
             scene.story.append(f"  a push is at its {request.method}")
             self.people.push_to(branch_of(scene.pulls[-1]).ref.name)

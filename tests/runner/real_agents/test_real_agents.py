@@ -19,7 +19,7 @@ from bot.operations import TOOLS
 from bot.runner.agents.profiles import load_profile
 from bot.runner.blame import trial
 from bot.runner.profile_check import check_agent
-from bot.runner.slots import Runner
+from bot.runner.slots import AgentRunner
 from bot.vocabulary import IssueRef, RepoName
 from tests.runner.machine import SHARING, open_machine
 from tests.runner.real_agents.gateway import KEY, MCP_NOTE, SHELL_NOTE, serve_model
@@ -74,9 +74,9 @@ async def run_once(machine, item=ITEM):
     await machine.lab.stage.rest()
     events = []
     request = runs.Next(PROFILE, "laptop", limits=runs.Limits(attempts=1))
-    await Runner(replace(machine.parts, report=events.append), request, once=True).run()
+    await AgentRunner(replace(machine.parts, report=events.append), request, once=True).run()
     await machine.lab.stage.rest()
-    print(machine.parts.folder.issue(item).log.read_text("utf-8"))
+    print(machine.parts.folder.get_issue_files(item).log.read_text("utf-8"))
     return [event.ending for event in events if event.ending]
 
 
@@ -92,14 +92,14 @@ async def test_pull_request_has_only_the_wanted_file(machine, gateway, agent):
     machine.lab.act(acts.WriteFile(USER, API, "AGENTS.md", "The house rule is marmalade.\n"))
     machine.lab.act(acts.WriteFile(USER, API, "app.py", "def serve_breakfast():\n    return 1\n"))
     set_up_agent(machine, agent, gateway.url)
-    workspace = await machine.parts.workspaces.of(IssueRef(API, 1), "Add a table")
+    workspace = await machine.parts.workspaces.open_for_issue(IssueRef(API, 1), "Add a table")
     gateway.file = workspace.path / "table.txt"
     gateway.item = ITEM
 
     assert await run_once(machine) == ["pull-request"]
 
     (pull,) = machine.lab.pulls()[ITEM]
-    clone = machine.parts.workspaces.git.at(workspace.shared.parent)
+    clone = machine.parts.workspaces.git.in_folder(workspace.shared_objects_folder.parent)
     assert await clone("diff", "--name-only", "origin/main", pull.branch.head) == "table.txt\n"
     sent = json.dumps(gateway.requests)
     assert "Add a table" in sent
@@ -116,7 +116,7 @@ async def test_check_finds_that_all_works(machine, gateway, agent):
     set_up_agent(machine, agent, gateway.url)
     scratch = machine.lab.folder / "check"
     scratch.mkdir()
-    gateway.file = scratch / "trial/work" / trial.FILE
+    gateway.file = scratch / "trial/work" / trial.TRIAL_FILE_NAME
 
     findings = await check_agent(machine.parts.profile, machine.parts.environment, scratch)
 

@@ -237,7 +237,9 @@ def test_scan_and_doctor_have_the_remedy(tmp_path, capsys, monkeypatch):
 @pytest.mark.long
 async def test_git_gets_the_authority_and_has_remedies(environment, certificate, port, tmp_path):
     async def list_branches(**variables):
-        git = Git.of_user({"PATH": environment["PATH"], "HOME": str(tmp_path), **variables})
+        git = Git.from_user_environment(
+            {"PATH": environment["PATH"], "HOME": str(tmp_path), **variables}
+        )
         await git("ls-remote", f"https://localhost:{port}/api.git")
 
     with pytest.raises(GitFailed, match="git has its own list of authorities"):

@@ -11,7 +11,7 @@ from bot.features.claims.tools.pull_report import INBOX_SIZE
 from bot.github.port import Answer, NoAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
-from bot.runner.prompt import Situation, prompt_for
+from bot.runner.prompt import AttemptSituation, render_prompt
 from tests.features.claims.harness import operation_of
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
 
@@ -50,7 +50,7 @@ def render(shift):
     """Return the runner's prompt and what the terminal prints."""
     context = shift.call("ada", Context(ISSUE))
     printed = "\n".join(LINES[operation_of(Context(ISSUE))](context))
-    return prompt_for(Situation(ISSUE, turn=True), context), printed
+    return render_prompt(AttemptSituation(ISSUE, turn=True), context), printed
 
 
 @pytest.mark.parametrize("asked", [Context(ISSUE), Context(ISSUE, 4_000), Inbox()])
