@@ -23,7 +23,7 @@ from bot.app import open_ledger
 from bot.config.folder import token_in
 from bot.config.settings import read_settings
 from bot.orchestrator.runtime.recovery import recover_state
-from bot.system.garbage_collector import resting_collector
+from bot.system.garbage_collector import pause_garbage_collector
 from bot.vocabulary import RepoName
 from bot.work.order import find_open_items, group_by_status
 from bot.work.status import build_work_for_readers
@@ -148,7 +148,7 @@ def _disconnect(agents: Sequence[Caller]) -> int:
 
 
 def _ranking(path: Path) -> dict[str, float]:
-    with closing(open_ledger(path)) as ledger, resting_collector():
+    with closing(open_ledger(path)) as ledger, pause_garbage_collector():
         state, spent = recover_state(ledger), []
         for _ in range(5):
             start = process_time()

@@ -24,7 +24,7 @@ from bot.dashboard.service import cookie_key
 from bot.log.reader import LedgerReader
 from bot.messaging.events.store import Store
 from bot.system.clock import wall_clock
-from bot.system.garbage_collector import resting_collector
+from bot.system.garbage_collector import pause_garbage_collector
 
 MASTER = f"/masters/{sandbox.SPEAKER}/{plans.REPOSITORIES[0]}/1"
 PAGES = {
@@ -127,7 +127,7 @@ def _bot(size: Size, *, adopted: bool) -> Iterator[tuple[Process, str, dict[str,
             "ECOS_CLIENT_SECRET": sandbox.SECRET,
         }
         settings = read_settings(environment)
-        with resting_collector():
+        with pause_garbage_collector():
             plans.write(settings.ledger, there, size.items)
         with LedgerReader(settings.ledger) as log, closing(Store(events_in(folder), log)) as events:
             events.resume()

@@ -29,7 +29,7 @@ from bot.record.payload import Payload
 from bot.replica import DEDUPLICATED_KINDS
 from bot.state.fold import evolve, facts
 from bot.state.model import State
-from bot.system.garbage_collector import resting_collector
+from bot.system.garbage_collector import pause_garbage_collector
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 CHUNK = 10_000
@@ -51,7 +51,7 @@ def run(size: Size) -> dict[str, Any]:
         path = folder / "ledger.sqlite"
         write(path, size.events)
         for _ in range(size.repetitions):
-            with resting_collector():
+            with pause_garbage_collector():
                 rows.add(IN_MEMORY, _facts(size.events, State().to_transient()))
             rows.add(PERSISTENT, _facts(size.events, State()))
             rows.add(BARE, _bare(size.events))
@@ -134,7 +134,7 @@ def _entries(path: Path, turn: Callable[[int], None]) -> Measures:
     with LedgerReader(path) as ledger:
         end = ledger.head().index
         start = time.process_time()
-        with resting_collector():
+        with pause_garbage_collector():
             state = evolve.fold_entries_up_to(chain.from_iterable(chunks(ledger.rows(), end)), end)
         spent = time.process_time() - start
     assert state.applied == end

@@ -21,7 +21,7 @@ from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Payload, Received
 from bot.state.feature_tables.claims import CLAIMS, Holder
 from bot.state.fold.evolve import fold_entries_up_to
-from bot.system.garbage_collector import resting_collector
+from bot.system.garbage_collector import pause_garbage_collector
 from bot.vocabulary import HOUR
 
 
@@ -32,7 +32,7 @@ def run(size: Size) -> dict[str, Any]:
             path, name = Path(folder, "ledger.sqlite"), f"{entries:,} entries"
             fold.write(path, entries, _with_claims)
             for _ in range(size.repetitions):
-                with LedgerReader(path) as ledger, resting_collector():
+                with LedgerReader(path) as ledger, pause_garbage_collector():
                     start = process_time()
                     samples = Samples(ledger.read())
                     assert report(samples, WORK).total["claims"]

@@ -24,7 +24,7 @@ from benchmarks.harness.report import Measures, Rows, percentile
 from benchmarks.harness.size import Size
 from benchmarks.inputs import sandbox
 from bot.config.folder import address_in, token_in
-from bot.system.garbage_collector import calm_collector
+from bot.system.garbage_collector import freeze_and_tune_collector
 from tests.clients.with_pycrdt import Client
 
 BARE = "pycrdt, "
@@ -33,7 +33,7 @@ WRITES = 20
 
 
 def run(size: Size) -> dict[str, Any]:
-    calm_collector()
+    freeze_and_tune_collector()
     rows, others = Rows(), machine.Others.watch()
     with TemporaryDirectory(prefix="bench-", dir=size.folder) as folder:
         uvloop.run(_measure(rows, Path(folder), size))

@@ -3,7 +3,7 @@
 import sys
 
 from bot.cli.main import main as run
-from bot.system.garbage_collector import calm_collector
+from bot.system.garbage_collector import freeze_and_tune_collector
 
 
 def main() -> int:
@@ -11,7 +11,7 @@ def main() -> int:
 
     With the collector's default thresholds, collecting garbage takes a fifth of the time that imports need.
     """
-    calm_collector()
+    freeze_and_tune_collector()
     return run()
 
 

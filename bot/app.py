@@ -82,9 +82,9 @@ from bot.record import codec
 from bot.record.payload import Payload
 from bot.replica import DEDUPLICATED_KINDS, App, LeaderDuty, Replica
 from bot.state.model import State
-from bot.system.checked_clock import TOLERANCE, CheckedClock
-from bot.system.clock import steady_clock, wall_clock
-from bot.system.garbage_collector import resting_collector
+from bot.system.checked_clock import TOLERANCE_MS, CheckedClock
+from bot.system.clock import monotonic_clock_ms, wall_clock
+from bot.system.garbage_collector import pause_garbage_collector
 from bot.system.supervisor import Supervisor
 from bot.vocabulary import Instant
 from bot.webhooks.endpoint import WebhookSettings
@@ -133,7 +133,7 @@ class Adapters:
     github: Callable[[GitHub], GitHub] = lambda real: real
     dashboard: socket | None = None
     """A dashboard socket that is already listening, shared by all group members on this machine."""
-    steady: Callable[[], int] | None = steady_clock
+    steady: Callable[[], int] | None = monotonic_clock_ms
     """The monotonic clock against which ``now`` is checked.
 
     It is None if GitHub runs on ``now`` too, as in the demo. That clock jumps on purpose, and is not checked.
@@ -172,7 +172,7 @@ def _build_loop_limits(
 ) -> LoopLimits:
     """Return the loop's limits, with the polling mode and the budgets for language models taken from ``settings``."""
     polling = timeouts.polling if settings.poll else timeouts.slow_polling
-    limits = replace(timeouts.loop, polling=polling, asleep=TOLERANCE if clock else None)
+    limits = replace(timeouts.loop, polling=polling, asleep=TOLERANCE_MS if clock else None)
     if settings.pbft is not None:
         # With a limit on superseded decisions, a lying replica could park a cause by superseding its decision.
         # Polling is off, since the replicas accept only what GitHub signed.
@@ -340,10 +340,10 @@ class Bot:
 
     def _connect_clock(self) -> None:
         if (clock := self.clock) is not None:
-            self.github.dated = clock.hear
-            clock.ask = self.github.ask_date
-            clock.corrected = self.shell.handle_clock_correction
-            clock.ticked = self.shell.run_due_timers
+            self.github.dated = clock.observe_date_header
+            clock.request_github_time = self.github.ask_date
+            clock.on_correction = self.shell.handle_clock_correction
+            clock.on_tick = self.shell.run_due_timers
 
     def _register_metrics(self) -> None:
         self.registry = CollectorRegistry()
@@ -392,7 +392,7 @@ class Bot:
         """Restore the state and the waiting causes from the ledger."""
         try:
             refuse_newer_ledger(self.ledger.newest_fold(), self.ledger.newest("decided"))
-            with resting_collector():
+            with pause_garbage_collector():
                 self.replica.recover()
             self.messaging.tokens.read()
         except apsw.Error as error:
@@ -486,9 +486,9 @@ class Bot:
             "signatures": asdict(self.meters.signatures),
             "messaging": self.messaging.report(),
         }
-        sections["background"] = self.supervisor.report()
+        sections["background"] = self.supervisor.build_report()
         if self.clock is not None:
-            sections["clock"] = self.clock.report()
+            sections["clock"] = self.clock.build_report()
         if self.settings.poll:
             sections["polling"] = {**self.build_polling_report()}
         return {"running": True, **sections, **self.replica.build_status_report()}
@@ -503,7 +503,7 @@ class Bot:
         A part that is being restarted does not hold up webhooks. Its name is cut at the colon, since the name
         of a token follows there.
         """
-        if ended := self.supervisor.ended:
+        if ended := self.supervisor.ended_tasks:
             return Check(ok=False, detail=f"ended: {', '.join(ended)}")
         failing = ", ".join(
             dict.fromkeys(part_name.partition(":")[0] for part_name in self.supervisor.faults)

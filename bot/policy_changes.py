@@ -11,7 +11,7 @@ from bot.config.policy import doubts, policy_hash, read_policy
 from bot.errors import Misconfigured
 from bot.record.policy import Policy
 from bot.replica import Replica
-from bot.system.file_changes import follow_changes
+from bot.system.file_changes import watch_files
 
 log = structlog.get_logger()
 
@@ -30,7 +30,7 @@ class PolicyFileWatcher:
     fault: str | None = None
 
     async def run(self) -> None:
-        async for _ in follow_changes(lambda: [self.file]):
+        async for _ in watch_files(lambda: [self.file]):
             try:
                 await self._reload_policy()
             except Misconfigured as error:

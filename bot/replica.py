@@ -125,7 +125,7 @@ class Replica:
         """
         advanced = self._context.advanced
         while not condition():
-            await advanced.wait(advanced.rung)
+            await advanced.wait(advanced.notification_count)
 
     def note_token_refused(self, installation: InstallationId) -> None:
         """Note that GitHub gives no token for ``installation``, which may therefore be suspended or gone."""

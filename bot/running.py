@@ -26,8 +26,8 @@ from bot.policy_changes import PolicyFileWatcher
 from bot.replica import LeaderDuty
 from bot.system.clock import wall_clock
 from bot.system.files import remove_file
-from bot.system.private_files import write_private
-from bot.system.supervisor import Task, attempt
+from bot.system.private_files import write_private_file
+from bot.system.supervisor import Task, run_and_record_fault
 
 LEDGER_CHECK_INTERVAL_SECONDS = 1.0
 """The time between two checks of the ledger. Each commit checks the ledger too."""
@@ -47,11 +47,11 @@ class Running:
     @property
     def has_ended(self) -> bool:
         """Whether one of the replica's essential tasks has ended."""
-        return bool(self.bot.supervisor.ended)
+        return bool(self.bot.supervisor.ended_tasks)
 
     async def wait_for_failure(self) -> None:
         """Wait until the replica ends by itself, and raise the error that ended it."""
-        await self.bot.supervisor.broken()
+        await self.bot.supervisor.wait_and_raise_failure()
 
 
 @asynccontextmanager
@@ -88,9 +88,9 @@ async def run_replica(
         bot.recover()
         await stack.enter_async_context(bot.github)
         if clock is not None:
-            await clock.check()
-            supervisor.keep("clock", clock)
-            stack.push_async_callback(supervisor.stop, "clock")
+            await clock.verify_at_start()
+            supervisor.keep_running("clock", clock)
+            stack.push_async_callback(supervisor.stop_parts, "clock")
         stack.push_async_callback(bot.crews.close)
         stack.push_async_callback(bot.planner.close)
         if group is None:
@@ -106,11 +106,11 @@ async def run_replica(
             for name, coroutine in _list_essential_tasks(bot)
         )
         server = Server(router, bot.meters.count_refused_connection)
-        server_task = supervisor.start("server", server.serve(sockets=[listening_socket]))
+        server_task = supervisor.start_essential("server", server.serve(sockets=[listening_socket]))
         stack.push_async_callback(_stop_server, server, server_task)
         if shared is not None and group is not None:
             shared_server = Server(router, bot.meters.count_refused_connection)
-            shared_server_task = supervisor.start(
+            shared_server_task = supervisor.start_essential(
                 "shared server", shared.serve(shared_server, bot.pbft or bot.member)
             )
             stack.push_async_callback(_stop_server, shared_server, shared_server_task)
@@ -124,7 +124,7 @@ async def run_replica(
 def _publish_address(stack: AsyncExitStack, folder: Path, url: str) -> None:
     """Write the bot's address to a file in ``folder`` for the command line, and remove that file when the bot ends."""
     remove_file(dashboard_address_in(folder))  # A killed `ecos up` leaves it.
-    write_private(address_in(folder), f"{url}\n")
+    write_private_file(address_in(folder), f"{url}\n")
     stack.callback(remove_file, address_in(folder))
 
 
@@ -165,14 +165,14 @@ def _start_following_log(stack: AsyncExitStack, bot: Bot) -> asyncio.Event:
     async def stop_following() -> None:
         await bot.shell.stop()
         await asyncio.wait({follow_task})
-        await bot.supervisor.stop("snapshots")
+        await bot.supervisor.stop_parts("snapshots")
         if not killed.is_set():
-            await attempt("snapshots", snapshots, snapshots.save)
+            await run_and_record_fault("snapshots", snapshots, snapshots.save)
 
-    follow_task = bot.supervisor.start("log", bot.shell.run(bot.state.applied))
+    follow_task = bot.supervisor.start_essential("log", bot.shell.run(bot.state.applied))
     snapshots = Snapshots(bot.ledger, lambda: bot.state, bot.build_snapshot)
     killed = asyncio.Event()
-    bot.supervisor.keep("snapshots", snapshots)
+    bot.supervisor.keep_running("snapshots", snapshots)
     stack.push_async_callback(stop_following)
     return killed
 
@@ -183,8 +183,8 @@ def _start_watching_policy_file(stack: AsyncExitStack, bot: Bot) -> None:
     """
     file = bot.settings.policy_file
     if bot.group is None and file is not None and file.is_file():
-        bot.supervisor.keep("policy file", PolicyFileWatcher(bot.replica, file))
-        stack.push_async_callback(bot.supervisor.stop, "policy file")
+        bot.supervisor.keep_running("policy file", PolicyFileWatcher(bot.replica, file))
+        stack.push_async_callback(bot.supervisor.stop_parts, "policy file")
 
 
 def _list_essential_tasks(bot: Bot) -> Iterator[tuple[str, Coroutine[None, None, None]]]:
@@ -220,7 +220,7 @@ def _start_task(
         task.cancel()
         await asyncio.gather(task, return_exceptions=True)
 
-    task = bot.supervisor.start(name, coroutine)
+    task = bot.supervisor.start_essential(name, coroutine)
     stack.push_async_callback(cancel_task)
     return task
 

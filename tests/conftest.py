@@ -27,7 +27,7 @@ from bot.orchestrator.runtime.own_entries import PayloadCache
 from bot.record import codec
 from bot.record.entry import Entry
 from bot.record.payload import Payload
-from bot.system.garbage_collector import calm_collector, resting_collector
+from bot.system.garbage_collector import freeze_and_tune_collector, pause_garbage_collector
 from tests.choice import left_out
 from tests.cluster import etcd_servers
 from tests.conformance.github_schema import Conformance
@@ -127,9 +127,9 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 @pytest.hookimpl(wrapper=True)
 def pytest_collection() -> Generator[None, object, object]:
     """The garbage collector runs as in ``ecos serve``; else it goes through all modules and tests again and again."""
-    with resting_collector():
+    with pause_garbage_collector():
         collected = yield
-    calm_collector()
+    freeze_and_tune_collector()
     return collected
 
 

@@ -57,7 +57,7 @@ async def test_a_bug_in_the_snapshots_shows_in_readyz_until_a_later_one_is_saved
 
     monkeypatch.setattr(snapshots, "EVERY", 1)
     monkeypatch.setattr(snapshots, "PAUSE", 0.01)
-    monkeypatch.setattr("bot.system.supervisor.PAUSE", 0.01)
+    monkeypatch.setattr("bot.system.supervisor.RESTART_DELAY_SECONDS", 0.01)
     monkeypatch.setattr(Bot, "build_snapshot", snapshot)
     async with (
         sandbox(tmp_path) as life,

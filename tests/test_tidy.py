@@ -16,7 +16,7 @@ import yaml
 
 from bot.cli.index import ENTRIES
 from bot.github import grant
-from bot.system.garbage_collector import resting_collector
+from bot.system.garbage_collector import pause_garbage_collector
 
 ROOT = Path(__file__).parents[1]
 CODE = sorted((ROOT / "bot").rglob("*.py"))
@@ -126,7 +126,7 @@ def path_of(file: Path) -> str:
 @cache
 def parsed() -> dict[Path, ast.Module]:
     # CPython 3.11 fails if a finalizer of an earlier test formats a traceback meanwhile (gh-106905).
-    with resting_collector():
+    with pause_garbage_collector():
         return {file: ast.parse(file.read_text("utf-8")) for file in CODE}
 
 

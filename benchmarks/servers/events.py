@@ -21,7 +21,7 @@ async def serve() -> list[float]:
     times: list[float] = []
     async with run_replica(read_settings(os.environ), UNPACED) as replica:
         news = replica.bot.messaging.feed.news
-        ring = news.ring
+        ring = news.notify_all
 
         def timed() -> None:
             times.append(monotonic())

@@ -5,14 +5,14 @@ import os
 import signal
 
 from benchmarks.servers.run import until_told
-from bot.system.own_process import stand_back
+from bot.system.own_process import use_idle_priority
 
 
 def _loop() -> int:
     pid = os.fork()
     if pid == 0:
         os.sched_setaffinity(0, range(os.cpu_count() or 1))
-        stand_back()
+        use_idle_priority()
         while True:
             continue
     return pid

@@ -34,7 +34,7 @@ from bot.log.memory import Memory
 from bot.log.port import Engine, Log
 from bot.record.codec import list_erased_texts
 from bot.record.entry import Proposal
-from bot.system.garbage_collector import calm_collector
+from bot.system.garbage_collector import freeze_and_tune_collector
 from bot.vocabulary import Instant, ReplicaId
 
 KIND = "received"
@@ -142,7 +142,7 @@ async def _committed(log: Log) -> bool:
 
 
 async def main(mode: str, folder: Path, position: int, ports: list[int]) -> None:
-    calm_collector()
+    freeze_and_tune_collector()
     if mode == "client":
         return await Client(position, ports).serve()
     me, addresses = NodeId(position + 1), [f"127.0.0.1:{port}" for port in ports]

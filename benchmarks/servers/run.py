@@ -9,7 +9,7 @@ import uvloop
 from starlette.types import ASGIApp
 
 from bot.api.server import Server, listen
-from bot.system.garbage_collector import calm_collector
+from bot.system.garbage_collector import freeze_and_tune_collector
 
 
 def serve(making: Callable[[], AbstractAsyncContextManager[ASGIApp]], port: int) -> None:
@@ -30,7 +30,7 @@ async def until_told() -> None:
     """Print ``ready``, then wait for SIGTERM."""
     stop = asyncio.Event()
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
-    calm_collector()
+    freeze_and_tune_collector()
     print("ready", flush=True)
     await stop.wait()
 

@@ -19,7 +19,7 @@ from uvicorn.protocols.websockets.websockets_sansio_impl import WebSocketsSansIO
 from uvicorn.server import ServerState
 
 from bot.frozen import dataclass
-from bot.system.files import open_file_limit
+from bot.system.files import get_open_file_limit
 from bot.webhooks.client_limits import RETRY_AFTER_SECONDS, Quota, get_client_address
 
 STREAMS = "ecos.streams"
@@ -37,7 +37,7 @@ class Limits:
 
 def usual_limits() -> Limits:
     """At most half of the files that the process may open: the ledger, crews and calls to GitHub need some, too."""
-    return Limits(Quota(in_all=min(512, open_file_limit() // 2), by_address=64))
+    return Limits(Quota(in_all=min(512, get_open_file_limit() // 2), by_address=64))
 
 
 class Connection(HttpToolsProtocol):

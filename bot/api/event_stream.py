@@ -24,7 +24,7 @@ from bot.messaging.events.inbox import holder_of
 from bot.messaging.events.reader import BEGINNING, Reader, UnknownCursor
 from bot.messaging.group import Group
 from bot.record.clients import Grant
-from bot.system.files import open_file_limit
+from bot.system.files import get_open_file_limit
 from bot.webhooks.request_body import BodyRefused, Disconnected
 
 HEARTBEAT = 15.0
@@ -58,7 +58,7 @@ class Stream:
         self._feed = feed
         self._access = access
         self._caller = caller
-        self._most = min(MOST_READERS, open_file_limit() // 4)
+        self._most = min(MOST_READERS, get_open_file_limit() // 4)
         self._closed = False
         self._blocks: dict[str, tuple[Event, Format, bytes]] = {}
         self.readers = Counter[str]()
@@ -66,7 +66,7 @@ class Stream:
     def close(self) -> None:
         """End all streams."""
         self._closed = True
-        self._feed.news.ring()
+        self._feed.news.notify_all()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         request = Request(scope)
@@ -145,7 +145,7 @@ class Stream:
         news = self._feed.news
         beat = monotonic() + HEARTBEAT
         while not self._closed:
-            seen = news.rung
+            seen = news.notification_count
             events = await asked.reader.read()
             self._caller(asked.request)  # the token may have been revoked
             if self._group.fault is not None:

@@ -28,7 +28,7 @@ class StaleWork:
         self._freshness = freshness
         self._changed = Notifier()
         if freshness is not None:
-            freshness.listeners.append(self._changed.ring)
+            freshness.listeners.append(self._changed.notify_all)
 
     def is_stale(self, item: IssueId, work: Work) -> bool:
         """As :meth:`check_item`, but quick enough for each ready issue."""
@@ -74,5 +74,5 @@ class StaleWork:
         clock = asyncio.get_running_loop().time
         end = clock() + seconds
         while (staleness := check()) and not staleness.is_lasting and clock() < end:
-            await self._changed.wait(self._changed.rung, LOOK)
+            await self._changed.wait(self._changed.notification_count, LOOK)
         return staleness

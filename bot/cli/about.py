@@ -10,7 +10,7 @@ from bot import __version__
 from bot.cli.index import COMPLETING, ENTRIES, starting
 from bot.cli.terminal import json_option
 from bot.errors import UserMistake
-from bot.system.terminal import program_name
+from bot.system.terminal import get_program_name
 
 
 @click.command("help")
@@ -45,7 +45,7 @@ def completion_command(context: click.Context, shell: str) -> None:
     """  # noqa: D301 click's mark for a paragraph that is not wrapped
     completion = get_completion_class(shell)
     assert completion is not None, "click has these four"
-    click.echo(completion(context.find_root().command, {}, program_name(), COMPLETING).source())
+    click.echo(completion(context.find_root().command, {}, get_program_name(), COMPLETING).source())
 
 
 @click.command("version")

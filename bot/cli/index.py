@@ -3,7 +3,7 @@
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 
-from bot.system.terminal import program_name
+from bot.system.terminal import get_program_name
 
 TOOL = "agents.work"
 COMMENT = "plans.comment_commands"
@@ -29,7 +29,7 @@ class Entry(NamedTuple):
     def typed(self) -> str:
         """Items are quoted: some shells read ``#``."""
         words = (f"'{word}'" if "#" in word else word for word in self.example.split())
-        return " ".join((program_name(), self.name, *words))
+        return " ".join((get_program_name(), self.name, *words))
 
     @property
     def path(self) -> str:

@@ -26,7 +26,12 @@ from bot.cli.index import (
 )
 from bot.errors import BrokenInvariant, Misconfigured, Outage, UserMistake
 from bot.system.optional_packages import hide_packages
-from bot.system.terminal import is_closed_pipe, prepare_streams, program_name, renamed
+from bot.system.terminal import (
+    configure_output_streams,
+    get_program_name,
+    is_closed_pipe,
+    substitute_program_name,
+)
 
 if TYPE_CHECKING:
     from click.shell_completion import CompletionItem
@@ -48,7 +53,7 @@ class Commands(click.Group):
     """The commands of ``index.py``. Only the one that is used is imported."""
 
     def get_help(self, ctx: click.Context) -> str:
-        return renamed(super().get_help(ctx))
+        return substitute_program_name(super().get_help(ctx))
 
     def list_commands(self, ctx: click.Context) -> list[str]:
         return [*ENTRIES]
@@ -151,7 +156,7 @@ def main(
     def redaction(text: str) -> str:
         return terminal().redaction(text)
 
-    prepare_streams()
+    configure_output_streams()
     try:
         code = _run(list(sys.argv[1:] if arguments is None else arguments), terminal)
         sys.stdout.flush()
@@ -178,7 +183,7 @@ def main(
 def _run(arguments: list[str], terminal: Callable[[], "Terminal"]) -> int:
     # A shell that asks for completions passes no arguments.
     variable = "" if arguments else COMPLETING
-    code = ecos.main(arguments, program_name(), variable, standalone_mode=False, obj=terminal)
+    code = ecos.main(arguments, get_program_name(), variable, standalone_mode=False, obj=terminal)
     return code if isinstance(code, int) else FINE
 
 
@@ -194,5 +199,5 @@ def _usage(wrong: click.UsageError) -> str:
 
 
 def _complain(sentence: str, code: int) -> int:
-    click.echo(renamed(sentence), err=True)
+    click.echo(substitute_program_name(sentence), err=True)
     return code

@@ -17,7 +17,7 @@ from bot.crews.llm.providers import route
 from bot.crews.settings import EXTRACTIVE, SPLIT_RUN, UNBOUNDED, CrewSettings, Model, Price
 from bot.errors import Misconfigured
 from bot.record.draft import ModelUsage
-from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, interpreter_in
+from bot.system.places import PROXY_VARIABLES, SYSTEM_VARIABLES, get_venv_python
 from bot.vocabulary import Duration
 
 KEY_FILE = "ECOS_LLM_KEY_FILE"
@@ -104,7 +104,7 @@ def crew_python(text: str = "") -> Path:
         return Path(text).absolute()
     if find_spec("crewai") is not None:
         return Path(sys.executable)
-    return interpreter_in(Path(f"{sys.prefix}-crew"))
+    return get_venv_python(Path(f"{sys.prefix}-crew"))
 
 
 def read_consent(text: str) -> bool:

@@ -14,7 +14,7 @@ from bot.config.plain_text import NotText, decoded, unquoted
 from bot.config.values import quoted, repeated
 from bot.errors import Misconfigured
 from bot.system import backslashes
-from bot.system.small_files import read_bytes
+from bot.system.small_files import read_small_file
 
 _NO_BREAK = re.compile(r"^[ -]*\u00a0|[:\-]\u00a0")
 """A no-break space where YAML needs a plain one."""
@@ -132,12 +132,12 @@ class _Loader(yaml.SafeLoader):
         line = self.line + 1
         written = _DOUBLE_QUOTED.match(self._text, self.index)
         if written and backslashes.has_windows_path(written[1], is_prose=self._is_prose):
-            raise _at(line, backslashes.ADVICE)
+            raise _at(line, backslashes.BACKSLASH_ADVICE)
         try:
             return super().scan_flow_scalar(style)
         except yaml.MarkedYAMLError as error:
             if "escape" in str(error.problem):
-                raise _at(self.line + 1, backslashes.ADVICE) from None
+                raise _at(self.line + 1, backslashes.BACKSLASH_ADVICE) from None
             raise
 
     def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
@@ -272,7 +272,7 @@ class Entry:
         if not isinstance(self.node, yaml.ScalarNode) or self.node.style != '"':
             return
         if backslashes.is_garbled(self.node.value.strip()):
-            raise self.mistake(backslashes.ADVICE)
+            raise self.mistake(backslashes.BACKSLASH_ADVICE)
 
     def one_of(self, known: Iterable[T]) -> T:
         """The known name that this is, in whatever case."""
@@ -297,7 +297,7 @@ class Entry:
 def contents(path: Path) -> bytes:
     """What the file at ``path`` contains. Raises Misconfigured."""
     try:
-        return read_bytes(path)
+        return read_small_file(path)
     except OSError as error:
         is_large = error.errno == errno.EFBIG
         remedy = "shorten it, or name another" if is_large else "name a file that the bot may read"

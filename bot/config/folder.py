@@ -6,7 +6,7 @@ from secrets import token_urlsafe
 
 from bot.errors import Misconfigured
 from bot.system.files import remove_file
-from bot.system.private_files import make_private, make_private_folder, write_private
+from bot.system.private_files import ensure_private_file, make_private_folder, write_private_file
 from bot.vocabulary import ReplicaId
 
 _ID = "replica.id"
@@ -121,9 +121,9 @@ def refuse_emptied(folder: Path) -> None:
 def replica_id(folder: Path) -> ReplicaId:
     """The id is kept beside the ledger and lost with it: it must never be used with another ledger."""
     path = folder / _ID
-    make_private(path)
+    ensure_private_file(path)
     if not path.read_bytes():
-        write_private(path, f"{uuid.uuid4()}\n")
+        write_private_file(path, f"{uuid.uuid4()}\n")
     return ReplicaId(path.read_text("utf-8").strip())
 
 
@@ -132,5 +132,5 @@ def operator_token(folder: Path, given: str | None = None) -> str:
     token = given or token_urlsafe(32)
     path = token_in(folder)
     remove_file(path)  # whoever has the old file open must not read the new token
-    write_private(path, token)
+    write_private_file(path, token)
     return token

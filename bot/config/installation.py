@@ -13,8 +13,13 @@ from bot.config.plain_text import read_text
 from bot.config.variables import DATA_DIR
 from bot.errors import Misconfigured
 from bot.system.files import replace_file
-from bot.system.places import state_folder
-from bot.system.private_files import is_own, make_private_folder, others_may_write, write_private
+from bot.system.places import get_state_folder
+from bot.system.private_files import (
+    has_trusted_owner,
+    is_writable_by_others,
+    make_private_folder,
+    write_private_file,
+)
 
 IN_RUN = "ECOS_IN_RUN"
 """The runner sets this variable for all that it starts: the agent, the set-up and the tests."""
@@ -24,7 +29,7 @@ _COME_FIRST = ("ECOS_DATA_DIR", "ECOS_URL", "ECOS_TOKEN")
 def default_data_folder(environment: Mapping[str, str]) -> Path:
     """Return where ``ecos up`` keeps a new installation. Raises Misconfigured if the user has no home folder."""
     try:
-        return state_folder(environment) / "ecos" / "data"
+        return get_state_folder(environment) / "ecos" / "data"
     except OSError as error:
         raise Misconfigured(f"{error}: set it, or name a folder in ECOS_DATA_DIR") from None
 
@@ -37,7 +42,7 @@ def remember_installation(environment: Mapping[str, str], data_dir: Path) -> boo
         record = _locate_record(environment)
         make_private_folder(record.parent)
         fresh = record.with_name(f"{record.name}.{os.getpid()}.new")
-        write_private(fresh, f"{data_dir.resolve()}\n")
+        write_private_file(fresh, f"{data_dir.resolve()}\n")
         replace_file(fresh, record)
     except (OSError, UnicodeError):
         return False
@@ -53,7 +58,9 @@ def find_installation(environment: Mapping[str, str]) -> Path | None:
         if not (_is_protected(record.parent) and _is_protected(record)):
             return None
         folder = Path(read_text(record).strip())
-        is_usable = folder.is_absolute() and is_own(folder) and settings_in(folder).is_file()
+        is_usable = (
+            folder.is_absolute() and has_trusted_owner(folder) and settings_in(folder).is_file()
+        )
     except (OSError, ValueError):
         return None
     return folder if is_usable else None
@@ -84,8 +91,8 @@ def is_in_run(environment: Mapping[str, str]) -> bool:
 
 
 def _locate_record(environment: Mapping[str, str]) -> Path:
-    return state_folder(environment) / "ecos" / "installation"
+    return get_state_folder(environment) / "ecos" / "installation"
 
 
 def _is_protected(path: Path) -> bool:
-    return is_own(path) and not others_may_write(path)
+    return has_trusted_owner(path) and not is_writable_by_others(path)

@@ -5,7 +5,7 @@ from contextlib import suppress
 from json import detect_encoding
 from pathlib import Path
 
-from bot.system.small_files import MOST_BYTES, read_bytes
+from bot.system.small_files import MAX_SMALL_FILE_BYTES, read_small_file
 
 _BOM = "\ufeff"
 _APPENDED_UTF16 = re.compile(rb"\xff\xfe.\0|[^\0]\0[^\0]\0")
@@ -28,9 +28,9 @@ class NotText(ValueError):
         self.line = line
 
 
-def read_text(path: Path, most_bytes: int = MOST_BYTES) -> str:
+def read_text(path: Path, most_bytes: int = MAX_SMALL_FILE_BYTES) -> str:
     """Read a file that a person wrote. Raises OSError, also if it is too large, and NotText."""
-    return decoded(read_bytes(path, most_bytes))
+    return decoded(read_small_file(path, most_bytes))
 
 
 def decoded(data: bytes) -> str:

@@ -13,11 +13,11 @@ from bot.config.programs import refuse_tracked
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured
 from bot.system.private_files import (
-    how_to_be_owner,
-    how_to_give,
-    how_to_hide,
+    format_change_owner_command,
+    format_restrict_command,
+    format_run_as_owner_hint,
+    has_trusted_owner,
     is_exposed,
-    is_own,
     was_made_private,
 )
 from bot.system.terminal import WINDOWS
@@ -75,7 +75,7 @@ def _rows(folder: Path) -> list[str]:
     path = settings_in(folder)
     try:
         text = read_text(path)
-        own = is_own(path)
+        own = has_trusted_owner(path)
         exposed = is_exposed(path)
         foreign = not was_made_private(path)
     except (FileNotFoundError, NotADirectoryError):
@@ -87,19 +87,19 @@ def _rows(folder: Path) -> list[str]:
             raise Misconfigured(f"{path}: {error.strerror}: remove what is no setting") from None
         raise Misconfigured(
             f"{path} cannot be read ({error.strerror}): run ecos as the user to whom the file belongs, "
-            f"or give the folder to ecos's user with `{how_to_give(folder)}`"
+            f"or give the folder to ecos's user with `{format_change_owner_command(folder)}`"
         ) from None
     if not own:
         raise Misconfigured(
-            f"{path} belongs to another user: run ecos as that user, {how_to_be_owner(path)}"
+            f"{path} belongs to another user: run ecos as that user, {format_run_as_owner_hint(path)}"
         )
     if exposed:
         raise Misconfigured(
-            f"{path} can be read by other users: if these are your settings, run `{how_to_hide(path)}`"
+            f"{path} can be read by other users: if these are your settings, run `{format_restrict_command(path)}`"
         )
     if foreign:
         raise Misconfigured(
-            f"{path} may have come with a download or a checkout: if these are your settings, run `{how_to_hide(path)}`"
+            f"{path} may have come with a download or a checkout: if these are your settings, run `{format_restrict_command(path)}`"
         )
     return [row[0] for row in _ROW.finditer(text)]
 

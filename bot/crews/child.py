@@ -21,8 +21,8 @@ from bot.crews.settings import Model
 from bot.crews.split import course as split
 from bot.crews.wire import Start, Stopped, read_model, read_order, run_line
 from bot.record.draft import CrewFault, ModelUsage
-from bot.system.own_process import after_fork
-from bot.system.places import make_home
+from bot.system.own_process import isolate_forked_process
+from bot.system.places import create_home_folder
 
 
 class Channel(Protocol):
@@ -38,8 +38,8 @@ def live(order: bytes, model: bytes, home: Path, channel: Channel, parent: int) 
     """Run the job in the bot's ``order`` to its end, and write lines to ``channel``. Never returns."""
     status = 1
     try:
-        after_fork(parent, channel.fileno())
-        os.environ.update(make_home(home), CREWAI_STORAGE_DIR=str(home))
+        isolate_forked_process(parent, channel.fileno())
+        os.environ.update(create_home_folder(home), CREWAI_STORAGE_DIR=str(home))
         os.chdir(home)
         tempfile.tempdir = str(home)
         start = read_order(order)

@@ -10,8 +10,8 @@ from urllib.parse import urlsplit
 from urllib.request import url2pathname  # noqa: TID251 it only converts a path
 
 from bot.crews.settings import EXTRACTIVE, CrewSettings
-from bot.system.places import interpreter_in
-from bot.system.terminal import WINDOWS, join
+from bot.system.places import get_venv_python
+from bot.system.terminal import WINDOWS, shell_join
 
 LIBRARIES = ("crewai>=1.15.30,<1.16", "scipy>=1.15,<2")
 """The extra ``crew`` of ``pyproject.toml``. No command may name ``ecos[crew]`` alone: an index has another ecos."""
@@ -43,7 +43,7 @@ def check_crewai(settings: CrewSettings | None) -> str | None:
 def explain_missing_crewai(python: Path) -> str:
     """Say in one line how to get CrewAI. ``python`` is the interpreter in which crews were to run."""
     own = Path(sys.executable)
-    if python in (own, interpreter_in(Path(f"{sys.prefix}-crew"))):
+    if python in (own, get_venv_python(Path(f"{sys.prefix}-crew"))):
         return (
             f"CrewAI is missing: stop ecos, run `{write_install_command(own)}`, and start it again"
         )
@@ -60,14 +60,14 @@ def write_install_command(python: Path) -> str:
     """Write the command that adds CrewAI to the environment of ``python``, for the tool that made it."""
     folder = python.parent.parent
     if (folder / "pipx_metadata.json").exists():
-        return join(("pipx", "inject", folder.name, *LIBRARIES))
+        return shell_join(("pipx", "inject", folder.name, *LIBRARIES))
     is_own_tool = folder == Path(sys.prefix) and (folder / "uv-receipt.toml").exists()
     if is_own_tool and (source := _find_source()):
         version = f"{sys.version_info.major}.{sys.version_info.minor}"
-        return join(("uv", "tool", "install", "--python", version, f"ecos[crew] @ {source}"))
+        return shell_join(("uv", "tool", "install", "--python", version, f"ecos[crew] @ {source}"))
     if _is_made_by_uv(folder):  # it has no pip
-        return join(("uv", "pip", "install", "--python", str(python), *LIBRARIES))
-    command = join((str(python), "-m", "pip", "install", *LIBRARIES))
+        return shell_join(("uv", "pip", "install", "--python", str(python), *LIBRARIES))
+    command = shell_join((str(python), "-m", "pip", "install", *LIBRARIES))
     return f"& {command}" if WINDOWS and command.startswith("'") else command
 
 

@@ -32,7 +32,7 @@ from bot.crews.wire import (
     read_news,
 )
 from bot.system.child_process import ChildProcess
-from bot.system.places import make_home
+from bot.system.places import create_home_folder
 
 GRACE = 60.0
 """Seconds for the supervisor to end a run that it was told to kill. After that it is killed with all its runs."""
@@ -155,7 +155,7 @@ class Pipe:
             **SWITCHES,
             "PYTHONPATH": str(self._folder / "lib"),
             "CREWAI_STORAGE_DIR": str(home),
-            **make_home(home),
+            **create_home_folder(home),
         }
         command = self._settings.python, "-P", "-m", "bot.crews.supervisor", *options
         return await ChildProcess(

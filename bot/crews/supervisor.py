@@ -151,7 +151,7 @@ def main() -> int:
         os.dup2(nowhere, standard)
     os.close(nowhere)
     if FOREGROUND not in sys.argv:
-        own_process.stand_back()  # drafts can wait, and webhooks cannot
+        own_process.use_idle_priority()  # drafts can wait, and webhooks cannot
     try:
         Supervisor(orders, news).serve()
     except OSError:

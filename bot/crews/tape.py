@@ -13,7 +13,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from bot.system.files import replace_file
-from bot.system.private_files import make_private_folder, write_private
+from bot.system.private_files import make_private_folder, write_private_file
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +51,7 @@ class Tape:
         """Write the file atomically. Raises OSError."""
         make_private_folder(self._folder)
         part = self._folder / f"{name}.{os.getpid()}.part"
-        write_private(part, json.dumps(asdict(answered)))
+        write_private_file(part, json.dumps(asdict(answered)))
         replace_file(part, self._folder / f"{name}.json")
 
     def replay(self, name: str) -> Answered:

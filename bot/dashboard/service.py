@@ -43,20 +43,20 @@ async def serving(
     share = usual_limits().connections  # webhooks must still find files to open
     server = Server(dashboard, count, Limits(replace(share, in_all=share.in_all // 4)))
     with shared.dup() if shared else listen(own.host, own.port, f"{HOST}, {PORT}") as listening:
-        answering = supervisor.start(
+        answering = supervisor.start_essential(
             "dashboard",
             Shared(listening, "").serve(server, parts.member)
             if shared and parts.member
             else server.serve(sockets=[listening]),
         )
         sys.setswitchinterval(SWITCH)
-        supervisor.keep(WARMING, Warming(own, dashboard.parts))
+        supervisor.keep_running(WARMING, Warming(own, dashboard.parts))
         try:
             yield own.url or url_of(listening).replace("//0.0.0.0", "//127.0.0.1")
         finally:
             dashboard.live.closed.set()
             server.should_exit = True
-            await supervisor.stop(WARMING)
+            await supervisor.stop_parts(WARMING)
             await asyncio.wait({answering})
 
 

@@ -22,7 +22,7 @@ from bot.errors import Misconfigured, Outage
 from bot.github.limits import is_limit
 from bot.github.objects import instant, parse
 from bot.github.port import REFUSED, Answer, Call, NoAnswer, NoToken, Outcome
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Duration, InstallationId, Instant
 
 BACK_DATED = Duration(60_000)
@@ -174,7 +174,7 @@ class AppAuth:
 
     async def cancel_requests(self) -> None:
         """End the requests for tokens, which outlive cancelled callers. Callers that still wait are cancelled."""
-        await cancel(*self._flights.values())
+        await cancel_and_wait(*self._flights.values())
 
     def forget(self, installation: InstallationId, token: Token) -> None:
         """Drop ``token``, which GitHub refused; a newer one that was fetched meanwhile stays."""

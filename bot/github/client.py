@@ -19,7 +19,7 @@ from bot.github.evidence.log_download import download_log
 from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_token
 from bot.github.port import GRAPHQL, NOT_MODIFIED, Answer, Call, NoAnswer, NoToken, Outcome
 from bot.system.network.clients import create_client
-from bot.system.network.failures import describe_failure
+from bot.system.network.failures import describe_connection_error
 
 MOST_BYTES = 80_000_000
 """A page of 100 comments of 65,536 characters, each escaped with up to 12 bytes."""
@@ -245,7 +245,7 @@ class HttpGitHub:
             return NoAnswer(str(veto), sent=False)
         # InvalidURL: httpx parses the address of a redirect even if it does not follow it.
         except (httpx.RequestError, httpx.InvalidURL, OSError) as error:
-            return NoAnswer(describe_failure(error), sent=not isinstance(error, _NOT_SENT))
+            return NoAnswer(describe_connection_error(error), sent=not isinstance(error, _NOT_SENT))
 
     async def _read(self, response: httpx.Response, progress: _Progress) -> _Raw:
         """Read the whole body, or none of it if it is longer than any answer that ecos asks for."""

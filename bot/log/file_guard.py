@@ -14,7 +14,7 @@ import structlog
 from bot.errors import Misconfigured
 from bot.log.history import Head
 from bot.log.schema import open_reader
-from bot.system.private_files import make_private, write_private
+from bot.system.private_files import ensure_private_file, write_private_file
 
 _WHOLE = "SELECT count(*) = coalesce(max(idx), 0) FROM entries"
 _HASH = "SELECT hash FROM entries WHERE idx = ?"
@@ -87,7 +87,7 @@ class FileGuard:
         try:
             if self._moved and copy.parent.is_dir():
                 copy.unlink(missing_ok=True)
-                make_private(copy)
+                ensure_private_file(copy)
                 with (
                     closing(apsw.Connection(str(copy))) as to,
                     to.backup("main", db, "main") as run,
@@ -116,7 +116,7 @@ class FileGuard:
 
     def _lost(self, what: str) -> LedgerLost:
         try:
-            write_private(notice_of(self._path), f"{what}\n")
+            write_private_file(notice_of(self._path), f"{what}\n")
         except OSError:
             return LedgerLost(what)
         return _noticed(self._path, what)

@@ -10,9 +10,9 @@ from pathlib import Path
 import apsw
 
 from bot.errors import Misconfigured, NewerLedger
-from bot.system.files import sync
+from bot.system.files import sync_to_disk
 from bot.system.locks import FileLock
-from bot.system.private_files import make_journal_private, make_private
+from bot.system.private_files import ensure_private_file, make_journal_private
 
 APPLICATION_ID = 0x65636F73
 """``ecos`` in SQLite's header. ecos never writes to a database without it."""
@@ -88,7 +88,7 @@ def open_writer(path: Path, vfs: str | None, synchronous: str) -> apsw.Connectio
             _create(db)
         _lift(db)
         make_journal_private(path)
-        sync(path.parent)  # else a new file may not survive a power loss
+        sync_to_disk(path.parent)  # else a new file may not survive a power loss
     return db
 
 
@@ -177,7 +177,7 @@ def _make_files_private(path: Path) -> None:
     for file in (path, *(file for file in beside if file.exists())):
         existed = file.exists()
         try:
-            make_private(file)
+            ensure_private_file(file)
         except OSError as error:
             if existed:
                 continue  # owned by another user, or no modes on this file system: `ecos doctor` reports it

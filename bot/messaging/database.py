@@ -8,7 +8,7 @@ from typing import Any
 import apsw
 
 from bot.errors import Outage
-from bot.system.private_files import make_journal_private, make_private
+from bot.system.private_files import ensure_private_file, make_journal_private
 
 BUSY = 250
 """Milliseconds to wait for another process that writes."""
@@ -51,7 +51,7 @@ class Database:
 
     def _open(self) -> apsw.Connection:
         if self._path is not None:
-            make_private(self._path)
+            ensure_private_file(self._path)
         db = apsw.Connection(str(self._path or ":memory:"))
         try:
             db.set_busy_timeout(BUSY)

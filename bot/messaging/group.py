@@ -89,7 +89,7 @@ class Group:
                 await self.catch_up()
             except Outage as outage:
                 self.fault = str(outage)
-                self._news.ring()
+                self._news.notify_all()
 
     def at_leader(
         self,

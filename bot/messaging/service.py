@@ -34,7 +34,7 @@ from bot.messaging.tokens import OPERATOR, Tokens
 from bot.record.clients import Grant, TokenChanged
 from bot.record.payload import Payload
 from bot.state.model import State
-from bot.system.supervisor import Part, Supervisor
+from bot.system.supervisor import RestartablePart, Supervisor
 from bot.vocabulary import Instant
 
 
@@ -67,7 +67,7 @@ class Messaging(Collector):
         self.fault: str | None = None
         self._shared = not isinstance(bus, SqliteBus)
         self._supervisor = basis.supervisor
-        self._parts: dict[str, Part] = {}
+        self._parts: dict[str, RestartablePart] = {}
         self._published: set[Grant] = set()
         self._arranging = asyncio.Lock()
 
@@ -82,10 +82,10 @@ class Messaging(Collector):
         self.feed.folded(before, after, payload)
         if isinstance(payload, TokenChanged):
             self.tokens.fold(after.applied, payload)
-            self.feed.news.ring()  # open streams check their tokens
+            self.feed.news.notify_all()  # open streams check their tokens
 
     def start(
-        self, performers: Mapping[str, Perform], local: tuple[str, ...], **more: Part
+        self, performers: Mapping[str, Perform], local: tuple[str, ...], **more: RestartablePart
     ) -> None:
         """``local``: the queues on which this process works, too. Call ``tokens.read`` before any entry is folded."""
         view = self.group.view
@@ -108,7 +108,7 @@ class Messaging(Collector):
         group = self.group
         notifier = self.tokens.changed
         while True:
-            seen = notifier.rung
+            seen = notifier.notification_count
             role = (group.leads, group.follows)
             await self._arrange()
             for name, dispatcher in self.dispatchers.items():
@@ -116,7 +116,7 @@ class Messaging(Collector):
                 if group.follows and not self._shared:  # the leader has queues of its own
                     await self.bus.swap(name, await self.bus.load(name), b"")
             self.fault = None
-            while (seen, role) == (notifier.rung, (group.leads, group.follows)):
+            while (seen, role) == (notifier.notification_count, (group.leads, group.follows)):
                 await notifier.wait(seen, LOOK if group.view else None)
 
     def _to_publish(self) -> set[Grant]:
@@ -178,9 +178,9 @@ class Messaging(Collector):
             "ecos_messaging_faults", "Topics and queues that do not work.", len(report["faults"])
         )
 
-    def _start(self, name: str, part: Part) -> None:
+    def _start(self, name: str, part: RestartablePart) -> None:
         self._parts[name] = part
-        self._supervisor.keep(name, part)
+        self._supervisor.keep_running(name, part)
 
     async def _stop(self, *names: str) -> None:
-        await self._supervisor.stop(*[name for name in names if self._parts.pop(name, None)])
+        await self._supervisor.stop_parts(*[name for name in names if self._parts.pop(name, None)])

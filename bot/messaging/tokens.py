@@ -62,7 +62,7 @@ class Grants:
             self._named[change.grant.name] = change.grant
         self._known.add(change.digest)
         self._applied = index
-        self.changed.ring()
+        self.changed.notify_all()
 
     def grants(self) -> list[Grant]:
         return sorted(self._grants.values(), key=lambda grant: grant.name)
@@ -135,7 +135,7 @@ class Tokens(Grants):
         index = await commit(self._log, codec.encode(change, KEY))
         self.read()
         while self._applied < index:
-            await self.changed.wait(self.changed.rung)
+            await self.changed.wait(self.changed.notification_count)
 
 
 def tokens_to_import(folder: Path, history: Reading) -> list[Proposal]:

@@ -37,7 +37,7 @@ from bot.runner.prompt import ContextEntry
 from bot.runner.question import post_question
 from bot.runner.result import AttemptResult
 from bot.runner.siblings import SiblingsUnavailable
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 
 COST_REPORT_GRACE_SECONDS = 20
 """How long an agent that gave its issue back may take to exit and report its cost.
@@ -107,7 +107,7 @@ class Attempt:
                 await asyncio.wait([work_task], timeout=COST_REPORT_GRACE_SECONDS)
         finally:
             self.claim.activity = "ending"
-            await cancel(work_task, renewal_task, again=5)
+            await cancel_and_wait(work_task, renewal_task, repeat_seconds=5)
         result = self.claim.stopped.result() if work_task.cancelled() else work_task.result()
         return self.claim.stopped.result() if self.claim.stopped.done() else result
 
@@ -203,7 +203,7 @@ class Attempt:
                 self._save_result(result)
             return await self._run_agent_and_judge(workspace, await context_task, conflicts)
         finally:
-            await cancel(context_task)
+            await cancel_and_wait(context_task)
 
     def _may_skip_agent(self, saved: SavedAttempt, workspace: Workspace) -> bool:
         """Return whether finished work only waits for its push, or merging the base may be the whole repair."""

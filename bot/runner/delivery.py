@@ -26,7 +26,7 @@ from bot.runner.git.workspace import Workspace
 from bot.runner.parts import RunnerParts
 from bot.runner.prompt import ContextEntry
 from bot.runner.pulls import PullRequest
-from bot.system.terminal import join
+from bot.system.terminal import shell_join
 from bot.text.hidden import without_invisible
 from bot.text.secrets import Secrets
 from bot.vocabulary import IssueRef
@@ -141,7 +141,7 @@ def _build_report(
     return Report(
         profile=parts.profile.name,
         summary=clean(parts.get_agent_summary(job).read_text(job.turn)),
-        tests=[*map(join, commands)],
+        tests=[*map(shell_join, commands)],
         ignored=[*map(clean, evidence.ignored)],
         broke_off=evidence.broke_off,
     )

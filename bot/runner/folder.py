@@ -18,7 +18,7 @@ import msgspec
 
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.locks import FileLock
-from bot.system.private_files import make_private_folder, write_private
+from bot.system.private_files import make_private_folder, write_private_file
 
 Stage = Literal["prepare", "agent", "judge", "push"]
 
@@ -150,7 +150,7 @@ class Folder:
             with closing(lock):
                 name = path.read_text("ascii", "replace") if path.exists() else ""
                 if not re.fullmatch("[0-9a-f]{8}", name):
-                    write_private(path, name := secrets.token_hex(4))
+                    write_private_file(path, name := secrets.token_hex(4))
                 yield name
             return
 

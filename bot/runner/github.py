@@ -23,7 +23,7 @@ from bot.github.http import API_VERSION, decode_json, is_same_origin, remove_tok
 from bot.github.limits import is_limit
 from bot.github.port import Answer, Call, NoAnswer, Outcome
 from bot.system.network.clients import create_transport
-from bot.system.network.failures import describe_failure
+from bot.system.network.failures import describe_connection_error
 
 TIMEOUT_SECONDS = 30.0
 MAX_CONCURRENT_REQUESTS = 10
@@ -116,7 +116,7 @@ class RunnerGitHub:
             response = failure.response
         except RequestError as error:
             # Its message may quote a header.
-            return NoAnswer(describe_failure(error.exc), sent=True)
+            return NoAnswer(describe_connection_error(error.exc), sent=True)
         except TimeoutError:
             return NoAnswer(f"no answer within {TIMEOUT_SECONDS:g} s", sent=True)
         except _RateLimitTooLong:

@@ -19,7 +19,7 @@ from bot.runner.git.workspaces import Workspaces
 from bot.runner.prompt import AttemptSituation, ContextEntry, render_prompt
 from bot.runner.pulls import PullRequestClient
 from bot.system.clock import wall_clock
-from bot.system.terminal import join
+from bot.system.terminal import shell_join
 from bot.text.secrets import Secrets
 from bot.vocabulary import Instant, IssueRef, RepoName
 
@@ -113,7 +113,7 @@ class RunnerParts:
         siblings: Sequence[str] = (),
     ) -> str:
         saved = self.folder.get_issue_files(job.item).read_saved_attempt()
-        tests = " && ".join(map(join, self.profile.test_commands_for(job.repository)))
+        tests = " && ".join(map(shell_join, self.profile.test_commands_for(job.repository)))
         summary_file = str(self.get_agent_summary(job).file)
         situation = AttemptSituation(
             item=job.item,

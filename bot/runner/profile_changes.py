@@ -15,8 +15,8 @@ from bot.runner.agents.profiles import (
     locate_user_profiles,
 )
 from bot.runner.parts import RunnerEvent, RunnerParts
-from bot.system.file_changes import follow_changes
-from bot.system.tasks import cancel
+from bot.system.file_changes import watch_files
+from bot.system.tasks import cancel_and_wait
 
 
 @asynccontextmanager
@@ -31,7 +31,7 @@ async def watch_profile(
     try:
         yield
     finally:
-        await cancel(task)
+        await cancel_and_wait(task)
     if not task.cancelled():
         task.result()  # Raises what has ended it.
 
@@ -42,7 +42,7 @@ async def _reload_on_changes(
     if file and not await asyncio.to_thread(file.is_file):
         return  # A pipe can be read only once.
     was_refused = False
-    async for _ in follow_changes(partial(_list_watched_files, file, parts.environment)):
+    async for _ in watch_files(partial(_list_watched_files, file, parts.environment)):
         name = parts.profile.name
         try:
             profile = await asyncio.to_thread(_reload_profile, parts, file)

@@ -6,7 +6,7 @@ from typing import Any
 
 from bot.features.claims.repairs.rows import describe_place
 from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
-from bot.system.terminal import renamed
+from bot.system.terminal import substitute_program_name
 
 ContextEntry = Mapping[str, Any]
 """The JSON of an issue's context as the bot returns it, or of one entry in it, such as a review."""
@@ -112,7 +112,7 @@ class AttemptSituation:
 
 def render_prompt(situation: AttemptSituation, context: ContextEntry) -> str:
     tests = f"Your work counts only if `{situation.tests}` passes."
-    task = renamed(_TASK_TEMPLATE).format(
+    task = substitute_program_name(_TASK_TEMPLATE).format(
         item=situation.item,
         repository=situation.item.partition("#")[0],
         goal=_REPAIR_GOAL if situation.turn else _NEW_WORK_GOAL,

@@ -12,7 +12,7 @@ from bot.errors import Outage
 from bot.github.objects import ItemRead, Named, Shape, parse
 from bot.github.port import Answer, Call, GitHub
 from bot.github.reader import if_present, parsed, read_item, repository_path, spoken
-from bot.system.network.proxies import LOOPBACK
+from bot.system.network.proxies import LOOPBACK_HOSTS
 from bot.vocabulary import IssueRef, RepoName
 
 
@@ -221,8 +221,8 @@ def _is_safe_clone_url(api_url: str, clone_url: str) -> bool:
         clone = urlsplit(clone_url)
     except ValueError:
         return False
-    if api.hostname in LOOPBACK:
-        local = clone.scheme in ("http", "https") and clone.hostname in LOOPBACK
+    if api.hostname in LOOPBACK_HOSTS:
+        local = clone.scheme in ("http", "https") and clone.hostname in LOOPBACK_HOSTS
         return local or clone_url.startswith("file:///")
     hosts = (api.netloc, api.netloc.removeprefix("api."))
     return clone.scheme == api.scheme and clone.netloc in hosts

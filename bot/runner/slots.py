@@ -21,7 +21,7 @@ from bot.runner.blame.base_watch import BaseBranchWatcher
 from bot.runner.claim import CLAIM_LIFETIME_SECONDS
 from bot.runner.parts import RunnerEvent, RunnerParts
 from bot.runner.result import AttemptResult
-from bot.system.tasks import cancel, wait_for
+from bot.system.tasks import cancel_and_wait, wait_for
 
 LONG_POLL_SECONDS = 10
 """How long one request for work may wait. The request returns as soon as there is work."""
@@ -93,10 +93,12 @@ class AgentRunner:
         housekeeping.add_done_callback(self._stop_if_task_failed)
         try:
             await self._stopping.wait()
-            await cancel(housekeeping)
+            await cancel_and_wait(housekeeping)
             await self._shut_down_slots()
         finally:
-            await cancel(housekeeping, *self._tasks.values(), again=SHUTDOWN_TIMEOUT_SECONDS)
+            await cancel_and_wait(
+                housekeeping, *self._tasks.values(), repeat_seconds=SHUTDOWN_TIMEOUT_SECONDS
+            )
         if self._error:
             raise self._error
 
@@ -218,7 +220,7 @@ class AgentRunner:
                 f"{attempt.job.item} was not given back: the next runner here resumes it, or its claim expires"
             )
         finally:
-            await cancel(end_task, stopping_task)
+            await cancel_and_wait(end_task, stopping_task)
 
     async def _shut_down_slots(self) -> None:
         """Cancel the waiting slots, wait for the running attempts, and sign off with the bot.
@@ -227,7 +229,7 @@ class AgentRunner:
         more.
         """
         waiting = [slot for slot, attempt in self.attempts.items() if attempt is None]
-        await cancel(*(self._tasks[slot] for slot in waiting))
+        await cancel_and_wait(*(self._tasks[slot] for slot in waiting))
         await asyncio.wait(self._tasks.values())
         if self._error is None:
             await asyncio.gather(*map(self._sign_off_slot, waiting or [1]))

@@ -1,43 +1,54 @@
-r"""Finds a path of Windows between the double quotes of YAML, where ``\n`` and ``\P`` are escapes."""
+r"""Detects a Windows path in a double-quoted YAML string, where ``\n`` and ``\P`` are escapes that garble it."""
 
 import re
 
-ADVICE = (
+BACKSLASH_ADVICE = (
     "between double quotes a backslash begins an escape, which garbles a path: "
     r"use single quotes, as in 'C:\tools\run.cmd', or write each backslash twice. Write several lines after |"
 )
-_MEANT = re.compile(r"\\[\\\"]")
-_DOUBLED = "\0"
-"""Stands for a backslash that was written twice."""
+_INTENDED_ESCAPE_PATTERN = re.compile(r"\\[\\\"]")
+"""Matches an escaped backslash or an escaped double quote, which the user wrote on purpose."""
+_DOUBLED_BACKSLASH = "\0"
+"""The character that stands in for a backslash that was written twice."""
 _WORD_START = r"""(?:^|[\s='"])"""
-_ROOT = rf"{_WORD_START}(?:[A-Za-z]:|%\w+%|{_DOUBLED}[\w.-]{{2,}})"
-"""A drive, a variable of cmd, or a server."""
-_CERTAIN = re.compile(rf"(?:{_ROOT}|{_WORD_START}\.\.?)\\[^nrt\s]")
-_RELATIVE = r"""^[^\\'"]*[\w*}~](?:\\n[\w.-]+)*\\(?:[abefrtv0_LNP]\w|x64|x86)"""
-"""An escape inside a word. After a quote or in a later line, it more likely belongs to a script."""
-_CONTROL = re.compile("[\0-\x1f\x7f-\x9f\u2028\u2029]")
-_LIKELY = re.compile(
+_PATH_ROOT = rf"{_WORD_START}(?:[A-Za-z]:|%\w+%|{_DOUBLED_BACKSLASH}[\w.-]{{2,}})"
+"""Matches the start of an absolute Windows path: a drive, a variable of cmd, or a server."""
+_CERTAIN_PATH_PATTERN = re.compile(rf"(?:{_PATH_ROOT}|{_WORD_START}\.\.?)\\[^nrt\s]")
+_RELATIVE_PATH = r"""^[^\\'"]*[\w*}~](?:\\n[\w.-]+)*\\(?:[abefrtv0_LNP]\w|x64|x86)"""
+"""Matches an escape inside a word, which suggests a relative path.
+
+After a quote or in a later line, an escape more likely belongs to a script, and is not matched.
+"""
+_CONTROL_CHARACTERS = re.compile("[\0-\x1f\x7f-\x9f\u2028\u2029]")
+_LIKELY_PATH_PATTERN = re.compile(
     "|".join(
         (
-            rf"{_ROOT}\\\w\w",  # C:\nodejs
+            rf"{_PATH_ROOT}\\\w\w",  # C:\nodejs
             r"^\.\.?\\\w\w",  # .\new.cmd
             rf"{_WORD_START}\.\.?\\[^n\W]\w",  # node .\test.js, but not: pip install .\npytest
-            _RELATIVE,  # src\tests
+            _RELATIVE_PATH,  # src\tests
         )
     )
 )
 
 
-def has_windows_path(written: str, *, is_prose: bool) -> bool:
-    r"""Whether ``written``, the source between double quotes, has a path whose backslashes YAML would eat.
+def has_windows_path(source: str, *, is_prose: bool) -> bool:
+    r"""Return whether ``source``, the raw text between double quotes, has a path that YAML's escapes would garble.
 
-    With ``\n``, only the start of a path tells it from a script such as ``cd x\nbuild.sh``. In prose, ``\n``, ``\r``
-    and ``\t`` always are what YAML takes them for.
+    For ``\n``, only the start of a path distinguishes it from a script such as ``cd x\nbuild.sh``. In
+    prose, ``\n``, ``\r`` and ``\t`` are always taken to be the escapes that YAML reads them as.
     """
-    text = _MEANT.sub(lambda escape: '"' if escape[0].endswith('"') else _DOUBLED, written)
-    return "\\" in text and bool((_CERTAIN if is_prose else _LIKELY).search(text))
+    text = _INTENDED_ESCAPE_PATTERN.sub(
+        lambda escape: '"' if escape[0].endswith('"') else _DOUBLED_BACKSLASH, source
+    )
+    return "\\" in text and bool(
+        (_CERTAIN_PATH_PATTERN if is_prose else _LIKELY_PATH_PATTERN).search(text)
+    )
 
 
 def is_garbled(name: str) -> bool:
-    """Tell whether ``name``, which YAML has read between double quotes, has a character that no name or path has."""
-    return bool(_CONTROL.search(name))
+    """Return whether ``name``, which YAML has read between double quotes, has a control character.
+
+    No real name or path has one.
+    """
+    return bool(_CONTROL_CHARACTERS.search(name))

@@ -1,8 +1,8 @@
-"""The time of a running replica: the machine's clock, checked against GitHub's ``Date``.
+"""Keeps the time of a running replica: the machine's clock, checked against GitHub's ``Date`` header.
 
-Everything that stamps, expires or deletes reads this clock. It has three sources: the machine's clock, its own count
-of the time that passed, and GitHub. A jump of one of them counts only if another one confirms it. Until then the
-replica goes on by its own count, so nothing waits and nothing ends early.
+Everything that stamps, expires or deletes reads this clock. It has three sources: the machine's clock, its
+own count of the time that passed, and GitHub. A jump in one of them counts only if another one confirms it.
+Until then the replica goes on by its own count, so nothing waits and nothing ends early.
 """
 
 import asyncio
@@ -16,135 +16,170 @@ import structlog
 from bot.system.tasks import wait_for
 from bot.vocabulary import Duration, Instant
 
-TOLERANCE = Duration(30_000)
-"""Clocks that differ by no more than this agree. ``Date`` has whole seconds, and an answer takes time."""
-INTERVAL = 1.0
-"""Seconds between two comparisons with the machine's clock."""
-FIRST_ASKS = (1, 2, 4, 8, 16, 32)
-ASK_EVERY = 60
-"""After so many comparisons that leave a doubt, GitHub is asked for the time."""
-START_TIMEOUT = 5.0
-"""Seconds that a start waits for GitHub's time."""
+TOLERANCE_MS = Duration(30_000)
+"""The largest difference at which two clocks still agree. ``Date`` has whole seconds, and a response takes time."""
+COMPARISON_INTERVAL_SECONDS = 1.0
+"""The time between two comparisons with the machine's clock."""
+FIRST_REQUEST_ROUNDS = (1, 2, 4, 8, 16, 32)
+"""While the time is in doubt, GitHub is first asked for it after these numbers of comparisons."""
+ROUNDS_PER_REQUEST = 60
+"""While the time stays in doubt, GitHub is asked for it again after each this many comparisons."""
+START_TIMEOUT_SECONDS = 5.0
+"""How long a starting replica waits for GitHub's time."""
 
 
 class CheckedClock:
-    """Any thread may read it. ``steady``: milliseconds of a clock that never jumps; it may stand still while the
-    machine sleeps. ``logged``: the time of the log's last entry, from which it counts until GitHub has answered.
+    """A clock that follows the machine's clock, but ignores its jumps until GitHub confirms them.
 
-    Set ``ask`` to a function that makes GitHub answer. ``corrected`` is called after the time has jumped, and
-    ``ticked`` at each comparison.
+    Any thread may read it. ``machine_clock`` is the machine's wall clock. ``monotonic_clock`` gives the
+    milliseconds of a clock that never jumps, but may stand still while the machine sleeps. ``last_log_time``
+    gives the time of the log's last entry, from which this clock counts until GitHub has answered.
     """
 
     def __init__(
         self,
-        machine: Callable[[], Instant],
-        steady: Callable[[], int],
-        logged: Callable[[], Instant | None],
+        machine_clock: Callable[[], Instant],
+        monotonic_clock: Callable[[], int],
+        last_log_time: Callable[[], Instant | None],
     ) -> None:
-        self._machine = machine
-        self._steady = steady
-        self._logged = logged
-        self._offset = min(machine(), logged() or machine()) - steady()
-        self._new = logged() is None
-        self._heard = False
-        self._doubted = False
-        self._refuted = False
-        self._warned = False
-        self.ask: Callable[[], Awaitable[None]] = lambda: asyncio.sleep(0)
-        self.corrected: Callable[[], None] = lambda: None
-        self.ticked: Callable[[], None] = lambda: None
+        self._machine_clock = machine_clock
+        self._monotonic_clock = monotonic_clock
+        self._last_log_time = last_log_time
+        self._offset_ms = (
+            min(machine_clock(), last_log_time() or machine_clock()) - monotonic_clock()
+        )
+        """What to add to the monotonic clock to get this clock's own count of the time."""
+        self._is_log_empty = last_log_time() is None
+        self._has_github_answered = False
+        self._is_in_doubt = False
+        self._does_github_disagree = False
+        self._has_warned = False
+        self.request_github_time: Callable[[], Awaitable[None]] = lambda: asyncio.sleep(0)
+        """The owner sets this to a function that makes GitHub send a response, whose ``Date`` has the time."""
+        self.on_correction: Callable[[], None] = lambda: None
+        """Called after this clock's time has jumped."""
+        self.on_tick: Callable[[], None] = lambda: None
+        """Called at each comparison with the machine's clock."""
         self.fault: str | None = None
 
     def __call__(self) -> Instant:
-        machine = self._machine()
-        own = self._steady() + self._offset
-        return machine if _agree(machine, own) else Instant(own)
+        """Return the machine's time if it agrees with this clock's own count, and otherwise that count."""
+        machine_time = self._machine_clock()
+        counted_time = self._monotonic_clock() + self._offset_ms
+        return (
+            machine_time
+            if _are_within_tolerance(machine_time, counted_time)
+            else Instant(counted_time)
+        )
 
     @property
-    def ahead(self) -> int:
-        """Milliseconds by which the machine's clock is ahead of this one; 0 while this one follows it."""
-        difference = self._machine() - self._steady() - self._offset
-        return difference if abs(difference) > TOLERANCE else 0
+    def machine_ahead_ms(self) -> int:
+        """The milliseconds by which the machine's clock is ahead of this one; 0 while this one follows it."""
+        difference = self._machine_clock() - self._monotonic_clock() - self._offset_ms
+        return difference if abs(difference) > TOLERANCE_MS else 0
 
-    def hear(self, date: str | None) -> None:
-        """Take the ``Date`` header of an answer from GitHub."""
-        if (theirs := _parsed(date)) is None:
+    def observe_date_header(self, date: str | None) -> None:
+        """Compare the ``Date`` header of a response from GitHub with the other sources, and correct the time
+        if needed.
+        """
+        if (github_time := _parse_date_header(date)) is None:
             return
-        machine = self._machine()
-        own = self._steady() + self._offset
-        self._refuted = not _agree(machine, theirs)
-        if not self._refuted:
-            self._set(machine)
-        elif not self._heard:  # the log may be old, or dated by the same wrong clock
-            self._set(min(theirs, max(machine, self._logged() or 0)))
-        elif not _agree(middle := sorted((machine, own, theirs))[1], own):
-            self._set(middle)
-        self._heard = True
+        machine_time = self._machine_clock()
+        counted_time = self._monotonic_clock() + self._offset_ms
+        self._does_github_disagree = not _are_within_tolerance(machine_time, github_time)
+        if not self._does_github_disagree:
+            self._set_time(machine_time)
+        elif not self._has_github_answered:  # the log may be old, or dated by the same wrong clock
+            self._set_time(min(github_time, max(machine_time, self._last_log_time() or 0)))
+        elif not _are_within_tolerance(
+            median_time := sorted((machine_time, counted_time, github_time))[1], counted_time
+        ):
+            self._set_time(median_time)
+        self._has_github_answered = True
 
-    async def check(self) -> None:
-        """Before the first entry of a start: ask GitHub, unless the log confirms the machine's clock."""
-        if self.ahead or self._new:
+    async def verify_at_start(self) -> None:
+        """Ask GitHub for the time, unless the log confirms the machine's clock.
+
+        A starting replica calls this before it writes its first entry.
+        """
+        if self.machine_ahead_ms or self._is_log_empty:
             with suppress(TimeoutError):
-                await wait_for(self.ask(), START_TIMEOUT)
+                await wait_for(self.request_github_time(), START_TIMEOUT_SECONDS)
 
     async def run(self) -> None:
-        """Ask GitHub until it has answered once, and for as long as the machine's clock is in doubt."""
+        """Compare this clock with the machine's forever, and ask GitHub for the time when needed.
+
+        GitHub is asked until it has answered once, and for as long as the machine's clock is in doubt.
+        """
         rounds = 0
         while True:
-            await asyncio.sleep(INTERVAL)
-            if not self._heard:
-                self._count_from_log()
-            self._note_doubt()
-            self.ticked()
-            rounds = rounds + 1 if self._doubted or not self._heard else 0
-            if rounds in FIRST_ASKS or (rounds and not rounds % ASK_EVERY):
-                await self.ask()
+            await asyncio.sleep(COMPARISON_INTERVAL_SECONDS)
+            if not self._has_github_answered:
+                self._adopt_log_time()
+            self._update_doubt()
+            self.on_tick()
+            rounds = rounds + 1 if self._is_in_doubt or not self._has_github_answered else 0
+            if rounds in FIRST_REQUEST_ROUNDS or (rounds and not rounds % ROUNDS_PER_REQUEST):
+                await self.request_github_time()
             self.fault = None
 
-    def report(self) -> dict[str, Any]:
-        """For ``ecos doctor``, as JSON. ``refuted``: GitHub's last answer differed from the machine's clock."""
-        return {"now": self(), "ahead": self.ahead, "refuted": self._refuted}
+    def build_report(self) -> dict[str, Any]:
+        """Return the clock's state as JSON, for ``ecos doctor``.
 
-    def _count_from_log(self) -> None:
-        """A member of a group copies entries from the others, who know the time better."""
-        if (logged := self._logged()) is not None:
-            known = min(self._machine(), logged)
-            if self._new or known > self():
-                self._set(known)
-            self._new = False
-
-    def _note_doubt(self) -> None:
-        """A jump ahead is usually a sleep or a stop, so it gets a warning only if GitHub disagrees.
-
-        An answer from before the doubt does not count: it may have waited in the socket.
+        ``refuted`` is true if GitHub's last response differed from the machine's clock.
         """
-        ahead = self.ahead
+        return {
+            "now": self(),
+            "ahead": self.machine_ahead_ms,
+            "refuted": self._does_github_disagree,
+        }
+
+    def _adopt_log_time(self) -> None:
+        """Move this clock on to the time of the log's last entry, but not beyond the machine's clock.
+
+        A member of a group copies entries from the other members, which know the time better.
+        """
+        if (log_time := self._last_log_time()) is not None:
+            confirmed_time = min(self._machine_clock(), log_time)
+            if self._is_log_empty or confirmed_time > self():
+                self._set_time(confirmed_time)
+            self._is_log_empty = False
+
+    def _update_doubt(self) -> None:
+        """Update whether the machine's clock is in doubt, and log when a warning about it begins or ends.
+
+        A jump ahead usually means that the machine slept or the process was stopped, so it gets a warning
+        only if GitHub disagrees. A response from before the doubt does not count: it may have waited in the
+        socket.
+        """
+        ahead_ms = self.machine_ahead_ms
         log = structlog.get_logger()
-        if bool(ahead) != self._doubted:
-            self._doubted = bool(ahead)
-            self._refuted = False
-        if not self._warned and (ahead < 0 or (ahead and self._refuted)):
-            self._warned = True
+        if bool(ahead_ms) != self._is_in_doubt:
+            self._is_in_doubt = bool(ahead_ms)
+            self._does_github_disagree = False
+        if not self._has_warned and (ahead_ms < 0 or (ahead_ms and self._does_github_disagree)):
+            self._has_warned = True
             log.warning(
                 "the machine's clock is in doubt: ecos keeps its own time until GitHub confirms it",
-                seconds_ahead=ahead // 1000,
+                seconds_ahead=ahead_ms // 1000,
             )
-        elif self._warned and not ahead:
-            self._warned = False
+        elif self._has_warned and not ahead_ms:
+            self._has_warned = False
             log.info("ecos follows the machine's clock again")
 
-    def _set(self, now: int) -> None:
-        before = self()
-        self._offset = now - self._steady()
-        if not _agree(before, now):
-            self.corrected()
+    def _set_time(self, now: int) -> None:
+        previous_time = self()
+        self._offset_ms = now - self._monotonic_clock()
+        if not _are_within_tolerance(previous_time, now):
+            self.on_correction()
 
 
-def _agree(one: int, other: int) -> bool:
-    return abs(one - other) <= TOLERANCE
+def _are_within_tolerance(first_ms: int, second_ms: int) -> bool:
+    return abs(first_ms - second_ms) <= TOLERANCE_MS
 
 
-def _parsed(date: str | None) -> int | None:
+def _parse_date_header(date: str | None) -> int | None:
+    """Return the time in an HTTP ``Date`` header in milliseconds, or ``None`` if it is missing or malformed."""
     try:
         return mktime_tz(fields) * 1000 if (fields := parsedate_tz(date or "")) else None
     except (ValueError, OverflowError):

@@ -1,4 +1,4 @@
-"""Starts a program, and ends it with the processes that it started."""
+"""Starts a program, and ends it together with the processes that it started."""
 
 import asyncio
 import os
@@ -14,54 +14,66 @@ from typing import IO, Any, Self
 from bot.system.tasks import wait_for
 
 if sys.platform == "win32":
-    from bot.system.windows import JOB_FLAGS
+    from bot.system.windows import JOB_CREATION_FLAGS
     from bot.system.windows import Job as _Group
 
-    def _own_group() -> dict[str, Any]:
-        return {"creationflags": JOB_FLAGS}
+    def _build_process_group_options() -> dict[str, Any]:
+        return {"creationflags": JOB_CREATION_FLAGS}
 
 else:
 
-    def _own_group() -> dict[str, Any]:
-        """Uvloop lacks ``process_group``, which saves a fork. A new session would get its own share of the cores."""
+    def _build_process_group_options() -> dict[str, Any]:
+        """Return the options of ``subprocess_exec`` that give the child a process group of its own.
+
+        ``process_group`` saves a fork, but uvloop lacks it. A new session is not used, since it would get its
+        own share of the cores.
+        """
         if isinstance(asyncio.get_running_loop(), asyncio.BaseEventLoop):
             return {"process_group": 0}
         return {"preexec_fn": os.setpgrp}
 
     @dataclass(frozen=True)
     class _Group:
+        """The POSIX process group of a child process. On Windows, a job object takes its place."""
+
         pid: int
 
         def ask_to_end(self) -> None:
             self.kill(signal.SIGTERM)
 
-        def kill(self, sign: int = signal.SIGKILL) -> None:
+        def kill(self, signal_number: int = signal.SIGKILL) -> None:
             with suppress(ProcessLookupError, PermissionError):  # macOS refuses to signal zombies
-                os.killpg(self.pid, sign)
+                os.killpg(self.pid, signal_number)
 
 
 @dataclass(eq=False)
 class ChildProcess(asyncio.SubprocessProtocol):
-    """A program in its own process group, which Ctrl-C does not reach. When it exits, the rest of the group is killed.
+    """A program that runs in its own process group, which Ctrl-C does not reach.
 
-    ``output`` and ``errors``: ``PIPE`` to read them from ``stdout`` and ``stderr``, ``DEVNULL``, a file, or ``None``
-    for those of this process. ``descriptors``: open files that it inherits; not on Windows. There the group is a job
-    object, which also ends with this process.
+    When the program exits, the rest of the group is killed. On Windows the group is a job object, which also
+    ends with this process.
     """
 
     command: Sequence[object]
     environment: Mapping[str, str] | None = None
     folder: Path | None = None
     output: int | IO[bytes] | None = PIPE
+    """Where standard output goes: ``PIPE`` to read it from ``stdout``, ``DEVNULL``, a file, or ``None`` to inherit."""
     errors: int | IO[bytes] | None = None
+    """Where standard error goes: ``PIPE`` to read it from ``stderr``, ``DEVNULL``, a file, or ``None`` to inherit."""
     descriptors: Sequence[int] = ()
+    """The open files that the program inherits. Windows does not support this."""
     line_limit: int = 2**16
     returncode: int | None = None
     _group: _Group | None = None
     _failure: OSError | None = None
+    """The error with which creating the process group failed, if it did."""
 
     async def start(self) -> Self:
-        """Raises OSError. If the call is cancelled, no process is left."""
+        """Start the program, and return this object. Raises OSError.
+
+        If the call is cancelled, no process is left.
+        """
         self.stdout = asyncio.StreamReader(self.line_limit)
         self.stderr = asyncio.StreamReader(self.line_limit)
         self._readers = {1: self.stdout, 2: self.stderr}
@@ -74,43 +86,44 @@ class ChildProcess(asyncio.SubprocessProtocol):
             env=self.environment,
             cwd=self.folder,
             pass_fds=self.descriptors,
-            **_own_group(),
+            **_build_process_group_options(),
         )
-        starting = asyncio.ensure_future(spawn)
+        start_task = asyncio.ensure_future(spawn)
         try:
-            await asyncio.shield(starting)  # uvloop would not wait for the process
+            await asyncio.shield(start_task)  # uvloop would not wait for the process
         except asyncio.CancelledError:
-            undoing = asyncio.create_task(self._undo(starting))
-            while not undoing.done():
+            undo_task = asyncio.create_task(self._stop_after_cancelled_start(start_task))
+            while not undo_task.done():
                 with suppress(asyncio.CancelledError):
-                    await asyncio.shield(undoing)
+                    await asyncio.shield(undo_task)
             raise
         if self._failure is not None:
             await self.stop()
             raise self._failure
         return self
 
-    async def _undo(self, starting: Awaitable[object]) -> None:
+    async def _stop_after_cancelled_start(self, start_task: Awaitable[object]) -> None:
         with suppress(OSError):
-            await starting
+            await start_task
             await self.stop()
 
     def write(self, data: bytes) -> None:
-        """To its standard input. Does nothing once that is closed."""
+        """Write ``data`` to the program's standard input. Does nothing once that is closed."""
         if not self.stdin.is_closing():
             self.stdin.write(data)
 
     def kill(self) -> None:
+        """Kill the program's whole process group, unless the program's exit is already recorded."""
         if self._group and self.returncode is None:  # later, its id may be that of another process
             self._group.kill()
 
     async def wait(self) -> int | None:
-        """Its exit code, or minus the signal that ended it."""
+        """Wait until the program exits, and return its exit code, or minus the number of the signal that ended it."""
         await self._exited.wait()
         return self.returncode
 
     async def stop(self, grace: float = 0) -> None:
-        """Ask it to end, kill it after ``grace`` seconds or if the call is cancelled, and close its pipes."""
+        """Ask the program to end, kill it after ``grace`` seconds or if the call is cancelled, and close its pipes."""
         try:
             if grace and self._group and self.returncode is None:
                 self._group.ask_to_end()

@@ -11,60 +11,65 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
-_PAUSES = (0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0) if sys.platform == "win32" else ()
-_JUNCTION = 0xA0000003
+_RETRY_DELAYS_SECONDS = (0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0) if sys.platform == "win32" else ()
+_JUNCTION_REPARSE_TAG = 0xA0000003
 
 
 def replace_file(new: Path, path: Path) -> None:
-    _retry(lambda: new.replace(path))
+    """Rename the file ``new`` to ``path``, replacing what is there."""
+    _retry_on_permission_error(lambda: new.replace(path))
 
 
 def remove_file(path: Path) -> None:
-    """If it exists."""
-    _retry(lambda: path.unlink(missing_ok=True))
+    """Remove the file at ``path`` if it exists."""
+    _retry_on_permission_error(lambda: path.unlink(missing_ok=True))
 
 
 def is_link(path: Path) -> bool:
-    """A symbolic link, or a junction of Windows."""
+    """Return whether ``path`` is a symbolic link or a Windows junction."""
     status = path.lstat()
-    junction = getattr(status, "st_reparse_tag", 0) == _JUNCTION
-    return junction or stat.S_ISLNK(status.st_mode)
+    is_junction = getattr(status, "st_reparse_tag", 0) == _JUNCTION_REPARSE_TAG
+    return is_junction or stat.S_ISLNK(status.st_mode)
 
 
 def remove_tree(path: Path) -> None:
-    """A file or a folder, if it exists, and even if parts of it are read-only. No link is followed."""
+    """Remove a file or a whole folder if it exists, even if parts of it are read-only. No link is followed."""
     if sys.platform == "win32" and not str(path.absolute()).startswith("\\\\"):
         # Only with this prefix can Windows name a file called `nul`, or a path of over 260 characters.
         path = Path("\\\\?\\" + os.path.normpath(path.absolute()))
-    waiting = [path] if os.path.lexists(path) else []
-    emptied = []
-    while waiting:
-        one = waiting.pop()
-        if is_link(one):
-            remove_file(one)
-        elif one.is_dir():
-            one.chmod(0o700)
-            waiting += one.iterdir()
-            emptied.append(one)
+    pending_entries = [path] if os.path.lexists(path) else []
+    emptied_folders = []
+    while pending_entries:
+        entry = pending_entries.pop()
+        if is_link(entry):
+            remove_file(entry)
+        elif entry.is_dir():
+            entry.chmod(0o700)
+            pending_entries += entry.iterdir()
+            emptied_folders.append(entry)
         else:
             if sys.platform == "win32":
-                one.chmod(0o600)
-            remove_file(one)
-    for folder in reversed(emptied):
-        _retry(folder.rmdir)
+                entry.chmod(0o600)
+            remove_file(entry)
+    for folder in reversed(emptied_folders):
+        _retry_on_permission_error(folder.rmdir)
 
 
-def _retry(change: Callable[[], object]) -> None:
-    for pause in _PAUSES:
+def _retry_on_permission_error(operation: Callable[[], object]) -> None:
+    """Call ``operation``. On Windows, retry it after growing delays while it raises PermissionError."""
+    for delay in _RETRY_DELAYS_SECONDS:
         with suppress(PermissionError):
-            change()
+            operation()
             return
-        time.sleep(pause)
-    change()
+        time.sleep(delay)
+    operation()
 
 
-def sync(path: Path) -> None:
-    """Return when a file, or the names in a folder, would survive a power loss. NTFS has a journal for the names."""
+def sync_to_disk(path: Path) -> None:
+    """Flush a file, or the names in a folder, to the disk so that they survive a power loss.
+
+    A folder is skipped on Windows, since NTFS has a journal for the names.
+    """
     if sys.platform == "win32" and path.is_dir():
         return
     descriptor = os.open(path, os.O_RDWR if sys.platform == "win32" else os.O_RDONLY)
@@ -74,8 +79,8 @@ def sync(path: Path) -> None:
         os.close(descriptor)
 
 
-def open_file_limit() -> int:
-    """How many files and sockets this process may have open."""
+def get_open_file_limit() -> int:
+    """Return how many files and sockets this process may have open."""
     if sys.platform == "win32":
         limit = 8_192
     else:
@@ -86,7 +91,10 @@ def open_file_limit() -> int:
 
 
 def write_script(path: Path, content: bytes) -> None:
-    """Write a file that its owner can run. One with the same content stays, since it may be running."""
+    """Write a file that its owner can run.
+
+    An existing file with the same content is not rewritten, since it may be running.
+    """
     if not path.exists() or path.read_bytes() != content:
         path.write_bytes(content)
     path.chmod(0o700)

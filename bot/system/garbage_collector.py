@@ -6,8 +6,12 @@ from contextlib import contextmanager
 
 
 @contextmanager
-def resting_collector() -> Iterator[None]:
-    """Log entries and the state contain no reference cycles; looking for some would take a fifth of the time."""
+def pause_garbage_collector() -> Iterator[None]:
+    """Turn the garbage collector off inside the block, in which a long log is read and folded.
+
+    Log entries and the state contain no reference cycles, and looking for some would take a fifth of the
+    time.
+    """
     gc.disable()
     try:
         yield
@@ -15,11 +19,14 @@ def resting_collector() -> Iterator[None]:
         gc.enable()
 
 
-YOUNG = 20_000
-"""New objects after which the collector runs; one webhook creates fewer."""
+YOUNG_GENERATION_THRESHOLD = 20_000
+"""The number of new objects after which the garbage collector runs. One webhook creates fewer."""
 
 
-def calm_collector() -> None:
-    """Exclude all present objects from collection: scanning them each time would block the process for long."""
+def freeze_and_tune_collector() -> None:
+    """Exclude all existing objects from garbage collection, and make the collector run rarely.
+
+    Scanning those objects each time would block the process for a long time.
+    """
     gc.freeze()
-    gc.set_threshold(YOUNG, 20, 20)
+    gc.set_threshold(YOUNG_GENERATION_THRESHOLD, 20, 20)

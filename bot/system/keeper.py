@@ -1,8 +1,9 @@
-"""The parent of a program that must leave no process behind. Not for Windows; see ``process_tree.py``.
+"""Runs as the parent of a program that must leave no process behind. Not for Windows; see ``process_tree.py``.
 
-It is started as a script, ``keeper.py SOCKET MARK COMMAND…``, and imports only the standard library. On the socket it
-reports the error number of the start, or 0. When the other end closes, it ends the program. Its exit code is the
-program's, or 128 plus the signal that ended that. It avoids ``subprocess``, whose import would slow down each start.
+The keeper is started as a script, ``keeper.py SOCKET MARK COMMAND…``, and imports only the standard library.
+On the socket it reports the error number of the program's start, or 0. When the other end closes the socket,
+it ends the program. Its exit code is the program's, or 128 plus the signal that ended the program. It avoids
+``subprocess``, whose import would slow down each start.
 """
 
 import sys
@@ -17,20 +18,24 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 
-GRACE = 3
-"""Seconds between SIGTERM and SIGKILL."""
-MARK = "ECOS_PROCESS_TREE"
-"""A variable by which processes are found if they have no keeper: it was killed, or this is macOS."""
+GRACE_SECONDS = 3
+"""The time between SIGTERM and SIGKILL."""
+MARK_VARIABLE = "ECOS_PROCESS_TREE"
+"""The environment variable that marks a program's processes.
+
+They are found by it if no keeper can adopt them, because the keeper was killed or this is macOS.
+"""
 _PR_SET_PDEATHSIG = 1
 _PR_SET_CHILD_SUBREAPER = 36
 
 
-def kill_marked(mark: str) -> None:
-    entry = f"{MARK}={mark}".encode()
+def kill_marked_processes(mark: str) -> None:
+    """Kill all processes whose environment has ``mark`` as the value of ``MARK_VARIABLE``."""
+    entry = f"{MARK_VARIABLE}={mark}".encode()
 
-    def marked() -> list[int]:
+    def find_marked_pids() -> list[int]:
         if sys.platform == "linux":
-            return [pid for pid, data in _of_all("environ") if entry in data.split(b"\0")]
+            return [pid for pid, data in _read_proc_files("environ") if entry in data.split(b"\0")]
         else:  # noqa: RET505 mypy skips the other system's branch only in this form
             import subprocess  # noqa: PLC0415
 
@@ -38,10 +43,11 @@ def kill_marked(mark: str) -> None:
             rows = subprocess.run(command, capture_output=True, check=False).stdout  # noqa: S603
             return [int(row[0]) for row in map(bytes.split, rows.splitlines()) if entry in row]
 
-    _kill_all(marked)
+    _kill_all(find_marked_pids)
 
 
-def _of_all(name: str) -> Iterator[tuple[int, bytes]]:
+def _read_proc_files(name: str) -> Iterator[tuple[int, bytes]]:
+    """Yield the id of each process together with the content of its file ``/proc/PID/name``."""
     for pid in filter(str.isdigit, os.listdir("/proc")):  # noqa: PTH208 pathlib is slow to import
         with (
             suppress(OSError),
@@ -50,22 +56,25 @@ def _of_all(name: str) -> Iterator[tuple[int, bytes]]:
             yield int(pid), file.read()
 
 
-def _kill_all(find: Callable[[], list[int]]) -> None:
-    """Again and again, since they may start others. One that runs as another user cannot be killed."""
-    end = time.monotonic() + GRACE
-    while (found := find()) and time.monotonic() < end:
-        for pid in found:
+def _kill_all(find_pids: Callable[[], list[int]]) -> None:
+    """Kill the processes that ``find_pids`` returns. Repeat until none is left, since a process may fork meanwhile.
+
+    This gives up after ``GRACE_SECONDS``, since a process that runs as another user cannot be killed.
+    """
+    deadline = time.monotonic() + GRACE_SECONDS
+    while (pids := find_pids()) and time.monotonic() < deadline:
+        for pid in pids:
             with suppress(OSError):
                 os.kill(pid, signal.SIGKILL)
         time.sleep(0.005)
 
 
-def _start(command: list[str], mark: str) -> int:
-    """The id of the process, once it runs the program. Raises OSError."""
+def _spawn_program(command: list[str], mark: str) -> int:
+    """Start ``command`` in a new session, and return its process id once it runs the program. Raises OSError."""
     if sys.platform == "linux":
         prctl = ctypes.CDLL(None).prctl
         prctl(_PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)  # orphans become children of this process
-    failures, failed = os.pipe()  # a successful exec closes it
+    error_reader, error_writer = os.pipe()  # a successful exec closes it
     if (pid := os.fork()) == 0:
         try:
             os.setsid()  # in a new session it cannot read or type in the user's terminal
@@ -73,74 +82,85 @@ def _start(command: list[str], mark: str) -> int:
                 prctl(_PR_SET_PDEATHSIG, signal.SIGKILL, 0, 0, 0)
             for ignored_by_python in (signal.SIGPIPE, signal.SIGXFSZ):
                 signal.signal(ignored_by_python, signal.SIG_DFL)
-            os.execvpe(command[0], command, os.environ | {MARK: mark})  # noqa: S606
+            os.execvpe(command[0], command, os.environ | {MARK_VARIABLE: mark})  # noqa: S606
         except OSError as error:
-            os.write(failed, str(error.errno).encode())
+            os.write(error_writer, str(error.errno).encode())
         finally:
             os._exit(127)
-    os.close(failed)
-    if number := int(os.read(failures, 16) or 0):
+    os.close(error_writer)
+    if error_number := int(os.read(error_reader, 16) or 0):
         os.waitpid(pid, 0)
-        raise OSError(number, os.strerror(number))
+        raise OSError(error_number, os.strerror(error_number))
     return pid
 
 
-class _Program:
+class _ChildProgram:
+    """The program that the keeper has started, with its exit code once it has ended."""
+
     def __init__(self, command: list[str], mark: str) -> None:
-        self.code: int | None = None
-        self._pid = _start(command, mark)
+        self.exit_code: int | None = None
+        self._pid = _spawn_program(command, mark)
 
-    def send(self, number: int) -> None:
+    def send_signal(self, signal_number: int) -> None:
+        """Send a signal to the program's whole process group."""
         with suppress(OSError):
-            os.killpg(self._pid, number)
+            os.killpg(self._pid, signal_number)
 
-    def reap(self) -> bool:
-        """Whether this process still has a child."""
+    def reap_children(self) -> bool:
+        """Collect the children that have exited, and return whether this process still has a child."""
         try:
-            while (ended := os.waitpid(-1, os.WNOHANG))[0]:
-                if ended[0] == self._pid:
-                    code = os.waitstatus_to_exitcode(ended[1])
-                    self.code = code if code >= 0 else 128 - code
+            while (pid_and_status := os.waitpid(-1, os.WNOHANG))[0]:
+                if pid_and_status[0] == self._pid:
+                    code = os.waitstatus_to_exitcode(pid_and_status[1])
+                    self.exit_code = code if code >= 0 else 128 - code
         except ChildProcessError:
             return False
         return True
 
-    def children(self) -> list[int]:
-        own = str(os.getpid()).encode()
-        rows = _of_all("stat") if self.reap() else ()
-        return [pid for pid, data in rows if data.rpartition(b")")[2].split()[1:2] == [own]]
+    def list_child_pids(self) -> list[int]:
+        """List the ids of this process's children, which include the orphans that it has adopted."""
+        own_pid = str(os.getpid()).encode()
+        rows = _read_proc_files("stat") if self.reap_children() else ()
+        return [pid for pid, data in rows if data.rpartition(b")")[2].split()[1:2] == [own_pid]]
 
 
-def _keep(line: int, mark: str, command: list[str]) -> int:
-    os.set_inheritable(line, False)
-    signals, wake = os.pipe()
-    os.set_blocking(wake, False)
-    signal.set_wakeup_fd(wake)
-    for number in (signal.SIGCHLD, signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
-        signal.signal(number, lambda *_: None)
+def _run_keeper(control_socket: int, mark: str, command: list[str]) -> int:
+    """Run ``command`` until it exits or is told to end, kill all that it left, and return the keeper's exit code."""
+    os.set_inheritable(control_socket, False)
+    signal_reader, signal_writer = os.pipe()
+    os.set_blocking(signal_writer, False)
+    signal.set_wakeup_fd(signal_writer)
+    for signal_number in (signal.SIGCHLD, signal.SIGTERM, signal.SIGHUP, signal.SIGINT):
+        signal.signal(signal_number, lambda *_: None)
     try:
-        program = _Program(command, mark)
+        program = _ChildProgram(command, mark)
     except OSError as error:
-        os.write(line, str(error.errno).encode())
+        os.write(control_socket, str(error.errno).encode())
         return 127
     with suppress(OSError):  # the parent is gone already
-        os.write(line, b"0")
+        os.write(control_socket, b"0")
     os.closerange(0, 2)
-    end: float | None = None
-    while program.reap() and program.code is None and (end is None or time.monotonic() < end):
-        watched, pause = ([signals], 0.05) if end else ([signals, line], None)
-        ready = select.select(watched, [], [], pause)[0]
-        caught = set(os.read(signals, 4096)) if signals in ready else set()
-        if end is None and (line in ready or caught - {signal.SIGCHLD}):
-            program.send(signal.SIGTERM)
-            end = time.monotonic() + GRACE
-    program.send(signal.SIGKILL)
+    kill_deadline: float | None = None
+    while (
+        program.reap_children()
+        and program.exit_code is None
+        and (kill_deadline is None or time.monotonic() < kill_deadline)
+    ):
+        watched, timeout = (
+            ([signal_reader], 0.05) if kill_deadline else ([signal_reader, control_socket], None)
+        )
+        ready = select.select(watched, [], [], timeout)[0]
+        caught_signals = set(os.read(signal_reader, 4096)) if signal_reader in ready else set()
+        if kill_deadline is None and (control_socket in ready or caught_signals - {signal.SIGCHLD}):
+            program.send_signal(signal.SIGTERM)
+            kill_deadline = time.monotonic() + GRACE_SECONDS
+    program.send_signal(signal.SIGKILL)
     if sys.platform == "linux":
-        _kill_all(program.children)
+        _kill_all(program.list_child_pids)
     else:
-        kill_marked(mark)
-    return 128 + signal.SIGKILL if program.code is None else program.code
+        kill_marked_processes(mark)
+    return 128 + signal.SIGKILL if program.exit_code is None else program.exit_code
 
 
 if __name__ == "__main__":
-    os._exit(_keep(int(sys.argv[1]), sys.argv[2], sys.argv[3:]))
+    os._exit(_run_keeper(int(sys.argv[1]), sys.argv[2], sys.argv[3:]))

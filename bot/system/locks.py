@@ -7,32 +7,39 @@ import os
 import sys
 from pathlib import Path
 
-from bot.system.private_files import make_private
+from bot.system.private_files import ensure_private_file
 
 
-def lock(descriptor: int, *, wait: bool = False) -> bool:
-    """Lock an open file until it is closed. False if somebody else has locked it. Raises OSError."""
+def lock_open_file(descriptor: int, *, wait: bool = False) -> bool:
+    """Lock an open file until it is closed. Return False if somebody else has locked it. Raises OSError."""
     from filelock import lock_descriptor  # noqa: PLC0415 most commands only read, and start faster without it
 
     return lock_descriptor(descriptor, blocking=wait, poll_interval=0.005)
 
 
 class FileLock:
-    """Creates the file if needed, and never removes it. Raises BlockingIOError if it is held, or another OSError."""
+    """An exclusive lock on the file at ``path``, held from its creation until :meth:`close`.
+
+    The file is created if needed, and never removed. Raises BlockingIOError if somebody else holds the lock,
+    or another OSError.
+    """
 
     def __init__(self, path: Path, *, wait: bool = False) -> None:
-        make_private(path)
+        ensure_private_file(path)
         self._descriptor = os.open(path, os.O_RDWR)
         try:
-            if not lock(self._descriptor, wait=wait):
+            if not lock_open_file(self._descriptor, wait=wait):
                 raise BlockingIOError(f"{path} is locked")
         except BaseException:
             self.close()
             raise
 
     @property
-    def inherited(self) -> tuple[int, ...]:
-        """For a child process, which then holds the lock too. Nothing on Windows, where it ends with its parent."""
+    def inheritable_descriptors(self) -> tuple[int, ...]:
+        """The descriptors to pass to a child process so that it holds the lock too.
+
+        There are none on Windows, where a child process ends with its parent.
+        """
         return () if sys.platform == "win32" else (self._descriptor,)
 
     def close(self) -> None:

@@ -1,4 +1,4 @@
-"""What a process does to itself: lowers its priority, or separates itself from its parent."""
+"""Changes the current process: lowers its priority, or separates it from its parent after a fork."""
 
 import ctypes
 import os
@@ -6,18 +6,19 @@ import signal
 import sys
 
 START_METHOD = "fork" if sys.platform == "linux" else "spawn"
-"""For multiprocessing. Windows cannot fork, and libraries of macOS may crash after a fork."""
-LEAST = 19
-"""The lowest priority, for systems without idle scheduling."""
+"""The start method for ``multiprocessing``. Windows cannot fork, and libraries of macOS may crash after a fork."""
+LOWEST_PRIORITY_NICENESS = 19
+"""The nice value of the lowest priority, for systems without idle scheduling."""
 _PR_SET_PDEATHSIG = 1
 """The option of Linux's prctl(2) for the signal that a process gets when its parent dies."""
 
 
-def stand_back() -> None:
-    """Run only on idle cores. The processes that this one starts do so too.
+def use_idle_priority() -> None:
+    """Make this process, and the processes that it starts, run only on idle cores.
 
-    A low priority (nice value) would not be enough: a process that wakes up would still wait for the end of the current
-    time slice. The process must also stay in its parent's session: Linux divides the cores between sessions first.
+    A low priority (nice value) would not be enough: another process that wakes up would still wait for the
+    end of the current time slice. This process must also stay in its parent's session, since Linux divides
+    the cores between sessions first.
     """
     if sys.platform == "win32":
         from bot.system.windows import lower_priority  # noqa: PLC0415
@@ -27,16 +28,20 @@ def stand_back() -> None:
         try:
             os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
         except OSError:  # a sandbox that forbids it
-            os.nice(LEAST)
+            os.nice(LOWEST_PRIORITY_NICENESS)
     else:
-        os.nice(LEAST)
+        os.nice(LOWEST_PRIORITY_NICENESS)
 
 
-def after_fork(parent: int, kept: int) -> None:
-    """Die with ``parent``, and close all its files but the descriptor ``kept``. A spawned process has none of them."""
+def isolate_forked_process(parent_pid: int, kept_descriptor: int) -> None:
+    """Make this forked process die with its parent, and close the files that it inherited.
+
+    Only the standard streams and ``kept_descriptor`` stay open. A spawned process has none of the parent's
+    files, so nothing is done for it.
+    """
     if sys.platform == "linux" and START_METHOD == "fork":
         ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
-        if os.getppid() != parent:
+        if os.getppid() != parent_pid:
             os._exit(1)
-        os.closerange(3, kept)
-        os.closerange(kept + 1, os.sysconf("SC_OPEN_MAX"))
+        os.closerange(3, kept_descriptor)
+        os.closerange(kept_descriptor + 1, os.sysconf("SC_OPEN_MAX"))

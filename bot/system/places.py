@@ -1,4 +1,4 @@
-"""Where each system has its programs and a user's folders."""
+"""Finds programs and the user's folders on each operating system."""
 
 import os
 import re
@@ -9,7 +9,7 @@ from pathlib import Path
 from bot.system.terminal import WINDOWS
 
 SYSTEM_VARIABLES = ("SYSTEMROOT", "WINDIR", "PATHEXT", "PROCESSOR_ARCHITECTURE") if WINDOWS else ()
-"""What programs need of the environment to start, and to use the network."""
+"""The environment variables that programs need in order to start and to use the network."""
 PROXY_VARIABLES = (
     *("HTTPS_PROXY", "HTTP_PROXY", "ALL_PROXY", "NO_PROXY"),
     *("https_proxy", "http_proxy", "all_proxy", "no_proxy"),
@@ -26,14 +26,15 @@ USER_VARIABLES = (
         else ("USER", "LOGNAME", "SHELL", "TMPDIR", "XDG_CONFIG_HOME", "XDG_DATA_HOME")
     ),
 )
-"""What programs need to find the user's tools and settings."""
-_READ_BY_CMD = re.compile(r'[&|<>^%!"\r\n]')
+"""The environment variables that programs need in order to find the user's tools and settings."""
+_CMD_SPECIAL_CHARACTERS = re.compile(r'[&|<>^%!"\r\n]')
 
 
 def find_program(name: str) -> str | None:
-    """Only in the absolute folders of the PATH: Windows would look in the current folder first.
+    """Return the path of the program ``name`` on the PATH, or ``None`` if it is not found.
 
-    A batch file does not count, since its arguments would be read by a shell.
+    Only the absolute folders of the PATH are searched, since Windows would look in the current folder first.
+    A batch file does not count, since a shell would read its arguments.
     """
     file = f"{name}.exe" if WINDOWS else name
     paths = (Path(folder.strip('"'), file) for folder in os.get_exec_path())
@@ -41,52 +42,75 @@ def find_program(name: str) -> str | None:
 
 
 def find_command(name: str, folders: Sequence[str]) -> str | None:
-    """A program that the user named, by an absolute path or in absolute ``folders``. It may be a batch file."""
+    """Return the path of a program that the user named, or ``None`` if it is not found.
+
+    ``name`` is an absolute path, or is searched in those of ``folders`` that are absolute. The program may be
+    a batch file.
+    """
     suffixes = (".exe", ".com", ".cmd", ".bat") if WINDOWS else ()
     endings = ("",) if not WINDOWS or name.lower().endswith(suffixes) else suffixes
-    paths = (Path(one.strip('"'), name + end) for one in (*folders, "") for end in endings)
+    paths = (
+        Path(folder.strip('"'), name + ending) for folder in (*folders, "") for ending in endings
+    )
     return next((str(path) for path in paths if path.is_absolute() and shutil.which(path)), None)
 
 
-def unsafe_argument(command: Sequence[str]) -> str | None:
-    """Windows gives a batch file to cmd.exe. This is an argument that it would not leave as it is."""
+def find_unsafe_batch_argument(command: Sequence[str]) -> str | None:
+    """Return the first word of ``command`` that cmd.exe would interpret, or ``None`` if there is none.
+
+    This concerns only batch files on Windows, which are run by cmd.exe.
+    """
     if not (WINDOWS and command[0].lower().endswith((".cmd", ".bat"))):
         return None
-    return next(filter(_READ_BY_CMD.search, command), None)
+    return next(filter(_CMD_SPECIAL_CHARACTERS.search, command), None)
 
 
-def interpreter_in(environment: Path) -> Path:
-    """The Python of a virtual environment."""
+def get_venv_python(environment: Path) -> Path:
+    """Return the path of the Python interpreter of a virtual environment."""
     return environment / ("Scripts/python.exe" if WINDOWS else "bin/python")
 
 
-def state_folder(environment: Mapping[str, str]) -> Path:
-    """For what programs remember for this user. Raises OSError."""
-    variable, below = ("LOCALAPPDATA", "") if WINDOWS else ("HOME", ".local/state")
-    return _users_folder(environment, "XDG_STATE_HOME", variable, below)
+def get_state_folder(environment: Mapping[str, str]) -> Path:
+    """Return the folder in which programs store their state for this user. Raises OSError."""
+    variable, subfolder = ("LOCALAPPDATA", "") if WINDOWS else ("HOME", ".local/state")
+    return _find_user_folder(environment, "XDG_STATE_HOME", variable, subfolder)
 
 
-def config_folder(environment: Mapping[str, str]) -> Path:
-    """For this user's settings. Raises OSError."""
-    variable, below = ("APPDATA", "") if WINDOWS else ("HOME", ".config")
-    return _users_folder(environment, "XDG_CONFIG_HOME", variable, below)
+def get_config_folder(environment: Mapping[str, str]) -> Path:
+    """Return the folder in which programs store this user's settings. Raises OSError."""
+    variable, subfolder = ("APPDATA", "") if WINDOWS else ("HOME", ".config")
+    return _find_user_folder(environment, "XDG_CONFIG_HOME", variable, subfolder)
 
 
-def _users_folder(environment: Mapping[str, str], first: str, variable: str, below: str) -> Path:
-    folders = Path(environment.get(first, "")), Path(environment.get(variable, ""), below)
+def _find_user_folder(
+    environment: Mapping[str, str], xdg_variable: str, fallback_variable: str, subfolder: str
+) -> Path:
+    """Return the folder in ``xdg_variable``, or else ``subfolder`` of the folder in ``fallback_variable``.
+
+    Only an absolute path counts. Raises OSError if neither variable has one.
+    """
+    folders = (
+        Path(environment.get(xdg_variable, "")),
+        Path(environment.get(fallback_variable, ""), subfolder),
+    )
     for folder in folders:
         if folder.is_absolute():
             return folder
-    raise OSError(f"{variable} is not set")
+    raise OSError(f"{fallback_variable} is not set")
 
 
-def make_home(folder: Path) -> dict[str, str]:
-    """Make ``folder``, and return the variables with which a process keeps all its files there."""
+def create_home_folder(folder: Path) -> dict[str, str]:
+    """Create ``folder``, and return the environment variables that make a process keep all its files there."""
     folder.mkdir()
-    places = dict.fromkeys(("HOME", "TMPDIR"), folder)
+    folders_by_variable = dict.fromkeys(("HOME", "TMPDIR"), folder)
     if WINDOWS:
-        data = {"APPDATA": folder / "AppData/Roaming", "LOCALAPPDATA": folder / "AppData/Local"}
-        for path in data.values():
+        app_data_folders = {
+            "APPDATA": folder / "AppData/Roaming",
+            "LOCALAPPDATA": folder / "AppData/Local",
+        }
+        for path in app_data_folders.values():
             path.mkdir(parents=True)
-        places |= data | dict.fromkeys(("USERPROFILE", "TEMP", "TMP"), folder)
-    return {name: str(path) for name, path in places.items()}
+        folders_by_variable |= app_data_folders | dict.fromkeys(
+            ("USERPROFILE", "TEMP", "TMP"), folder
+        )
+    return {name: str(path) for name, path in folders_by_variable.items()}

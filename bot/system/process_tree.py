@@ -1,4 +1,4 @@
-"""Starts a program of which nothing may be left: not a daemon that it starts, and not if this process is killed.
+"""Starts a program that must leave no process behind, even if it starts a daemon or this process is killed.
 
 Windows has job objects for that. Elsewhere, ``keeper.py`` runs between this process and the program.
 """
@@ -16,57 +16,65 @@ from bot.system.child_process import ChildProcess
 from bot.system.tasks import wait_for
 
 if sys.platform == "win32":
-    _GRACE = 3
+    _GRACE_SECONDS = 3
 
-    async def end_marked(mark: str) -> None:
+    async def kill_marked_trees(mark: str) -> None:
         """Do nothing: on Windows, a job object has ended with the process that created it."""
 
 else:
     from bot.system import keeper
 
-    _GRACE = 4 * keeper.GRACE
+    _GRACE_SECONDS = 4 * keeper.GRACE_SECONDS
 
-    async def end_marked(mark: str) -> None:
-        """Kill what is left of the trees with this ``mark``."""
-        await asyncio.to_thread(keeper.kill_marked, mark)
+    async def kill_marked_trees(mark: str) -> None:
+        """Kill the processes that are left of the process trees with this ``mark``."""
+        await asyncio.to_thread(keeper.kill_marked_processes, mark)
 
 
 @dataclass(eq=False)
 class ProcessTree(ChildProcess):
-    """After a start, call :meth:`end` and then :meth:`stop`. ``mark``: a word that no other running tree has."""
+    """A child process whose descendants are all ended with it, even those that leave its process group.
+
+    After :meth:`start`, call :meth:`terminate_all` and then :meth:`stop`.
+    """
 
     mark: str = ""
+    """A word that identifies the processes of this tree. No other running tree may have it."""
     _line: socket.socket | None = None
+    """The socket to the keeper. Closing it makes the keeper end the program."""
 
     async def start(self) -> Self:
-        """Raises OSError. Call :meth:`end` even if this call is cancelled."""
+        """Start the program, below a keeper except on Windows. Raises OSError.
+
+        Call :meth:`terminate_all` even if this call is cancelled.
+        """
         if sys.platform == "win32":
             await super().start()
         else:
-            self._line, theirs = socket.socketpair()
+            self._line, keeper_socket = socket.socketpair()
             self._line.setblocking(False)
-            python = (sys.executable, "-I", "-S", keeper.__file__)
-            self.command = (*python, theirs.fileno(), self.mark, *self.command)
-            self.descriptors = (theirs.fileno(),)
-            with theirs:
+            keeper_command = (sys.executable, "-I", "-S", keeper.__file__)
+            self.command = (*keeper_command, keeper_socket.fileno(), self.mark, *self.command)
+            self.descriptors = (keeper_socket.fileno(),)
+            with keeper_socket:
                 await super().start()
             answer = await asyncio.get_running_loop().sock_recv(self._line, 16)
-            if number := int(answer or errno.ECHILD):
-                raise OSError(number, os.strerror(number))
+            if error_number := int(answer or errno.ECHILD):
+                raise OSError(error_number, os.strerror(error_number))
         return self
 
-    async def end(self) -> None:
-        """Ask all to end, and kill them after some seconds. What they wrote can still be read."""
+    async def terminate_all(self) -> None:
+        """Ask all processes of the tree to end, and kill them after some seconds. Their output can still be read."""
         if self._line:
             self._line.close()
         elif self._group and self.returncode is None:
             self._group.ask_to_end()
         if self._group:
             with suppress(TimeoutError):
-                await wait_for(self.wait(), _GRACE)
+                await wait_for(self.wait(), _GRACE_SECONDS)
             self.kill()
             if (await self.wait() or 0) < 0:  # the keeper was killed
-                await end_marked(self.mark)
+                await kill_marked_trees(self.mark)
 
     async def stop(self, grace: float = 0) -> None:
         if self._line:

@@ -1,4 +1,4 @@
-"""The signals that ask a process to stop: Ctrl-C, SIGTERM, and Ctrl-Break on Windows."""
+"""Handles the signals that ask a process to stop: Ctrl-C, SIGTERM, and Ctrl-Break on Windows."""
 
 import asyncio
 import signal
@@ -6,25 +6,25 @@ import sys
 from collections.abc import Callable
 
 
-def on_stop_signal(stop: Callable[[], object]) -> None:
-    """The running loop calls ``stop`` for each of them. It must be the loop of the main thread."""
+def add_stop_signal_handler(stop: Callable[[], object]) -> None:
+    """Make the running event loop call ``stop`` for each stop signal. It must be the loop of the main thread."""
     loop = asyncio.get_running_loop()
     if sys.platform == "win32":
 
-        def handle(*_: object) -> None:
+        def handle_signal(*_: object) -> None:
             if loop.is_closed():
                 raise KeyboardInterrupt
             loop.call_soon_threadsafe(stop)
 
-        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGBREAK):
-            signal.signal(number, handle)
+        for signal_number in (signal.SIGINT, signal.SIGTERM, signal.SIGBREAK):
+            signal.signal(signal_number, handle_signal)
     else:
-        for number in (signal.SIGINT, signal.SIGTERM):
-            loop.add_signal_handler(number, stop)
+        for signal_number in (signal.SIGINT, signal.SIGTERM):
+            loop.add_signal_handler(signal_number, stop)
 
 
-def stop_event() -> asyncio.Event:
-    """An event that the first of them sets."""
+def create_stop_event() -> asyncio.Event:
+    """Return an event that is set when the process gets its first stop signal."""
     stop = asyncio.Event()
-    on_stop_signal(stop.set)
+    add_stop_signal_handler(stop.set)
     return stop

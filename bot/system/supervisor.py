@@ -11,106 +11,118 @@ from typing import Any, Protocol
 import structlog
 
 from bot.errors import Outage
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 
-PAUSE = 1.0
-"""Seconds before a part that failed is restarted. After a bug, it doubles with each failure in a row."""
-LONGEST_PAUSE = 300.0
+RESTART_DELAY_SECONDS = 1.0
+"""The time before a part that failed is restarted. After a bug, it doubles with each failure in a row."""
+MAX_RESTART_DELAY_SECONDS = 300.0
 
 Task = asyncio.Task[None]
 
 
-class Part(Protocol):
-    """Work that the replica can do without for a while."""
+class RestartablePart(Protocol):
+    """Background work that the replica can do without for a while, and that is restarted after an error."""
 
     fault: str | None
-    """Why it does not work. The supervisor sets it; the part clears it when it works again."""
+    """Why the part does not work. The supervisor sets this, and the part clears it when it works again."""
 
     async def run(self) -> None:
-        """Until it is cancelled."""
+        """Do the part's work until the call is cancelled."""
 
 
 class Supervisor:
-    def __init__(self) -> None:
-        self._essential: dict[str, Task] = {}
-        self._parts: dict[str, tuple[Part, Task]] = {}
-        self._first: Task | None = None
-        self._ended = asyncio.Event()
+    """Runs a replica's background tasks: it reports when an essential one ends, and restarts the others."""
 
-    def start(self, name: str, work: Coroutine[Any, Any, None]) -> Task:
-        """Run essential work. When it ends, for whatever reason, the replica must stop."""
-        task = self._essential[name] = asyncio.create_task(work, name=name)
-        task.add_done_callback(self._note_end)
+    def __init__(self) -> None:
+        self._essential_tasks: dict[str, Task] = {}
+        self._parts: dict[str, tuple[RestartablePart, Task]] = {}
+        self._first_failed_task: Task | None = None
+        self._essential_task_ended = asyncio.Event()
+
+    def start_essential(self, name: str, work: Coroutine[Any, Any, None]) -> Task:
+        """Run ``work`` as an essential task. When it ends, for whatever reason, the replica must stop."""
+        task = self._essential_tasks[name] = asyncio.create_task(work, name=name)
+        task.add_done_callback(self._on_essential_task_done)
         return task
 
-    def keep(self, name: str, part: Part) -> None:
+    def keep_running(self, name: str, part: RestartablePart) -> None:
         """Run ``part``, and restart it whenever it fails."""
-        self._parts[name] = part, asyncio.create_task(_restarting(name, part), name=name)
+        self._parts[name] = part, asyncio.create_task(_run_with_restarts(name, part), name=name)
 
-    async def stop(self, *names: str) -> None:
-        """Cancel these parts, and return when they have ended."""
+    async def stop_parts(self, *names: str) -> None:
+        """Cancel the parts with these ``names``, and return when they have ended."""
         tasks = [self._parts.pop(name)[1] for name in names if name in self._parts]
-        await cancel(*tasks, again=PAUSE)  # a worker needs time to report that its job has stopped
+        await cancel_and_wait(
+            *tasks, repeat_seconds=RESTART_DELAY_SECONDS
+        )  # a worker needs time to report that its job has stopped
 
     @property
-    def ended(self) -> list[str]:
-        """The essential tasks that have ended."""
-        return [name for name, task in self._essential.items() if task.done()]
+    def ended_tasks(self) -> list[str]:
+        """The names of the essential tasks that have ended."""
+        return [name for name, task in self._essential_tasks.items() if task.done()]
 
     @property
     def faults(self) -> dict[str, str]:
-        """Why each part that fails does so."""
+        """The reason why each failing part fails, by the part's name."""
         return {name: part.fault for name, (part, _) in self._parts.items() if part.fault}
 
     async def wait(self) -> None:
-        """Return when an essential task has ended."""
-        await self._ended.wait()
+        """Wait until an essential task has ended."""
+        await self._essential_task_ended.wait()
 
-    async def broken(self) -> None:
-        """Wait until an essential task has ended, and raise the first error of one."""
+    async def wait_and_raise_failure(self) -> None:
+        """Wait until an essential task has ended. If any has failed, raise the error of the first that did."""
         await self.wait()
-        if self._first is not None:
-            self._first.result()
+        if self._first_failed_task is not None:
+            self._first_failed_task.result()
 
-    def report(self) -> dict[str, Any]:
-        """For ``ecos doctor``, as JSON."""
-        tasks = [*self._essential, *self._parts]
-        return {"tasks": tasks, "ended": self.ended, "faults": self.faults}
+    def build_report(self) -> dict[str, Any]:
+        """Return the names of all tasks, the ended tasks and the faults as JSON, for ``ecos doctor``."""
+        tasks = [*self._essential_tasks, *self._parts]
+        return {"tasks": tasks, "ended": self.ended_tasks, "faults": self.faults}
 
-    def _note_end(self, task: Task) -> None:
+    def _on_essential_task_done(self, task: Task) -> None:
         if not task.cancelled() and (error := task.exception()) is not None:
-            self._first = self._first or task
+            self._first_failed_task = self._first_failed_task or task
             structlog.get_logger().error(
                 "stopped by an error", task=task.get_name(), error=repr(error)
             )
-        self._ended.set()
+        self._essential_task_ended.set()
 
 
-async def attempt(name: str, part: Part, work: Callable[[], Awaitable[None]]) -> bool:
-    """Do ``work`` of ``part`` once; an error becomes its fault, and is logged if it is new. True if it was a bug."""
+async def run_and_record_fault(
+    name: str, part: RestartablePart, work: Callable[[], Awaitable[None]]
+) -> bool:
+    """Run ``work`` once for ``part``, and return whether it failed because of a bug.
+
+    An error is not raised. It becomes the part's ``fault``, and is logged if it is new.
+    """
     try:
         await work()
     except Exception as error:  # noqa: BLE001 even a bug in a part must not stop the replica
-        bug = not isinstance(error, Outage)
-        fault = f"a bug in ecos: {type(error).__name__}, see its log" if bug else str(error)
+        is_bug = not isinstance(error, Outage)
+        fault = f"a bug in ecos: {type(error).__name__}, see its log" if is_bug else str(error)
         if fault != part.fault:
-            structlog.get_logger().warning(f"{name}: {fault}", exc_info=bug)
+            structlog.get_logger().warning(f"{name}: {fault}", exc_info=is_bug)
         part.fault = fault
-        return bug
+        return is_bug
     return False
 
 
-async def _restarting(name: str, part: Part) -> None:
-    pause = PAUSE
+async def _run_with_restarts(name: str, part: RestartablePart) -> None:
+    """Run ``part`` forever, restarting it after a delay each time it ends. Repeated bugs lengthen the delay."""
+    delay = RESTART_DELAY_SECONDS
 
-    async def run() -> None:
-        nonlocal pause
+    async def run_and_update_delay() -> None:
+        nonlocal delay
         try:
             await part.run()
         finally:
-            pause = min(2 * pause, LONGEST_PAUSE) if part.fault else PAUSE
+            delay = (
+                min(2 * delay, MAX_RESTART_DELAY_SECONDS) if part.fault else RESTART_DELAY_SECONDS
+            )
 
     while True:
-        if not await attempt(name, part, run):
-            pause = PAUSE
-        await asyncio.sleep(pause)
+        if not await run_and_record_fault(name, part, run_and_update_delay):
+            delay = RESTART_DELAY_SECONDS
+        await asyncio.sleep(delay)

@@ -1,4 +1,7 @@
-"""Waits and cancels without losing a cancellation. A lost one leaves a loop running, and a shutdown never ends."""
+"""Waits for and cancels asyncio tasks without losing a cancellation.
+
+A lost cancellation leaves a loop running, so that a shutdown never ends.
+"""
 
 import asyncio
 from collections.abc import Awaitable
@@ -8,21 +11,23 @@ Result = TypeVar("Result")
 
 
 async def wait_for(work: Awaitable[Result], seconds: float | None) -> Result:
-    """Replaces ``asyncio.wait_for``, which in Python 3.11 loses a cancellation that comes together with the result.
+    """Await ``work`` for at most ``seconds``, and raise TimeoutError if it takes longer.
 
-    Raises TimeoutError. A coroutine runs in the caller's task, so this may return without yielding.
+    This replaces ``asyncio.wait_for``, which in Python 3.11 loses a cancellation that comes together with the
+    result. A coroutine runs in the caller's task, so this may return without yielding.
     """
     async with asyncio.timeout(seconds):
         return await work
 
 
-async def cancel(*tasks: "asyncio.Task[object]", again: float = 0.2) -> None:
-    """Return when all have ended; their errors are not raised.
+async def cancel_and_wait(*tasks: "asyncio.Task[object]", repeat_seconds: float = 0.2) -> None:
+    """Cancel ``tasks``, and return when all have ended. Their errors are not raised.
 
-    A library may swallow a cancellation, so it is repeated after ``again`` seconds. That also cuts a clean-up short.
+    A library may swallow a cancellation, so it is repeated every ``repeat_seconds``. That also cuts a task's
+    clean-up short.
     """
-    ended = asyncio.gather(*tasks, return_exceptions=True)
-    while not ended.done():
+    all_ended = asyncio.gather(*tasks, return_exceptions=True)
+    while not all_ended.done():
         for task in tasks:
             task.cancel()
-        await asyncio.wait([ended], timeout=again)
+        await asyncio.wait([all_ended], timeout=repeat_seconds)

@@ -1,4 +1,4 @@
-"""The user's terminal: its streams, and commands to type there, on Windows for PowerShell."""
+"""Sets up the terminal's streams, and formats commands for the user to type (for PowerShell on Windows)."""
 
 import errno
 import os
@@ -11,36 +11,42 @@ from io import TextIOWrapper
 from pathlib import Path
 
 WINDOWS = sys.platform == "win32"
-NAME = "ecos"
-SECOND_NAME = "ecos-bot"
-"""The second is for users who have another program with the first name."""
-_PLAIN = re.compile(r"[\w:./\\-]+", re.ASCII)
-_HINT = re.compile(r"(?<=`)ecos(?= [a-z-])")
+PROGRAM_NAME = "ecos"
+ALTERNATIVE_PROGRAM_NAME = "ecos-bot"
+"""The second name of this program, for users who have another program called ``ecos``."""
+_UNQUOTED_WORD_PATTERN = re.compile(r"[\w:./\\-]+", re.ASCII)
+_PROGRAM_NAME_IN_HINT_PATTERN = re.compile(r"(?<=`)ecos(?= [a-z-])")
 
 
-def program_name() -> str:
-    """The name that this program was started with."""
-    return SECOND_NAME if Path(sys.argv[0]).stem.lower() == SECOND_NAME else NAME
+def get_program_name() -> str:
+    """Return the name with which this program was started: ``ecos`` or ``ecos-bot``."""
+    return (
+        ALTERNATIVE_PROGRAM_NAME
+        if Path(sys.argv[0]).stem.lower() == ALTERNATIVE_PROGRAM_NAME
+        else PROGRAM_NAME
+    )
 
 
-def renamed(text: str) -> str:
-    """A text of ecos, in which the commands in backticks have the name that it was started with."""
-    return _HINT.sub(program_name(), text)
+def substitute_program_name(text: str) -> str:
+    """Return ``text`` with ``ecos`` in its backticked commands replaced by the name that started this program."""
+    return _PROGRAM_NAME_IN_HINT_PATTERN.sub(get_program_name(), text)
 
 
-def this_program() -> str:
-    """What to type to start this program again: its name if the PATH leads here, else its path."""
-    name = program_name()
-    started = Path(sys.argv[0])
-    on_path = shutil.which(name)
-    if started.stem.lower() != name or (on_path and Path(on_path).parent == started.parent):
+def format_program_invocation() -> str:
+    """Return what to type to start this program again: its name if the PATH leads to it, and otherwise its path."""
+    name = get_program_name()
+    started_path = Path(sys.argv[0])
+    found_on_path = shutil.which(name)
+    if started_path.stem.lower() != name or (
+        found_on_path and Path(found_on_path).parent == started_path.parent
+    ):
         return name
-    word = quote(sys.argv[0])
+    word = shell_quote(sys.argv[0])
     return f"& {word}" if WINDOWS and word != sys.argv[0] else word
 
 
 def has_terminal() -> bool:
-    """Whether a person can type into standard input."""
+    """Return whether a person can type into standard input."""
     if sys.stdin is None or not sys.stdin.isatty():
         return False
     if sys.platform == "win32":
@@ -53,45 +59,56 @@ def has_terminal() -> bool:
     return True
 
 
-def quote(word: str) -> str:
+def shell_quote(word: str) -> str:
+    """Quote ``word`` for the user's shell, if it needs quotes."""
     if not WINDOWS:
         return shlex.quote(word)
-    return word if _PLAIN.fullmatch(word) else _literal(word)
+    return word if _UNQUOTED_WORD_PATTERN.fullmatch(word) else _quote_for_powershell(word)
 
 
-def _literal(word: str) -> str:
-    """PowerShell takes typographic quotation marks for plain ones."""
+def _quote_for_powershell(word: str) -> str:
+    """Put ``word`` into PowerShell's single quotes.
+
+    Typographic quotation marks are doubled too, since PowerShell takes them for plain ones.
+    """
     return "'" + re.sub("['‘’‚‛]", r"\g<0>\g<0>", word) + "'"
 
 
-def join(words: Iterable[str]) -> str:
-    return " ".join(map(quote, words))
+def shell_join(words: Iterable[str]) -> str:
+    """Join ``words`` into a command line for the user's shell, with quotes where needed."""
+    return " ".join(map(shell_quote, words))
 
 
-def command_line(arguments: str, **variables: str) -> str:
-    """What to type to run this program with ``arguments`` and ``variables``."""
-    settings = setting(variables)
+def format_command_line(arguments: str, **variables: str) -> str:
+    """Return what to type to run this program with ``arguments`` and with the environment ``variables``."""
+    assignments = format_set_variables(variables)
     if variables and not WINDOWS:
-        settings = settings.removeprefix("export ").removesuffix(";")
-    return f"{settings} {this_program()} {arguments}".lstrip()
+        assignments = assignments.removeprefix("export ").removesuffix(";")
+    return f"{assignments} {format_program_invocation()} {arguments}".lstrip()
 
 
-def setting(variables: Mapping[str, str]) -> str:
-    """The command that sets them for the following ones."""
+def format_set_variables(variables: Mapping[str, str]) -> str:
+    """Return the shell command that sets the environment ``variables`` for the commands that follow it."""
     if WINDOWS:
-        return " ".join(f"$env:{name}={_literal(text)};" for name, text in variables.items())
-    words = " ".join(f"{name}={quote(text)}" for name, text in variables.items())
+        return " ".join(
+            f"$env:{name}={_quote_for_powershell(text)};" for name, text in variables.items()
+        )
+    words = " ".join(f"{name}={shell_quote(text)}" for name, text in variables.items())
     return words and f"export {words};"
 
 
-def unsetting(names: Iterable[str]) -> str:
+def format_unset_variables(names: Iterable[str]) -> str:
+    """Return the shell command that removes the environment variables with these ``names``."""
     if WINDOWS:
         return "Remove-Item " + ", ".join(f"env:{name}" for name in names)
-    return join(("unset", *names))
+    return shell_join(("unset", *names))
 
 
-def prepare_streams() -> None:
-    """No character stops the output. Pipes and files get UTF-8 on Windows too, as its console does."""
+def configure_output_streams() -> None:
+    """Configure standard output and standard error so that no character causes an encoding error.
+
+    On Windows, pipes and files also get UTF-8, as the console does.
+    """
     for stream in (sys.stdout, sys.stderr):
         if isinstance(stream, TextIOWrapper):
             if WINDOWS and not os.environ.get("PYTHONIOENCODING"):
@@ -101,7 +118,10 @@ def prepare_streams() -> None:
 
 
 def is_closed_pipe(error: Exception) -> bool:
-    """Whether the reader of the output has gone. For that, Windows gives the error of an invalid argument."""
+    """Return whether ``error`` means that the reader of this program's output has gone.
+
+    Windows reports that as an invalid argument.
+    """
     if not (WINDOWS and isinstance(error, OSError) and error.errno == errno.EINVAL):
         return isinstance(error, BrokenPipeError)
     return not (error.filename or getattr(error, "winerror", None) or sys.stdout.isatty())

@@ -8,7 +8,7 @@ import pytest
 from bot.api.freshness_relay import FreshnessRelay
 from bot.messaging.group import Group
 from bot.orchestrator.runtime.freshness import LeaderReport
-from bot.system.tasks import cancel, wait_for
+from bot.system.tasks import cancel_and_wait, wait_for
 
 
 @pytest.mark.anyio
@@ -34,4 +34,4 @@ async def test_the_report_of_the_leader_reaches_a_follower():
     try:
         assert await wait_for(heard.get(), 30) == report
     finally:
-        await cancel(asking)
+        await cancel_and_wait(asking)

@@ -14,14 +14,14 @@ from bot.errors import Outage
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import Profile
 from bot.runner.folder import Folder
-from bot.system.private_files import write_private
+from bot.system.private_files import write_private_file
 
 
 @pytest.fixture
 def user(tmp_path, folder, monkeypatch):
     """The variables of a user whose installation is ``folder``, and who is somewhere else."""
     variables = {"HOME": str(tmp_path / "home")}
-    write_private(folder / "ecos.env", "ECOS_POLL=yes\n")
+    write_private_file(folder / "ecos.env", "ECOS_POLL=yes\n")
     assert remember_installation(variables, folder)
     (tmp_path / "elsewhere").mkdir()
     monkeypatch.chdir(tmp_path / "elsewhere")
@@ -57,7 +57,7 @@ def test_a_running_demo_comes_first_but_not_for_the_runner(user, folder, tmp_pat
 
 def test_a_parent_folder_names_nothing(user, folder, tmp_path):
     (tmp_path / ".ecos").mkdir()
-    write_private(tmp_path / ".ecos/ecos.env", "ECOS_POLL=yes\n")
+    write_private_file(tmp_path / ".ecos/ecos.env", "ECOS_POLL=yes\n")
 
     assert choose(user) == str(folder)
     assert choose({"HOME": str(tmp_path / "other")}) is None

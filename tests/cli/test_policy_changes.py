@@ -19,7 +19,7 @@ async def wait_until(condition):
 
 @pytest.fixture(autouse=True)
 def _quick_looks(monkeypatch):
-    monkeypatch.setattr(file_changes, "INTERVAL", 0.01)
+    monkeypatch.setattr(file_changes, "POLL_INTERVAL_SECONDS", 0.01)
 
 
 async def test_a_change_applies_and_a_broken_file_leaves_the_last_good_one(tmp_path):
@@ -58,7 +58,7 @@ async def test_a_file_that_is_still_being_written_is_no_change(tmp_path):
         file.write_text(next(versions))
         return [file]
 
-    changes = file_changes.follow_changes(list_files)
+    changes = file_changes.watch_files(list_files)
     for expected in ("a", "a whole"):
         await anext(changes)
         assert file.read_text() == expected

@@ -24,7 +24,7 @@ from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
 from bot.log.outcome import NoLeader, OutcomeUnknown, Stopped
 from bot.record.text import make_salted_text
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 from tests.cluster.etcd_group import LONG_TIMEOUTS, founded, keys_in, memory, said, until
 from tests.cluster.etcd_servers import EtcdCluster
 
@@ -116,7 +116,7 @@ def test_no_socket_stays_open_when_a_call_is_interrupted_in_any_turn(
         for _ in range(turns):
             await asyncio.sleep(0)
         if cancelled:
-            await cancel(calling)
+            await cancel_and_wait(calling)
         await gateway.close()
         with suppress(asyncio.CancelledError, NoLeader):
             await calling

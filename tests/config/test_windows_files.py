@@ -12,8 +12,8 @@ from bot.config.saved import read_saved
 from bot.config.values import key_file
 from bot.errors import Misconfigured
 from bot.runner.agents.profiles import load_profiles
-from bot.system.private_files import write_private
-from bot.system.small_files import MOST_BYTES
+from bot.system.private_files import write_private_file
+from bot.system.small_files import MAX_SMALL_FILE_BYTES
 
 PATHS = [
     r"C:\Program Files\nodejs\npx.cmd",
@@ -136,7 +136,7 @@ def test_a_byte_order_mark_does_not_hide_the_line_in_another_encoding():
 )
 def test_a_huge_file_is_refused_unread(tmp_path, read):
     path = tmp_path / "ecos.env"
-    write_private(path, "")
-    os.truncate(path, MOST_BYTES + 1)
+    write_private_file(path, "")
+    os.truncate(path, MAX_SMALL_FILE_BYTES + 1)
     with pytest.raises(Misconfigured, match="larger than 1,000,000 bytes"):
         read(path)

@@ -18,7 +18,7 @@ from bot.crews.port import Finished, Step
 from bot.crews.settings import CrewSettings, Model
 from bot.crews.shell import CrewPool
 from bot.record.draft import CrewFault, DraftEngine
-from bot.system.own_process import LEAST, stand_back
+from bot.system.own_process import LOWEST_PRIORITY_NICENESS, use_idle_priority
 from bot.vocabulary import Duration
 from tests.crews.conftest import Home, Homes
 from tests.crews.provider import Messages, Provider, Reply, part_of, well
@@ -89,8 +89,8 @@ def test_where_there_is_no_idle_work_crews_come_last(monkeypatch: pytest.MonkeyP
         raise PermissionError
 
     monkeypatch.setattr("os.sched_setscheduler", refused)
-    stand_back()
-    assert values == [LEAST]
+    use_idle_priority()
+    assert values == [LOWEST_PRIORITY_NICENESS]
 
 
 @pytest.mark.long

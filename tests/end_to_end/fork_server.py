@@ -13,7 +13,7 @@ from pathlib import Path
 import bot
 from bot.cli.index import ENTRIES
 from bot.cli.main import main
-from bot.system.garbage_collector import calm_collector
+from bot.system.garbage_collector import freeze_and_tune_collector
 from bot.text.templates import Texts
 from bot.vocabulary import Language
 from tests.pauses import HASTE, hasten_bot, shorten_pauses_of_uvicorn
@@ -26,7 +26,7 @@ def serve(address: str) -> int:
     for file in Path(bot.__file__).parent.rglob("texts.en.md"):
         Texts(str(file))[Language("en")]
     shorten_pauses_of_uvicorn()
-    calm_collector()
+    freeze_and_tune_collector()
     with socket.socket(socket.AF_UNIX) as listening:
         listening.bind(address)
         listening.listen()

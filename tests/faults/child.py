@@ -182,8 +182,8 @@ class Orders:
 async def _running(real: Real, settings: Settings, **more: object) -> AsyncIterator[Running]:
     async with real(settings, TIMEOUTS, **more) as run:
         orders = Orders(run.bot)
-        run.bot.supervisor.start("orders", orders._obey())
-        run.bot.supervisor.start("reports", orders._report())
+        run.bot.supervisor.start_essential("orders", orders._obey())
+        run.bot.supervisor.start_essential("reports", orders._report())
         yield run
 
 

@@ -16,7 +16,7 @@ from bot.errors import Misconfigured
 from bot.github.app_auth import AppAuth, Token, load_key
 from bot.github.client import HttpGitHub
 from bot.github.port import Answer, Call, NoAnswer, NoToken, Outcome
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 from tests.github.app import (
     HERE,
     IN_AN_HOUR,
@@ -144,7 +144,7 @@ def test_no_request_for_a_token_outlives_the_client(turns: int) -> None:
             calling = asyncio.create_task(github.send(get()))
             for _ in range(turns):
                 await asyncio.sleep(0)
-            await cancel(calling)
+            await cancel_and_wait(calling)
         assert asyncio.all_tasks() == {asyncio.current_task()}
 
     with socket.create_server(("127.0.0.1", 0)) as silent:

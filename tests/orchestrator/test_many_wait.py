@@ -33,7 +33,7 @@ from bot.record.inbound import ItemDeleted, ItemSnapshot, Source
 from bot.record.link import Link, LinkDeclared, Provenance
 from bot.record.message import HelpShown
 from bot.record.payload import Attempting, Decided, DeliveryMissed, PolicyAdopted, Received
-from bot.system.garbage_collector import resting_collector
+from bot.system.garbage_collector import pause_garbage_collector
 from bot.vocabulary import (
     AttemptId,
     DeliveryId,
@@ -156,7 +156,7 @@ def calls(work: Callable[[], None]) -> int:
         nonlocal counted
         counted += event in ("call", "c_call")
 
-    with resting_collector():
+    with pause_garbage_collector():
         sys.setprofile(count)
         try:
             work()

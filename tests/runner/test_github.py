@@ -115,7 +115,7 @@ async def test_proxy_is_used_only_for_a_remote_github(
         monkeypatch.setenv("http_proxy", proxy.url.removesuffix("/api/v3"))
         monkeypatch.setenv("no_proxy", "")
         if is_remote:
-            monkeypatch.setattr(proxies, "LOOPBACK", ())
+            monkeypatch.setattr(proxies, "LOOPBACK_HOSTS", ())
         async with connect(Say()) as (github, _):
             await github.send(READ)
     assert bool(proxy.asked) == is_remote

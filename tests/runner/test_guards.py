@@ -13,7 +13,7 @@ from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
 from bot.runner import claim
 from bot.runner.slots import AgentRunner
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import RepoName
 from tests.runner.machine import Machine
 
@@ -129,5 +129,5 @@ async def test_runner_warns_at_its_start_of_a_limit_in_dollars(machine: Machine)
     runner = AgentRunner(parts, runs.Next(PROFILE, "laptop", limits=runs.Limits(daily_dollars=2)))
     running = asyncio.create_task(runner.run())
     await asyncio.sleep(0)
-    await cancel(running)
+    await cancel_and_wait(running)
     assert ["--minutes" in event.detail for event in events] == [True]

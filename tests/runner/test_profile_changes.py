@@ -21,7 +21,7 @@ pytestmark = pytest.mark.anyio
 
 
 async def test_only_a_profile_that_works_and_keeps_its_wrapper_is_used(tmp_path, monkeypatch):
-    monkeypatch.setattr(file_changes, "INTERVAL", 0.01)
+    monkeypatch.setattr(file_changes, "POLL_INTERVAL_SECONDS", 0.01)
     file = tmp_path / "ecos/profiles.yml"
     file.parent.mkdir()
     file.write_text("claude: {command: [sh], wrapper: [env]}")

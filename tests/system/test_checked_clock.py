@@ -29,9 +29,9 @@ class Machine:
             lambda: self.steady,
             lambda: None if self.logged is None else Instant(self.logged),
         )
-        clock.corrected = lambda: self.corrections.append(clock())
+        clock.on_correction = lambda: self.corrections.append(clock())
         for one in dates:
-            clock.hear(date(one))
+            clock.observe_date_header(date(one))
         return clock
 
     def run(self, milliseconds: int) -> None:
@@ -48,26 +48,26 @@ def test_a_jump_that_github_does_not_confirm_is_ignored(jump: int) -> None:
     clock = (machine := Machine()).start(NOW)
     machine.wall += jump
     machine.run(HOUR)
-    assert (clock(), clock.ahead) == (NOW + HOUR, jump)
-    clock.hear(date(NOW + HOUR - 2_000))
-    assert clock.report() == {"now": NOW + HOUR, "ahead": jump, "refuted": True}
+    assert (clock(), clock.machine_ahead_ms) == (NOW + HOUR, jump)
+    clock.observe_date_header(date(NOW + HOUR - 2_000))
+    assert clock.build_report() == {"now": NOW + HOUR, "ahead": jump, "refuted": True}
     machine.wall -= jump
-    assert (clock(), clock.ahead, machine.corrections) == (NOW + HOUR, 0, [])
+    assert (clock(), clock.machine_ahead_ms, machine.corrections) == (NOW + HOUR, 0, [])
 
 
 def test_a_week_of_sleep_counts_when_github_confirms_it() -> None:
     clock = (machine := Machine()).start(NOW)
     machine.wall += WEEK
-    clock.hear(date(NOW))  # it waited in the socket
+    clock.observe_date_header(date(NOW))  # it waited in the socket
     assert clock() == NOW
-    clock.hear(date(NOW + WEEK))
+    clock.observe_date_header(date(NOW + WEEK))
     assert (clock(), machine.corrections) == (NOW + WEEK, [NOW + WEEK])
 
 
 def test_a_machine_with_a_wrong_clock_that_slept_gets_the_time_of_github() -> None:
     clock = (machine := Machine(NOW + YEAR)).start(NOW)
     machine.wall += WEEK
-    clock.hear(date(NOW + WEEK))
+    clock.observe_date_header(date(NOW + WEEK))
     assert clock() == NOW + WEEK
 
 
@@ -76,8 +76,8 @@ def test_a_machine_with_a_wrong_clock_that_slept_gets_the_time_of_github() -> No
 )
 def test_a_date_alone_moves_nothing(told: str | None) -> None:
     clock = Machine().start(NOW)
-    clock.hear(told)
-    assert (clock(), clock.ahead) == (NOW, 0)
+    clock.observe_date_header(told)
+    assert (clock(), clock.machine_ahead_ms) == (NOW, 0)
 
 
 def test_small_steps_are_followed_but_do_not_add_up_unchecked() -> None:
@@ -104,7 +104,7 @@ def test_the_time_at_a_start_before_and_after_github_answers(
 ) -> None:
     clock = Machine(wall, logged).start()
     assert clock() == before
-    clock.hear(date(NOW))
+    clock.observe_date_header(date(NOW))
     assert clock() == after
 
 
@@ -113,7 +113,7 @@ def test_the_time_at_a_start_before_and_after_github_answers(
 async def test_without_github_a_member_counts_on_from_what_it_copies_and_keeps_asking(
     monkeypatch: pytest.MonkeyPatch, logged: int | None
 ) -> None:
-    monkeypatch.setattr(checked, "INTERVAL", 0)
+    monkeypatch.setattr(checked, "COMPARISON_INTERVAL_SECONDS", 0)
     clock, seen = (machine := Machine(NOW + YEAR, logged)).start(), []
     machine.logged = NOW - DAY
 
@@ -121,9 +121,9 @@ async def test_without_github_a_member_counts_on_from_what_it_copies_and_keeps_a
         seen.append(clock())
         machine.logged = NOW - HOUR
         if len(seen) == 8:
-            clock.hear(date(NOW))
+            clock.observe_date_header(date(NOW))
 
-    clock.ask = ask
+    clock.request_github_time = ask
     running = asyncio.create_task(clock.run())
     while len(seen) < 8:
         assert not running.done()
@@ -137,15 +137,15 @@ async def test_without_github_a_member_counts_on_from_what_it_copies_and_keeps_a
 async def test_a_jump_ahead_gets_a_warning_only_if_github_disagrees(
     monkeypatch: pytest.MonkeyPatch, github: int | None, warnings: int
 ) -> None:
-    monkeypatch.setattr(checked, "INTERVAL", 0)
+    monkeypatch.setattr(checked, "COMPARISON_INTERVAL_SECONDS", 0)
     clock = (machine := Machine()).start(NOW)
     machine.wall += DAY
-    clock.hear(date(NOW))  # it waited in the socket
+    clock.observe_date_header(date(NOW))  # it waited in the socket
 
     async def ask() -> None:
-        clock.hear(None if github is None else date(github))
+        clock.observe_date_header(None if github is None else date(github))
 
-    clock.ask = ask
+    clock.request_github_time = ask
     with capture_logs() as logs:
         running = asyncio.create_task(clock.run())
         for _ in range(20):

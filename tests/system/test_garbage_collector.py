@@ -5,11 +5,11 @@ import gc
 import pytest
 
 from bot.errors import BrokenInvariant
-from bot.system.garbage_collector import resting_collector
+from bot.system.garbage_collector import pause_garbage_collector
 
 
 def _fold_what_cannot_be_read() -> None:
-    with resting_collector():
+    with pause_garbage_collector():
         assert not gc.isenabled()
         raise BrokenInvariant("an entry that cannot be read")
 

@@ -10,7 +10,7 @@ import pytest
 
 from bot.log.history import Change, Slot
 from bot.log.ledger import Ledger
-from bot.system.private_files import make_private
+from bot.system.private_files import ensure_private_file
 from bot.vocabulary import Index, Instant, Term
 
 ENTRY = Slot(Index(1), Term(1), "received", "key", b"words", Instant(1))
@@ -96,6 +96,6 @@ def test_a_pipe_stays_as_it_is(tmp_path: Path) -> None:
     os.mkfifo(pipe)
     pipe.chmod(0o622)
 
-    make_private(pipe)
+    ensure_private_file(pipe)
 
     assert S_IMODE(pipe.stat().st_mode) == 0o622

@@ -38,20 +38,20 @@ async def test_a_part_is_restarted_ever_later_after_a_bug_and_each_fault_is_logg
 
     with monkeypatch.context() as patch, capture_logs() as logged:
         patch.setattr(asyncio, "sleep", pause)
-        supervisor.keep("part", part)
+        supervisor.keep_running("part", part)
         await part.works.wait()
     bug = "a bug in ecos: KeyError, see its log"
     assert seen == [(1, bug), (2, bug), (4, bug), (1, "Redis is down")]
     assert [one["event"] for one in logged] == [f"part: {bug}", "part: Redis is down"]
-    assert supervisor.report() == {"tasks": ["part"], "ended": [], "faults": {}}
-    await supervisor.stop("part")
-    assert supervisor.report()["tasks"] == []
+    assert supervisor.build_report() == {"tasks": ["part"], "ended": [], "faults": {}}
+    await supervisor.stop_parts("part")
+    assert supervisor.build_report()["tasks"] == []
 
 
 async def test_the_error_of_an_essential_task_is_logged_and_raised() -> None:
     supervisor = Supervisor()
     with capture_logs() as logged:
-        supervisor.start("server", Flaky([KeyError("x")]).run())
+        supervisor.start_essential("server", Flaky([KeyError("x")]).run())
         with pytest.raises(KeyError):
-            await supervisor.broken()
-    assert (supervisor.ended, logged[0]["task"]) == (["server"], "server")
+            await supervisor.wait_and_raise_failure()
+    assert (supervisor.ended_tasks, logged[0]["task"]) == (["server"], "server")

@@ -8,7 +8,7 @@ import pytest
 from bot.cluster.untrusted.deliveries import Deliveries
 from bot.github.port import Answer, Call
 from bot.github.reconcile import Attempt, attempts_call
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import AttemptId, DeliveryId, Instant
 
 DAY = 86_400
@@ -50,7 +50,7 @@ def test_no_request_for_a_payload_outlives_the_reader_of_deliveries() -> None:
         running = asyncio.create_task(deliveries.run(0, DAY))
         asking = asyncio.create_task(deliveries.payload(attempt))
         await pass_turns(10)
-        await cancel(running, asking)
+        await cancel_and_wait(running, asking)
         assert asyncio.all_tasks() == {asyncio.current_task()}
 
     asyncio.run(story())
@@ -65,7 +65,7 @@ def test_a_task_that_swallows_a_cancellation_gets_another() -> None:
     async def story() -> None:
         task = asyncio.create_task(swallows())
         await pass_turns(1)
-        await cancel(task)
+        await cancel_and_wait(task)
         assert task.cancelled()
 
     asyncio.run(story())

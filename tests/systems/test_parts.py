@@ -22,7 +22,12 @@ from bot.system.event_loop import new_event_loop
 from bot.system.files import replace_file
 from bot.system.locks import FileLock
 from bot.system.places import find_program
-from bot.system.private_files import is_exposed, is_own, make_private, write_private
+from bot.system.private_files import (
+    ensure_private_file,
+    has_trusted_owner,
+    is_exposed,
+    write_private_file,
+)
 
 PARENT = """
 import subprocess, sys
@@ -105,14 +110,14 @@ else:
 
 
 def test_settings_that_others_may_read_are_refused(tmp_path: Path) -> None:
-    write_private(path := settings_in(tmp_path), "A=1\n")
-    assert (is_own(path), is_exposed(path), path.read_bytes()) == (True, False, b"A=1\n")
+    write_private_file(path := settings_in(tmp_path), "A=1\n")
+    assert (has_trusted_owner(path), is_exposed(path), path.read_bytes()) == (True, False, b"A=1\n")
 
     expose(path)
     with pytest.raises(Misconfigured, match="icacls" if terminal.WINDOWS else "chmod 600"):
         read_saved(tmp_path)
 
-    make_private(path)
+    ensure_private_file(path)
     assert read_saved(tmp_path) == {"A": "1"}
 
 
@@ -132,7 +137,7 @@ def test_settings_from_powershell_keep_their_backslashes(
 ) -> None:
     monkeypatch.setattr("bot.config.saved.WINDOWS", True)
     lines = r"A=C:\Zoé\new", r"B='\\server\a b'", 'C="C:\\O\'Hara\\"'
-    make_private(path := settings_in(tmp_path))
+    ensure_private_file(path := settings_in(tmp_path))
     path.write_bytes("\r\n".join(lines).encode(encoding))
 
     assert [*read_saved(tmp_path).values()] == [r"C:\Zoé\new", r"\\server\a b", "C:\\O'Hara\\"]
@@ -177,4 +182,4 @@ def test_a_printed_command_starts_this_program_whatever_the_path_has(
     monkeypatch.setattr(terminal, "WINDOWS", windows)
     monkeypatch.setattr(sys, "argv", [started := str(tmp_path / "my tools" / "ecos-bot")])
 
-    assert terminal.command_line("serve", ECOS_DATA_DIR="Zoé's $x") == line.format(started)
+    assert terminal.format_command_line("serve", ECOS_DATA_DIR="Zoé's $x") == line.format(started)

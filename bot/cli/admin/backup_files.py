@@ -11,8 +11,8 @@ from bot.config.variables import data_dir
 from bot.errors import Outage
 from bot.frozen import dataclass
 from bot.log.reader import LedgerReader
-from bot.system.files import replace_file, sync
-from bot.system.private_files import make_private
+from bot.system.files import replace_file, sync_to_disk
+from bot.system.private_files import ensure_private_file
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,9 +79,9 @@ def _write_whole(write: Callable[[Path], object], target: Path) -> None:
     part = target.with_name(f"{target.name}.part")
     try:
         part.unlink(missing_ok=True)
-        make_private(part)
+        ensure_private_file(part)
         write(part)
-        sync(part)
+        sync_to_disk(part)
         replace_file(part, target)
     except (OSError, apsw.Error) as error:
         with suppress(OSError):

@@ -26,7 +26,7 @@ from bot.orchestrator.runtime.recovery import recover_state
 from bot.state.fold.evolve import FOLD_VERSION, fold_entry
 from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
-from bot.system.private_files import make_private, make_private_folder
+from bot.system.private_files import ensure_private_file, make_private_folder
 
 _SAVE_ONE = "start `ecos serve` and stop it, which saves a snapshot, and check again"
 NOTHING_COMPARED = f"nothing was compared: the ledger has no snapshot and no decision; {_SAVE_ONE}"
@@ -249,7 +249,7 @@ def _sentence(check: LogCheck) -> str:
 def _opened(path: str, mode: str) -> BinaryIO:
     try:
         if mode == "wb" and not Path(path).exists():
-            make_private(Path(path))
+            ensure_private_file(Path(path))
         return Path(path).open(mode)  # type: ignore[return-value]
     except OSError as error:
         raise Misconfigured(f"{path}: {error.strerror}. Check the path") from None

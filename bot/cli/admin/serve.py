@@ -25,9 +25,9 @@ from bot.errors import BrokenInvariant, Misconfigured, Outage
 from bot.github.app_auth import load_key
 from bot.running import Running, run_replica
 from bot.system.event_loop import new_event_loop
-from bot.system.garbage_collector import calm_collector
-from bot.system.signals import stop_event
-from bot.system.terminal import this_program
+from bot.system.garbage_collector import freeze_and_tune_collector
+from bot.system.signals import create_stop_event
+from bot.system.terminal import format_program_invocation
 
 log = structlog.get_logger()
 
@@ -98,7 +98,7 @@ def prepare_settings(environment: Mapping[str, str], file: GroupFile | PbftFile 
 
 
 async def _serve(settings: Settings, shared: Shared | None) -> None:
-    stop = stop_event()
+    stop = create_stop_event()
     async with start_bot(settings, shared) as replica:
         click.echo(f"ecos listens on {replica.url} (ledger: {settings.ledger})")
         if settings.dashboard and (url := replica.dashboard):
@@ -119,7 +119,7 @@ async def start_bot(settings: Settings, shared: Shared | None = None) -> AsyncIt
     try:
         async with run_replica(settings, adapters=adapters, shared=shared) as replica:
             started = True
-            calm_collector()
+            freeze_and_tune_collector()
             yield replica
     except (Outage, OSError) as error:
         if not started:
@@ -142,7 +142,7 @@ async def _introduce(bot: Bot) -> None:
     click.echo(f"It writes {as_whom(polling)}.")
     if bot.settings.user is not None and bot.settings.policy is None:
         click.echo(
-            f"It has no ecosystem.yml here. To choose repositories and plans, stop it and run `{this_program()} init`."
+            f"It has no ecosystem.yml here. To choose repositories and plans, stop it and run `{format_program_invocation()} init`."
         )
 
 

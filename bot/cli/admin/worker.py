@@ -28,7 +28,7 @@ from bot.messaging.jobs import crews, pages
 from bot.messaging.jobs.worker import SLOTS, Assignment, GoOn, Report, Reported, Worker, pause
 from bot.messaging.jsonrpc import Nothing
 from bot.operations import LIST_QUEUES, REPORT_JOB, TAKE_JOB
-from bot.system.signals import on_stop_signal
+from bot.system.signals import add_stop_signal_handler
 
 
 @click.command("worker")
@@ -56,7 +56,7 @@ def worker_command(environment: Mapping[str, str], slots: int) -> None:
 async def _work(environment: Mapping[str, str], slots: int) -> None:
     main = asyncio.current_task()
     assert main is not None
-    on_stop_signal(main.cancel)
+    add_stop_signal_handler(main.cancel)
     async with AsyncExitStack() as stack:
         client = await stack.enter_async_context(aclosing(remote.client(environment)))
         tell = lru_cache(1)(show)  # a line that repeats the last one is left out

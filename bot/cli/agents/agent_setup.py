@@ -21,7 +21,7 @@ from bot.config.messaging import read_remote
 from bot.config.variables import texts_of
 from bot.errors import Misconfigured, Outage, UserMistake
 from bot.system.files import replace_file
-from bot.system.small_files import read_bytes
+from bot.system.small_files import read_small_file
 
 START = "<!-- ecos:start -->"
 END = "<!-- ecos:end -->"
@@ -168,7 +168,7 @@ def _apply(edit: Edit) -> bool:
     path = edit.path.resolve()
     if not path.is_relative_to(Path.cwd().resolve()):  # a cloned repository may link to any file
         raise ValueError("it is a link that leads out of this folder")
-    old = read_bytes(path).decode(errors="surrogateescape") if path.exists() else ""
+    old = read_small_file(path).decode(errors="surrogateescape") if path.exists() else ""
     if "\0" in old:
         raise ValueError(
             "it is not in UTF-8, but perhaps in the UTF-16 of PowerShell 5: save it as UTF-8"

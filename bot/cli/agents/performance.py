@@ -22,7 +22,7 @@ from bot.features.claims.performance.report import (
 )
 from bot.features.claims.performance.samples import Samples
 from bot.orchestrator.say.log_text import format_timestamp
-from bot.system.garbage_collector import resting_collector
+from bot.system.garbage_collector import pause_garbage_collector
 from bot.vocabulary import Instant, IssueId
 
 OPTIONS = (
@@ -48,7 +48,7 @@ def monitor(
 ) -> None:
     figures = figures_named(metrics)
     start = Instant(0) if since is None else read_since(since)
-    with opened_ledger(environment) as history, resting_collector():
+    with opened_ledger(environment) as history, pause_garbage_collector():
         samples = Samples(history.read(limit=history.head().index), start)
         plan = None if issue is None else _plan(issue, Opened(history, samples.state))
     state = samples.state

@@ -38,8 +38,8 @@ from bot.runner.prompt import ContextEntry
 from bot.runner.pulls import PullRequestClient
 from bot.runner.siblings import SiblingFetcher
 from bot.runner.slots import AgentRunner
-from bot.system.signals import on_stop_signal
-from bot.system.terminal import join
+from bot.system.signals import add_stop_signal_handler
+from bot.system.terminal import shell_join
 
 NO_SANDBOX = (
     "Warning: a workspace is no sandbox. The agent {name} and the tests run as you: they can read all your files and "
@@ -268,7 +268,7 @@ async def _until_stopped(runner: AgentRunner) -> bool:
         if any(runner.attempts.values()):
             print(STOPPING, file=sys.stderr, flush=True)  # rich keeps only this above the table
 
-    on_stop_signal(stop)
+    add_stop_signal_handler(stop)
     await asyncio.wait([running])
     if running.cancelled():
         raise click.Abort
@@ -317,7 +317,7 @@ def _lines(job: Mapping[str, Any]) -> Iterator[str]:
     yield f"Would start {job['item']}, attempt {job['attempt']}: {one_line(job['title'])}"
     yield f"  folder   {job['workspace']}"
     yield f"  branch   {job['branch']}"
-    yield from (f"  set-up   {join(command)}" for command in job["setup"])
-    yield f"  command  {join(job['command'])}"
-    yield from (f"  test     {join(command)}" for command in job["test"])
+    yield from (f"  set-up   {shell_join(command)}" for command in job["setup"])
+    yield f"  command  {shell_join(job['command'])}"
+    yield from (f"  test     {shell_join(command)}" for command in job["test"])
     yield f"  prompt\n{indent(job['prompt'], '    ')}"

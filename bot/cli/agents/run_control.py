@@ -35,7 +35,7 @@ from bot.record.clients import AttemptEnding
 from bot.record.plain import to_plain
 from bot.runner.agents.log import LogReader
 from bot.runner.folder import Folder
-from bot.system.places import state_folder
+from bot.system.places import get_state_folder
 
 NO_RUNS = "No runner has started yet: `ecos run --agent PROFILE` starts one."
 _LIMITS = {
@@ -90,7 +90,7 @@ def folder_of(environment: Mapping[str, str], given: Path | None) -> Folder:
     api = texts_of(environment)["ECOS_GITHUB_API_URL"].rstrip("/")
     host = "" if api == GITHUB_API else re.sub(r"[^\w.]+", "-", f"-{urlsplit(api).netloc}")
     try:
-        return Folder(state_folder(environment) / "ecos" / f"run{host}")
+        return Folder(get_state_folder(environment) / "ecos" / f"run{host}")
     except OSError as error:
         raise Misconfigured(f"{error}: name a folder for workspaces with --folder") from None
 

@@ -19,8 +19,8 @@ from bot.record.clients import AttemptEnding
 from bot.runner.attempt import Attempt
 from bot.runner.parts import RunnerEvent
 from bot.runner.slots import AgentRunner
-from bot.system.tasks import cancel
-from bot.system.terminal import renamed
+from bot.system.tasks import cancel_and_wait
+from bot.system.terminal import substitute_program_name
 
 REFRESH_SECONDS = 0.5
 _MARGIN = 4
@@ -48,14 +48,18 @@ def _line(event: RunnerEvent) -> str:
     at = datetime.fromtimestamp(event.at / 1000, UTC).astimezone().strftime("%H:%M:%S")
     detail = one_line(event.detail)
     if event.event in ("idle", "notice"):
-        return f"{at}  {renamed(detail)}"
+        return f"{at}  {substitute_program_name(detail)}"
     words = {
         "claimed": f"claimed for attempt {event.attempt} in slot {event.slot}",
         "resumed": f"resumed in slot {event.slot}",
         "started": "the agent started",
         "ended": detail,
     }[event.event]
-    see = renamed(f" (`ecos run logs '{event.item}'`)") if event.ending in _SEE_LOG else ""
+    see = (
+        substitute_program_name(f" (`ecos run logs '{event.item}'`)")
+        if event.ending in _SEE_LOG
+        else ""
+    )
     return f"{at}  {event.item}  {words}{see}"
 
 
@@ -75,7 +79,7 @@ async def screen(runner: AgentRunner) -> AsyncIterator[None]:
         try:
             yield
         finally:
-            await cancel(refreshing)
+            await cancel_and_wait(refreshing)
 
 
 def table_of(runner: AgentRunner) -> Table:

@@ -15,7 +15,7 @@ from bot.errors import UserMistake
 from bot.runner.agents.profiles import RepositorySteps, load_accepted_tests, locate_accepted_tests
 from bot.runner.agents.usual_tests import accept_tests, propose_tests
 from bot.system.places import find_command
-from bot.system.terminal import has_terminal, join
+from bot.system.terminal import has_terminal, shell_join
 from bot.vocabulary import RepoName
 
 
@@ -100,4 +100,4 @@ def confirm_proposals(
 
 
 def _format_steps(steps: RepositorySteps) -> str:
-    return ", then ".join(map(join, (*(steps.setup or ()), *(steps.test or ()))))
+    return ", then ".join(map(shell_join, (*(steps.setup or ()), *(steps.test or ()))))

@@ -39,7 +39,7 @@ from bot.record.clients import Grant
 from bot.record.plain import from_plain
 from bot.record.session import NoteKind, SessionId
 from bot.system.clock import wall_clock
-from bot.system.small_files import MOST_BYTES, read_bytes
+from bot.system.small_files import MAX_SMALL_FILE_BYTES, read_small_file
 
 _Files = Mapping[Path, GroupFile | PbftFile]
 _UNUSED = dict.fromkeys(
@@ -152,9 +152,9 @@ def _files_in(folder: Path) -> _Files:
 
 
 def _is_member_file(path: Path) -> bool:
-    if path.stat().st_size > MOST_BYTES:
+    if path.stat().st_size > MAX_SMALL_FILE_BYTES:
         return False
-    without_utf16 = read_bytes(path).replace(b"\0", b"").lstrip(b"\xff\xfe\xef\xbb\xbf")
+    without_utf16 = read_small_file(path).replace(b"\0", b"").lstrip(b"\xff\xfe\xef\xbb\xbf")
     return bool(re.search(rb"(?m)^(founder|listen|certificate):", without_utf16))
 
 

@@ -44,7 +44,7 @@ from bot.state.backlog import BacklogKind
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE, is_standing_back
 from bot.state.model import State
 from bot.system.clock import wall_clock
-from bot.system.terminal import renamed
+from bot.system.terminal import substitute_program_name
 from bot.vocabulary import Duration
 
 _NEED_A_START = ("ledger", "replica", "service", "waits")
@@ -88,7 +88,7 @@ def doctor_command(terminal: Terminal, file: str | None, everything: bool) -> in
     passed = all(finding.verdict is not Status.WRONG for finding in found)
     hide = terminal.redaction
     rows = [{"level": row.verdict, "check": row.about, "message": hide(row.words)} for row in found]
-    text = renamed(hide("\n".join(_lines(found, everything=everything))))
+    text = substitute_program_name(hide("\n".join(_lines(found, everything=everything))))
     show_result({"passed": passed, "findings": rows}, [text])
     return 0 if passed else 1
 

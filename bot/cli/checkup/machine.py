@@ -19,7 +19,11 @@ from bot.log.reader import LedgerReader
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.state.model import State
 from bot.state.views import list_parked_causes
-from bot.system.private_files import how_to_hide, how_to_hide_key, is_exposed
+from bot.system.private_files import (
+    format_restrict_command,
+    format_restrict_key_command,
+    is_exposed,
+)
 
 MB = 1_000_000
 FULL = 10 * MB
@@ -133,8 +137,12 @@ def files(environment: Mapping[str, str]) -> Iterator[Finding]:
     try:
         ledger = private_files(data_dir(environment))
         exposed = [*filter(is_exposed, ledger)]
-        found = [_readable(", ".join(map(str, exposed)), how_to_hide(*exposed))] if exposed else []
-        commands = {key: how_to_hide_key(key, next(iter(ledger), None)) for key in keys}
+        found = (
+            [_readable(", ".join(map(str, exposed)), format_restrict_command(*exposed))]
+            if exposed
+            else []
+        )
+        commands = {key: format_restrict_key_command(key, next(iter(ledger), None)) for key in keys}
         found += [_readable(str(key), command) for key, command in commands.items() if command]
     except OSError as error:
         yield warn("files", f"not all could be checked ({error.strerror}): run this as ecos's user")

@@ -32,7 +32,7 @@ from bot.record.observed import AppSeen
 from bot.record.payload import Decided
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
-from bot.system.garbage_collector import resting_collector
+from bot.system.garbage_collector import pause_garbage_collector
 from bot.text.mentions import read_reference
 from bot.vocabulary import Index, Instant, IssueId, UserId
 
@@ -134,7 +134,7 @@ def opened(
             raise UserMistake(
                 f"ecos had no data at that time: {_beginning(history)}. Give a later time"
             )
-        with resting_collector():
+        with pause_garbage_collector():
             state = recover_state(history, index)
         if is_filled_by_scan(state) and state.imports and not quiet:
             names = sorted(str(state.repositories[one].snapshot.name) for one in state.imports)

@@ -18,8 +18,13 @@ from bot.config.variables import DATA_DIR
 from bot.errors import Outage
 from bot.system.files import remove_file
 from bot.system.locks import FileLock
-from bot.system.places import state_folder
-from bot.system.private_files import is_own, make_private_folder, others_may_write, write_private
+from bot.system.places import get_state_folder
+from bot.system.private_files import (
+    has_trusted_owner,
+    is_writable_by_others,
+    make_private_folder,
+    write_private_file,
+)
 
 NEVER = frozenset(
     (
@@ -128,7 +133,7 @@ def _changed(path: Path) -> float:
 
 def _folder(environment: Mapping[str, str], *, make: bool = False) -> Path:
     """Not ``XDG_RUNTIME_DIR``, which often differs between two terminals of one user. Raises OSError."""
-    folder = state_folder(environment) / "ecos" / "demos"
+    folder = get_state_folder(environment) / "ecos" / "demos"
     if make:
         make_private_folder(folder)
     if not _is_ours(folder):
@@ -137,7 +142,7 @@ def _folder(environment: Mapping[str, str], *, make: bool = False) -> Path:
 
 
 def _is_ours(path: Path) -> bool:
-    return is_own(path) and not others_may_write(path)
+    return has_trusted_owner(path) and not is_writable_by_others(path)
 
 
 def _announce(stack: ExitStack, folder: Path, demo: Demo) -> Callable[[], object]:
@@ -150,7 +155,7 @@ def _announce(stack: ExitStack, folder: Path, demo: Demo) -> Callable[[], object
     text = json.dumps(demo._asdict())
     stack.callback(_remove, path)
     stack.enter_context(closing(FileLock(_lock_of(path))))
-    write_private(path, text)
+    write_private_file(path, text)
 
     def ready() -> None:
         with path.open("ab") as file:
@@ -183,7 +188,7 @@ def _read(path: Path) -> _Found | None:
     with suppress(OSError, ValueError, TypeError):
         if path.is_file() and _is_ours(path) and _is_locked(path):
             demo = Demo(**json.loads(text := path.read_bytes()))
-            if is_own(Path(demo.folder)):
+            if has_trusted_owner(Path(demo.folder)):
                 return _Found(demo, path, text.endswith(_READY))
     return None
 

@@ -32,7 +32,7 @@ from bot.config.user_token import SIGN_IN
 from bot.errors import Misconfigured, UserMistake
 from bot.orchestrator.inputs import name_lookup
 from bot.record.policy import RepositorySelection, is_selected
-from bot.system.terminal import has_terminal, program_name, this_program
+from bot.system.terminal import format_program_invocation, get_program_name, has_terminal
 from bot.vocabulary import IssueRef
 
 POLICY = "ECOS_ECOSYSTEM"
@@ -231,7 +231,7 @@ def _result(answers: Answers, session: Session, plans: Plans, writes: Preview) -
         "master_issues": answers.masters,
         "adopted": answers.adopted,
         "preview": writes,
-        "next": [f"{program_name()} {START}"],
+        "next": [f"{get_program_name()} {START}"],
     }
 
 
@@ -239,6 +239,6 @@ def _next(outcome: Outcome, exported: Mapping[str, str]) -> Iterator[str]:
     yield f"Wrote {outcome.file}. Nothing is on GitHub yet."
     yield from (f"At the next start, {warning}." for warning in outcome.warnings)
     where = "with this ECOS_DATA_DIR" if exported.get("ECOS_DATA_DIR") else "in this folder"
-    yield f"Start ecos {where}: `{this_program()} {START}`"
+    yield f"Start ecos {where}: `{format_program_invocation()} {START}`"
     if not outcome.answers.adopted:
-        yield f"To adopt it later, run `{this_program()} adopt` while it runs."
+        yield f"To adopt it later, run `{format_program_invocation()} adopt` while it runs."

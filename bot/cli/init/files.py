@@ -18,7 +18,7 @@ from bot.config.variables import GITHUB_API
 from bot.errors import Misconfigured
 from bot.record.policy import Policy, RepositorySelection
 from bot.system.files import remove_file, replace_file
-from bot.system.private_files import write_private
+from bot.system.private_files import write_private_file
 from bot.vocabulary import IssueRef
 
 NAME = "ecosystem.yml"
@@ -136,7 +136,7 @@ def save_settings(folder: Path, saved: Mapping[str, str]) -> None:
     """Change these lines of the settings file. Raises Misconfigured."""
     renewed = Path(f"{settings_in(folder)}.{os.getpid()}.new")
     try:
-        write_private(renewed, renewed_text(folder, saved))
+        write_private_file(renewed, renewed_text(folder, saved))
         replace_file(renewed, settings_in(folder))
     except OSError as error:
         remove_file(renewed)
@@ -167,7 +167,7 @@ def write(file: Path, answers: Answers, settings: Settings) -> None:
                 undo.callback(remove_file, fresh)
                 opened.write(answers.text())
             undo.callback(remove_file, renewed)
-            write_private(renewed, text)
+            write_private_file(renewed, text)
             replace_file(fresh, file)
             replace_file(renewed, settings_in(folder))
     except OSError as error:

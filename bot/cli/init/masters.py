@@ -7,7 +7,7 @@ from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import columns, one_line
 from bot.cli.scan.report import Data, Report
 from bot.errors import UserMistake
-from bot.system.terminal import program_name
+from bot.system.terminal import get_program_name
 from bot.vocabulary import IssueRef, ItemKind, RepoId
 
 LISTED = 20
@@ -37,7 +37,7 @@ class Plans:
         if rows:
             yield from columns(rows)
         if more := len(self.listed[LISTED:]):
-            yield f"     and {more} more: `{program_name()} status` lists all"
+            yield f"     and {more} more: `{get_program_name()} status` lists all"
 
     def answered(self, answer: str) -> tuple[IssueRef, ...]:
         """An answer may also have places in the list. Raises UserMistake."""

@@ -52,8 +52,8 @@ from bot.lab.runs.lab import MACHINE, Lab, run_lab
 from bot.lab.runs.plan import PLAN, SCRIPTED, Plan
 from bot.lab.sandbox.stories.story import Story
 from bot.system.event_loop import new_event_loop
-from bot.system.signals import stop_event
-from bot.system.terminal import WINDOWS, command_line, quote
+from bot.system.signals import create_stop_event
+from bot.system.terminal import WINDOWS, format_command_line, shell_quote
 
 Result = TypeVar("Result")
 
@@ -188,7 +188,7 @@ def _crews() -> CrewSettings | None:
 
 async def _show(programme: DemoOptions) -> int:
     """Print the addresses, load the showcase, and serve it until Ctrl-C."""
-    stop = stop_event()
+    stop = create_stop_event()
     story = read_story(programme.story)
     with _folder(programme.keep) as folder:
         variant = Variant(dashboard=True, crews=programme.crews)
@@ -208,7 +208,7 @@ async def _show(programme: DemoOptions) -> int:
 
 async def _give(programme: DemoOptions) -> int:
     """Play and audit a story, and return the exit code. Raises UserMistake if the story is wrong."""
-    stop = stop_event()
+    stop = create_stop_event()
     story = read_story(programme.story)
     began = time.monotonic()
     with _folder(programme.keep) as folder:
@@ -255,7 +255,7 @@ async def _give(programme: DemoOptions) -> int:
 
 async def _run_agents(programme: DemoOptions) -> int:
     """Play and audit a story of ``ecos run``, and return the exit code."""
-    stop = stop_event()
+    stop = create_stop_event()
     story = read_story(programme.story)
     began = time.monotonic()
     poll = programme.poll or (PollAs.TOKEN if programme.has_laptop else None)
@@ -272,8 +272,10 @@ async def _run_agents(programme: DemoOptions) -> int:
                     page = page_of(audience.world.store, lab.issue(PLAN), audience.box.url)
                     _tell(f"Look at  {page}")
                 _tell(dashboard_line(audience.run.dashboard, audience.world.store))
-                logs = f"run logs {quote('shop/db#2')} --folder {quote(str(lab.folder / MACHINE))}"
-                _tell(f"Try      {command_line('run status')}\n         {command_line(logs)}")
+                logs = f"run logs {shell_quote('shop/db#2')} --folder {shell_quote(str(lab.folder / MACHINE))}"
+                _tell(
+                    f"Try      {format_command_line('run status')}\n         {format_command_line(logs)}"
+                )
             failures = await _unless(stop, plan.play())
             if failures is None:
                 return INTERRUPTED if programme.once else 0
@@ -403,7 +405,7 @@ def _folder(keep: str | None) -> Iterator[Path]:
             f"--keep: cannot make the folder {folder} ({why}), name another"
         ) from None
     yield folder
-    _tell("Kept. Read it with: " + command_line("status", ECOS_DATA_DIR=keep))
+    _tell("Kept. Read it with: " + format_command_line("status", ECOS_DATA_DIR=keep))
 
 
 def _tell(line: str) -> None:

@@ -34,8 +34,8 @@ from bot.lab.sandbox.wire import Webhook
 from bot.lab.sandbox.world import World
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
-from bot.system.signals import stop_event
-from bot.system.terminal import WINDOWS, command_line
+from bot.system.signals import create_stop_event
+from bot.system.terminal import WINDOWS, format_command_line
 from bot.vocabulary import Permission
 
 PORT = 8030
@@ -96,7 +96,7 @@ def sandbox_command(story: str, data: str, git: bool, **given: Any) -> None:
 
 
 async def _serve(story: Story, options: Options) -> None:
-    stop = stop_event()
+    stop = create_stop_event()
     store = _store(story, options)
     server = shell.running(World(store), options.webhook, None, wall_clock, options.port)
     async with AsyncExitStack() as stack:
@@ -172,13 +172,13 @@ def _instructions(box: shell.Sandbox, options: Options) -> Iterator[str]:
         yield from _examples(box, repo, token)
         if not options.app:
             yield f"\nIn an empty folder, with ECOS_GITHUB_API_URL={box.api_url} and GH_TOKEN from {token}:"
-            yield command_line(f"init --owner {store.users[repo.owner].login}")
+            yield format_command_line(f"init --owner {store.users[repo.owner].login}")
     yield "\nCtrl-C ends it. What was written to it is lost then."
 
 
 def _of_the_app(store: Store, options: Options) -> Iterator[str]:
     where = f"at http://127.0.0.1:{options.dashboard}" if options.dashboard else "on a free port"
-    serve = command_line("serve", ECOS_DATA_DIR=str(options.data))
+    serve = format_command_line("serve", ECOS_DATA_DIR=str(options.data))
     yield f"Dashboard {where}, with {serve}"
     yield "Papers    stand-ins for arXiv and Crossref, with a few papers"
     yield f"App       {files.APP_ID}, private key: {key_in(options.data)}"

@@ -19,7 +19,7 @@ from bot.errors import Misconfigured
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.stories.seed import new_key
 from bot.lab.sandbox.web.oauth import admins
-from bot.system.private_files import make_private, make_private_folder, write_private
+from bot.system.private_files import ensure_private_file, make_private_folder, write_private_file
 
 APP_ID = 29
 
@@ -41,11 +41,11 @@ def open_folder(folder: Path) -> None:
 def kept(path: Path, make: Callable[[], str]) -> str:
     """The text of a private file, which is written if it is not there."""
     with _usable(path):
-        make_private(path)
+        ensure_private_file(path)
         text = read_text(path).strip()
         if not text:
             text = make()
-            write_private(path, text)
+            write_private_file(path, text)
     return text
 
 
@@ -107,7 +107,9 @@ def write_settings(
         file = folder / "ecosystem.yml"
         settings["ECOS_ECOSYSTEM"] = file.name
         with _usable(file):
-            write_private(file, yaml.serialize(policy, Dumper=yaml.SafeDumper, allow_unicode=True))
+            write_private_file(
+                file, yaml.serialize(policy, Dumper=yaml.SafeDumper, allow_unicode=True)
+            )
     path = settings_in(folder)
     with _usable(path):
-        write_private(path, saved_text(settings))
+        write_private_file(path, saved_text(settings))

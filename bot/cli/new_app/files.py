@@ -10,7 +10,7 @@ from bot.config.folder import key_in, make_folder, settings_in
 from bot.config.saved import read_saved, renewed_text
 from bot.errors import Misconfigured
 from bot.system.files import remove_file, replace_file
-from bot.system.private_files import create_private
+from bot.system.private_files import create_private_file
 
 
 def present(folder: Path) -> list[Path]:
@@ -80,7 +80,7 @@ def write_link(folder: Path, page: str) -> str:
 def _write(path: Path, text: str) -> None:
     """Nobody else can read the new file at any time."""
     remove_file(path)
-    with os.fdopen(create_private(path), "wb") as file:
+    with os.fdopen(create_private_file(path), "wb") as file:
         file.write(text.encode())
         file.flush()
         os.fsync(file.fileno())

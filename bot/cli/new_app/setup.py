@@ -32,7 +32,7 @@ from bot.config.saved import read_saved
 from bot.config.settings import Settings, read_settings
 from bot.config.variables import KEY, KEY_PATH, data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.system.terminal import WINDOWS, command_line, has_terminal, unsetting
+from bot.system.terminal import WINDOWS, format_command_line, format_unset_variables, has_terminal
 
 PORT = 8027
 CLIENT = (dashboard.CLIENT_ID, dashboard.CLIENT_SECRET)
@@ -300,7 +300,7 @@ def _tell_next(
     steps = [*filter(None, [new.out_of_reach(made.owner, made.slug)])]
     if first:
         steps.append(
-            f"Remove {' and '.join(first)} from the environment (`{unsetting(first)}`): "
+            f"Remove {' and '.join(first)} from the environment (`{format_unset_variables(first)}`): "
             f"what it sets comes before {settings_in(folder)}"
         )
     steps.append(f"Install it on your repositories: {made.install}")
@@ -312,7 +312,7 @@ def _tell_next(
     if new.hook and not made.webhook_secret:
         steps.append(f"Set a webhook secret on {made.page}, and in {settings_in(folder)}")
     kept = {"ECOS_DATA_DIR": str(folder)} if exported.get("ECOS_DATA_DIR") else {}
-    serve, doctor = (command_line(command, **kept) for command in ("serve", "doctor"))
+    serve, doctor = (format_command_line(command, **kept) for command in ("serve", "doctor"))
     start = "Start ecos, or restart it if it runs" if settings.poll else "Start ecos"
     proxy = f"Let your HTTPS proxy pass {new.hook} on to it (docs/running.md), and check all"
     steps += [

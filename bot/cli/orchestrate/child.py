@@ -22,7 +22,7 @@ from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage
 from bot.record.plain import from_plain
 from bot.system.child_process import ChildProcess
-from bot.system.private_files import make_private
+from bot.system.private_files import ensure_private_file
 
 LOOK_S = 0.25
 ANSWER_S = 3.0
@@ -97,7 +97,7 @@ class Kept(ABC):
 
     async def _spawn(self, *words: str, sockets: Sequence[int] = ()) -> ChildProcess:
         self._log.parent.mkdir(mode=0o700, exist_ok=True)
-        make_private(self._log)
+        ensure_private_file(self._log)
         safe = () if Path.cwd() == _HERE else ("-P",)  # another `bot` may be in this folder
         command = sys.executable, *safe, "-m", "bot", *words
         with self._log.open("ab") as log:

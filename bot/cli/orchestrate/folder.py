@@ -28,14 +28,14 @@ from bot.config.folder import (
 from bot.config.group import EtcdAddress, host_and_port, read_group_file
 from bot.config.pbft import EXECUTOR_NAME, FIXED, PbftFile, read_member_file
 from bot.errors import Misconfigured, Outage
-from bot.system.files import sync as sync_file
-from bot.system.locks import lock
+from bot.system.files import sync_to_disk as sync_file
+from bot.system.locks import lock_open_file
 
 
 @contextmanager
 def locked(data: Path) -> Iterator[None]:
     with _opened(data) as descriptor:
-        if not lock(descriptor):
+        if not lock_open_file(descriptor):
             raise Misconfigured(
                 f"`ecos orchestrate` already runs in {data}: change its agents with --add or --remove, or stop it"
             )

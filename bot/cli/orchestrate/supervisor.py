@@ -20,8 +20,8 @@ from bot.cluster.group.status import UP, GroupStatus
 from bot.config.folder import address_in, local_group_in
 from bot.config.variables import data_dir
 from bot.errors import Misconfigured, Outage, UserMistake
-from bot.system.private_files import write_private
-from bot.system.signals import on_stop_signal
+from bot.system.private_files import write_private_file
+from bot.system.signals import add_stop_signal_handler
 
 ROUND_S = 0.1
 LEADERLESS_S = 5.0
@@ -73,7 +73,7 @@ class Supervisor:
                 for child in (*self._children.values(), *runners):
                     child.kill()
 
-        on_stop_signal(signalled)
+        add_stop_signal_handler(signalled)
         try:
             with suppress(asyncio.CancelledError):
                 await work
@@ -216,7 +216,7 @@ class Supervisor:
                 address = local_bot.address(child.environment)
         if address != self._address:
             new = address_in(self._local.path)
-            write_private(new, f"{address}\n")
+            write_private_file(new, f"{address}\n")
             new.replace(address_in(self._data))
             self._address = address
 

@@ -9,7 +9,7 @@ from rich.text import Text
 from rich.theme import Theme
 
 from bot.cli.output.formatting import one_line, visible
-from bot.system.terminal import join, program_name
+from bot.system.terminal import get_program_name, shell_join
 
 _STATUSES = {
     "done": "magenta",
@@ -47,7 +47,9 @@ def print_markdown(text: str) -> None:
 
     unfolded = _FOLDED.sub(lambda found: f"{found[1] or ''}\n", visible(text))
     bare = _INLINE_HTML.sub(lambda found: found["kept"] or "", unfolded)
-    typed = _UNDO_HINT.sub(lambda found: f"`{join((program_name(), *found[1].split()))}`", bare)
+    typed = _UNDO_HINT.sub(
+        lambda found: f"`{shell_join((get_program_name(), *found[1].split()))}`", bare
+    )
     console().print(Markdown(typed, code_theme="ansi_dark"))
 
 

@@ -40,7 +40,7 @@ from bot.record.link import Provenance
 from bot.record.message import Message, MistakeNoted
 from bot.record.observed import Observed
 from bot.system.clock import wall_clock
-from bot.system.terminal import join, program_name
+from bot.system.terminal import get_program_name, shell_join
 from bot.vocabulary import Permission, UserId
 
 _ITEMS = {ArgumentSlot.TARGET, ArgumentSlot.SOURCE, ArgumentSlot.ISSUE}
@@ -98,7 +98,7 @@ def _command(row: CommandSpec[Any]) -> click.Command:
         row.name,
         callback=pass_environment(run),
         params=[click.Argument(["words"], nargs=-1, type=click.UNPROCESSED)],
-        help=f"{row.render_help()}\n\n\b\n{program_name()} {usage}",
+        help=f"{row.render_help()}\n\n\b\n{get_program_name()} {usage}",
         epilog=f"\b\nExamples:\n{examples}",
         options_metavar="",
         context_settings={"ignore_unknown_options": True},
@@ -159,7 +159,7 @@ def _typed(example: str, slots: Container[ArgumentSlot]) -> str:
     for slot, place in _PLACES.items():
         if slot in slots and place not in words:
             words += [place, f"{_HERE}#29"]
-    return join((program_name(), *words))
+    return shell_join((get_program_name(), *words))
 
 
 def _show_answer(reply: Reply) -> None:

@@ -14,7 +14,7 @@ from bot.orchestrator.say import mermaid, replies
 from bot.orchestrator.say.audience import Audience
 from bot.record.message import GraphShown
 from bot.state.views import get_issue_ref
-from bot.system.private_files import make_private
+from bot.system.private_files import ensure_private_file
 from bot.vocabulary import IssueId
 
 _SHEET = """<style>
@@ -90,7 +90,7 @@ def _picture(item: IssueId, found: Opened) -> str:
 def _write(path: Path, text: str) -> None:
     try:
         if not path.exists():
-            make_private(path)
+            ensure_private_file(path)
         path.write_text(text, "utf-8")
     except OSError as error:
         raise Misconfigured(f"--out: {path}: {error.strerror}. Name another file") from None

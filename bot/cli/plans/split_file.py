@@ -12,7 +12,7 @@ from bot.cli.plans.file_argument import name_file
 from bot.cli.terminal import confirm
 from bot.features.drafts.plan_files.arguments import FileConfirmed, FileNamed, Preview
 from bot.features.drafts.plan_files.operations import PREVIEW, WRITE
-from bot.system.terminal import join, program_name
+from bot.system.terminal import get_program_name, shell_join
 
 OPTIONS = (
     click.Option(
@@ -37,7 +37,7 @@ def split_file(
     file = name_file(words[0], repository, find_github_host(environment))
     preview = as_operator(environment, PREVIEW, file)
     if preview.issue and not preview.is_changed:
-        again = join((program_name(), "split", preview.issue, *words[1:]))
+        again = shell_join((get_program_name(), "split", preview.issue, *words[1:]))
         message = f"The file is unchanged, so nothing was written. `{again}` proposes what its issue still lacks."
         return {"ok": True, "message": message, "item": preview.issue}
     for sentence in _describe(file, preview):
@@ -49,7 +49,7 @@ def split_file(
     if_empty = "The issue is updated. The file has no new work." if preview.issue else ""
     reply = docs(environment, ("split", item, *words[1:]), if_empty=if_empty)
     if not reply["ok"]:
-        again = join((program_name(), "split", item))
+        again = shell_join((get_program_name(), "split", item))
         written = f"{item} has the file's text, but no new proposal. `{again}` asks for one."
         reply["message"] = f"{reply['message']}\n\n{written}"
     return {**reply, "item": item}

@@ -33,7 +33,7 @@ from bot.state.views import (
     get_issue_ref,
     list_parked_causes,
 )
-from bot.system.terminal import program_name
+from bot.system.terminal import get_program_name
 from bot.vocabulary import IssueId, RepoId
 from bot.work.plan import compute_progress
 from bot.work.texts import serialize_status
@@ -236,7 +236,7 @@ def _rest(row: ItemStatus, found: Opened) -> Iterator[str]:
         yield f"waiting: {cause.cause}, received as entry {cause.received}; {reason}"
     name = get_issue_ref(found.state, row.item) or row.item
     if row.links:
-        yield f"who linked what, and where: {program_name()} why '{name}'"
+        yield f"who linked what, and where: {get_program_name()} why '{name}'"
     changed = f"last changed by entry {row.changed}" if row.changed else "not yet in the log"
     yield f"{name}, {changed}; as of entry {found.state.applied}"
 

@@ -37,7 +37,7 @@ from bot.state.repo_settings import find_master_issues
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
 from bot.system.event_loop import new_event_loop
-from bot.system.terminal import renamed
+from bot.system.terminal import substitute_program_name
 from bot.vocabulary import IssueId
 
 
@@ -144,7 +144,7 @@ def _show(session: Session, found: Opened, reader: Reader, environment: Mapping[
     for note in _notes(data, session):
         show_note(note, err=as_json)
     if not as_json:
-        show_note(renamed(NEXT if saved else NOT_SAVED).format(folder), err=False)
+        show_note(substitute_program_name(NEXT if saved else NOT_SAVED).format(folder), err=False)
 
 
 def _notes(data: Data, session: Session) -> list[str]:
@@ -168,7 +168,7 @@ def _describe_gaps(gaps: list[Data]) -> list[str]:
     for reason, note in GAPS.items():
         if names := [gap["repository"] for gap in gaps if gap["reason"] == reason]:
             more = f" and {len(names) - 1} more" if names[1:] else ""
-            notes.append(renamed(note).format(names[0] + more))
+            notes.append(substitute_program_name(note).format(names[0] + more))
     return notes
 
 

@@ -43,9 +43,9 @@ from bot.record.payload import Payload, Received, Unparked
 from bot.replica import DEDUPLICATED_KINDS
 from bot.state.fold.evolve import FOLD_VERSION
 from bot.system.checked_clock import CheckedClock
-from bot.system.clock import steady_clock, wall_clock
-from bot.system.garbage_collector import resting_collector
-from bot.system.private_files import write_private
+from bot.system.clock import monotonic_clock_ms, wall_clock
+from bot.system.garbage_collector import pause_garbage_collector
+from bot.system.private_files import write_private_file
 from bot.vocabulary import Duration, InstallationId
 
 LIMITS = Limits(outage=Duration(2_000))
@@ -115,7 +115,7 @@ async def scanning(
         ledger = _opened(folder)
         stack.callback(ledger.close)
         refuse_newer_ledger(ledger.newest_fold(), ledger.newest("decided"))
-        with resting_collector():
+        with pause_garbage_collector():
             state = recover_state(ledger)
         if ledger.meta("group") is not None or (
             state.app is not None and not state.app.is_scanning
@@ -125,8 +125,8 @@ async def scanning(
             raise Misconfigured(
                 f"{folder} has a scan of {state.app.host}: name another folder in ECOS_DATA_DIR"
             )
-        clock = CheckedClock(wall_clock, steady_clock, lambda: ledger.head().recorded_at)
-        clock.hear(github.date)
+        clock = CheckedClock(wall_clock, monotonic_clock_ms, lambda: ledger.head().recorded_at)
+        clock.observe_date_header(github.date)
         log = Solo(ledger, replica_id(folder), clock)
         stack.push_async_callback(log.close)
         ports = Ports(clock, ledger, log, _Ending(github, lambda: context), warn=lambda _: None)
@@ -156,7 +156,7 @@ def _opened(folder: Path) -> Ledger:
     if not (ignored := folder / ".gitignore").exists():
         names = (ignored.name, f"{ledger_in(folder).name}*", "replica.id", settings_in(folder).name)
         own = "".join(f"/{name}\n" for name in names)  # other files stay visible
-        write_private(ignored, own if any(folder.iterdir()) else "*\n")
+        write_private_file(ignored, own if any(folder.iterdir()) else "*\n")
     return Ledger(ledger_in(folder), DEDUPLICATED_KINDS, erases=codec.list_erased_texts)
 
 

@@ -13,7 +13,7 @@ from bot.cli.output.markdown import on_terminal
 from bot.cli.output.styled import cell, console, print_table
 from bot.cli.scan.report import Data
 from bot.features.plan_finder.facts import Gap
-from bot.system.terminal import command_line, program_name, quote
+from bot.system.terminal import format_command_line, get_program_name, shell_quote
 from bot.work.activity import Liveness
 
 Row = tuple[str | Text, ...]
@@ -104,7 +104,7 @@ def _fold_idle_plans(plans: list[Data]) -> str:
         if names := [_short(plan["item"]) for plan in plans if plan["activity"] == kind]:
             more = ", …" if names[FOLDED_NAMES:] else ""
             groups.append(f"{len(names)} {kind} ({', '.join(names[:FOLDED_NAMES])}{more})")
-    return f"{', '.join(groups)}: see `{program_name()} status --all`" if groups else ""
+    return f"{', '.join(groups)}: see `{get_program_name()} status --all`" if groups else ""
 
 
 def show_roll_up(plan: Data, *, whole: bool = True) -> None:
@@ -129,7 +129,8 @@ def show_roll_up(plan: Data, *, whole: bool = True) -> None:
         )
     if more := sum(map(len, work.values())) - len(rows):
         out.print(
-            f"\n{more} more: {program_name()} status '{_short(plan['item'])}' --all", style="dim"
+            f"\n{more} more: {get_program_name()} status '{_short(plan['item'])}' --all",
+            style="dim",
         )
 
 
@@ -207,7 +208,7 @@ def _plans(
     open_ = [one for one in plans if one["state"] == "open"]
     none = (
         "none found: a plan is an issue with sub-issues, a list of issues, or a label such as epic. "
-        f"The dashboard of `{program_name()} up` offers plain checklists as plans"
+        f"The dashboard of `{get_program_name()} up` offers plain checklists as plans"
     )
     yield _heading(
         "Plans", f"{len(open_)} open, {len(plans) - len(open_)} closed" if plans else none
@@ -223,13 +224,11 @@ def _plans(
 
 def _list_plan_files(files: list[Data]) -> Iterator[Text]:
     """Each line is the command that splits a file. It is never cut, so that it can be copied."""
-    hint = (
-        f"{len(files)} found. While `{program_name()} up` runs, these commands propose their issues"
-    )
+    hint = f"{len(files)} found. While `{get_program_name()} up` runs, these commands propose their issues"
     yield _heading("Plans in files", hint)
     for file in _select_files(files):
-        target = quote(f"{file['repository']}:{file['path']}")
-        yield Text(f"  {command_line(f'split {target}')}")
+        target = shell_quote(f"{file['repository']}:{file['path']}")
+        yield Text(f"  {format_command_line(f'split {target}')}")
     if more := len(files[PLAN_FILES:]):
         yield Text(f"  … and {more} more: --web and --json have all", "dim")
 

@@ -8,7 +8,7 @@ from bot.app import Bot
 from bot.cli.output.formatting import one_line, unmarked, visible
 from bot.features.awareness.needs import describe, list_needs
 from bot.orchestrator.say.audience import Audience
-from bot.system.terminal import renamed
+from bot.system.terminal import substitute_program_name
 from bot.vocabulary import RepoId
 
 LINES = 7
@@ -72,4 +72,4 @@ def describe_news(
 
 def tell(line: str) -> None:
     """Print ``line`` with the time. Only with ``print`` does it stay above the runner's table."""
-    print(f"{time.strftime('%H:%M:%S')}  {visible(renamed(line))}", flush=True)
+    print(f"{time.strftime('%H:%M:%S')}  {visible(substitute_program_name(line))}", flush=True)

@@ -10,7 +10,7 @@ from bot.config.programs import refuse_tracked
 from bot.config.variables import DATA_DIR, data_dir, texts_of
 from bot.errors import Misconfigured
 from bot.system.files import is_link, remove_file
-from bot.system.private_files import is_own, make_private_folder, was_made_private
+from bot.system.private_files import has_trusted_owner, make_private_folder, was_made_private
 
 
 def choose_data_folder(environment: Mapping[str, str]) -> Path:
@@ -44,7 +44,7 @@ def is_set_up(settings: Mapping[str, str]) -> bool:
 def _was_made_by_user(file: Path) -> bool:
     """Whether ``file`` is as private as ecos makes it. A downloaded ledger could approve texts and request runs."""
     try:
-        return file.exists() and is_own(file) and was_made_private(file)
+        return file.exists() and has_trusted_owner(file) and was_made_private(file)
     except OSError:
         return False
 
@@ -70,7 +70,7 @@ def _move_scan(scan: Path, folder: Path) -> Path:
     refuse_tracked(scan)
     with suppress(OSError):  # such as on another drive
         has_more = any(path.is_dir() for path in scan.iterdir())
-        if is_own(scan) and not is_link(scan) and not has_more:
+        if has_trusted_owner(scan) and not is_link(scan) and not has_more:
             make_private_folder(folder.parent)
             if folder.exists():  # A start that failed has left it.
                 remove_file(folder / ".gitignore")

@@ -17,7 +17,7 @@ from bot.cli.up.model import EXAMPLE, NONE, decide_on_code, read_model
 from bot.cli.up.place import is_set_up
 from bot.config.folder import make_folder
 from bot.config.variables import data_dir, texts_of
-from bot.system.terminal import has_terminal, renamed
+from bot.system.terminal import has_terminal, substitute_program_name
 
 AGENT = "ECOS_AGENT"
 
@@ -73,7 +73,7 @@ def _set_up(terminal: Terminal, options: Options) -> None:
     for warning in outcome.warnings:
         show(f"Now {warning}.")
     if not outcome.answers.adopted:
-        show(renamed("To adopt ecos later, run `ecos adopt` while it runs."))
+        show(substitute_program_name("To adopt ecos later, run `ecos adopt` while it runs."))
 
 
 def _ask_for_model(settings: Mapping[str, str]) -> dict[str, str]:

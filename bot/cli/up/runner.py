@@ -9,7 +9,7 @@ from bot.cli.output.formatting import show
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import ENROLL, LIST, SET
 from bot.runner.agents.profiles import load_profile
-from bot.system.terminal import renamed
+from bot.system.terminal import substitute_program_name
 
 DAILY_MINUTES = 240
 
@@ -31,7 +31,7 @@ async def _limit_new_profile(environment: Mapping[str, str], agent: str) -> None
         await bot.call(ENROLL, runs.Enroll(agent))
         await bot.call(SET, runs.Set(agent, runs.Limits(daily_minutes=DAILY_MINUTES)))
     show(
-        renamed(
+        substitute_program_name(
             f"{agent} works at most {DAILY_MINUTES} minutes a day. "
             f"`ecos run set {agent} --daily-minutes N` changes that."
         )

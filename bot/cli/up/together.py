@@ -20,10 +20,10 @@ from bot.running import Running
 from bot.state.feature_tables.standing_back import STANDING_BACK_MESSAGE
 from bot.system.event_loop import new_event_loop
 from bot.system.files import remove_file
-from bot.system.private_files import write_private
-from bot.system.signals import on_stop_signal, stop_event
-from bot.system.tasks import cancel
-from bot.system.terminal import renamed
+from bot.system.private_files import write_private_file
+from bot.system.signals import add_stop_signal_handler, create_stop_event
+from bot.system.tasks import cancel_and_wait
+from bot.system.terminal import substitute_program_name
 
 _NEEDS = "what needs you"
 _PORTS = ("ECOS_PORT", "ECOS_DASHBOARD_PORT")
@@ -37,31 +37,31 @@ def run_together(terminal: Terminal, agent: str | None, *, in_browser: bool) -> 
     settings = prepare_settings({**environment, **ports, "ECOS_POLL": "yes"}, None)
     with asyncio.Runner(loop_factory=new_event_loop) as runner:
         runner.run(_run(terminal, settings, agent, in_browser=in_browser))
-    show(renamed("ecos has stopped. `ecos up` goes on from here."))
+    show(substitute_program_name("ecos has stopped. `ecos up` goes on from here."))
 
 
 async def _run(
     terminal: Terminal, settings: Settings, agent: str | None, *, in_browser: bool
 ) -> None:
-    stop = stop_event()
+    stop = create_stop_event()
     address_file = dashboard_address_in(settings.data_dir)
     async with start_bot(settings) as replica:
         address = _format_sign_in(replica)
-        write_private(address_file, f"{address}\n")
+        write_private_file(address_file, f"{address}\n")
         show_dashboard(address, in_browser=in_browser)
         show("ecos runs until you press Ctrl-C.")
         supervisor = replica.bot.supervisor
-        supervisor.keep(_NEEDS, NeedsPrinter(replica.bot))
+        supervisor.keep_running(_NEEDS, NeedsPrinter(replica.bot))
         tasks = [
             asyncio.create_task(_check_model(terminal, settings)),
-            supervisor.start("runner", _run_agent(terminal, agent, stop)),
+            supervisor.start_essential("runner", _run_agent(terminal, agent, stop)),
         ]
         try:
             await wait_until(stop, replica)
         finally:
             remove_file(address_file)
-            await supervisor.stop(_NEEDS)
-            await cancel(*tasks, again=10)
+            await supervisor.stop_parts(_NEEDS)
+            await cancel_and_wait(*tasks, repeat_seconds=10)
 
 
 def _format_sign_in(replica: Running) -> str:
@@ -81,13 +81,17 @@ async def _check_model(terminal: Terminal, settings: Settings) -> None:
 async def _run_agent(terminal: Terminal, agent: str | None, stop: asyncio.Event) -> None:
     """Run the runner, which takes over Ctrl-C, and then set ``stop``. If it cannot run, the bot goes on without it."""
     if agent is None:
-        show(renamed("No agent works on issues. `ecos up --agent PROFILE` starts one."))
+        show(
+            substitute_program_name(
+                "No agent works on issues. `ecos up --agent PROFILE` starts one."
+            )
+        )
     else:
         run_with_limit = await asyncio.to_thread(_import_runner)
         try:
             await run_with_limit(terminal.settings(), agent)
         except (Misconfigured, UserMistake, Outage) as error:
-            on_stop_signal(stop.set)
+            add_stop_signal_handler(stop.set)
             tell(terminal.redaction(f"No agent works until you restart `ecos up`: {error}"))
         except click.Abort:  # a second Ctrl-C
             stop.set()

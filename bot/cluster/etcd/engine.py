@@ -17,7 +17,7 @@ from bot.log.history import History
 from bot.log.outcome import NoLeader, Stopped
 from bot.log.port import Electorate, Fence, Guarantees, Receipt, Role, Status
 from bot.record.entry import CommittedEntry, Proposal
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Index, Instant, ReplicaId
 
 _Result = TypeVar("_Result")
@@ -135,7 +135,7 @@ class Etcd:
         finally:
             self._tail.closing = True
             self._sender.stop(Stopped(f"the log stopped: {fault or 'closed'}"))
-            await cancel(*tasks)
+            await cancel_and_wait(*tasks)
             await self._election.resign()
             await self._gateway.close()
             await self._mirror.close()

@@ -16,7 +16,7 @@ from bot.cluster.etcd.keys import Json, Keys, Stored
 from bot.config.group import EtcdAddress
 from bot.errors import Misconfigured, Outage
 from bot.log.outcome import NoLeader
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 
 _logger = structlog.get_logger()
 
@@ -146,7 +146,7 @@ class Gateway:
                 if watching.done():
                     watching.result()
             finally:
-                await cancel(watching)
+                await cancel_and_wait(watching)
             await asyncio.sleep(PAUSE)
 
     async def close(self) -> None:

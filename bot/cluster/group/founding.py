@@ -23,7 +23,7 @@ from bot.record import codec
 from bot.record.entry import Proposal
 from bot.record.group import GroupChanged, Seat
 from bot.system.clock import wall_clock
-from bot.system.private_files import write_private
+from bot.system.private_files import write_private_file
 from bot.vocabulary import Index, Instant, ReplicaId, Term
 
 
@@ -45,17 +45,21 @@ class GroupFolder:
         """Write all files of a new group. Returns the entry that founds it, which belongs at index ``at``."""
         group = f"group-{token_hex(6)}"
         shared = {"group": group, "founder": founder, "founded": at}
-        write_private(self.certificate(AUTHORITY), Authority.new(group).pem)
-        write_private(self.file(AUTHORITY), yaml.safe_dump(shared | _keys(etcd), sort_keys=False))
+        write_private_file(self.certificate(AUTHORITY), Authority.new(group).pem)
+        write_private_file(
+            self.file(AUTHORITY), yaml.safe_dump(shared | _keys(etcd), sort_keys=False)
+        )
         issued = tuple(map(self.issue, seats))
         return GroupChanged(group, issued, ((issued[0].serial, founder),), agreed=own_version())
 
     def issue(self, seat: Seat) -> Seat:
         """Write the files of ``seat``, and return it with its serial."""
         certificate = self.certificate(seat.name)
-        write_private(certificate, Authority.read(self.certificate(AUTHORITY)).issue(seat.name))
+        write_private_file(
+            certificate, Authority.read(self.certificate(AUTHORITY)).issue(seat.name)
+        )
         own = yaml.safe_dump({"certificate": certificate.name, "listen": seat.address})
-        write_private(self.file(seat.name), own + read_text(self.file(AUTHORITY)))
+        write_private_file(self.file(seat.name), own + read_text(self.file(AUTHORITY)))
         return changed(seat, serial=Credentials.read(certificate).serial)
 
     def discard(self, *names: str) -> None:

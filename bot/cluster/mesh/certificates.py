@@ -11,7 +11,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from bot.config.plain_text import read_text
 from bot.errors import Misconfigured
-from bot.system.small_files import read_bytes
+from bot.system.small_files import read_small_file
 
 _PEM = serialization.Encoding.PEM
 _VALID = datetime(1970, 1, 1, tzinfo=UTC), datetime(9999, 12, 31, 23, 59, 59, tzinfo=UTC)
@@ -66,7 +66,7 @@ class Credentials:
         client = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         client.check_hostname = False  # members are known by name, at any address
         try:
-            own, authority = x509.load_pem_x509_certificates(read_bytes(path))
+            own, authority = x509.load_pem_x509_certificates(read_small_file(path))
             for context in (server, client):
                 context.minimum_version = ssl.TLSVersion.TLSv1_3
                 context.verify_mode = ssl.CERT_REQUIRED

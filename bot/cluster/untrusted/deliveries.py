@@ -15,7 +15,7 @@ from bot.errors import Outage
 from bot.github.port import Call, GitHub
 from bot.github.reader import next_page
 from bot.github.reconcile import Attempt, attempts_call, delivery_call, read_attempts, read_delivery
-from bot.system.tasks import cancel, wait_for
+from bot.system.tasks import cancel_and_wait, wait_for
 from bot.vocabulary import AttemptId, DeliveryId
 
 PAGES = 10
@@ -82,7 +82,9 @@ class Deliveries:
                 with suppress(TimeoutError):
                     await wait_for(self._asked.wait(), period)
         finally:
-            await cancel(*self._payloads.values())  # shielded, so they outlive their callers
+            await cancel_and_wait(
+                *self._payloads.values()
+            )  # shielded, so they outlive their callers
 
     async def _list(self) -> None:
         now = asyncio.get_running_loop().time

@@ -17,7 +17,7 @@ from bot.consensus.pbft.ed25519 import KEY_BYTES, public_key
 from bot.errors import Misconfigured
 from bot.log.history import Change, Head, History
 from bot.record.group import Seat
-from bot.system.private_files import write_private
+from bot.system.private_files import write_private_file
 
 
 def check_replicas(names: Sequence[str]) -> None:
@@ -69,7 +69,7 @@ def write_files(folder: GroupFolder, seats: Sequence[Seat], founded: Head) -> No
         for one in members
     ]
     for seat, key in zip(seats, keys, strict=True):
-        write_private(folder.certificate(seat.name), authority.issue(seat.name))
+        write_private_file(folder.certificate(seat.name), authority.issue(seat.name))
         rows = {
             "group": group,
             "name": seat.name,
@@ -80,7 +80,7 @@ def write_files(folder: GroupFolder, seats: Sequence[Seat], founded: Head) -> No
             "founded_hash": founded.hash.hex(),
             "members": listed,
         }
-        write_private(folder.file(seat.name), yaml.safe_dump(rows, sort_keys=False))
+        write_private_file(folder.file(seat.name), yaml.safe_dump(rows, sort_keys=False))
 
 
 def credentials_of(file: PbftFile) -> Credentials:

@@ -11,7 +11,7 @@ from bot.errors import Misconfigured
 from bot.github.evidence.job_log import ERROR, GAP
 from bot.github.port import Answer, NoAnswer
 from bot.system.network.clients import create_client
-from bot.system.network.failures import describe_failure
+from bot.system.network.failures import describe_connection_error
 
 SECONDS = 10.0
 SILENT_SECONDS = 2.0
@@ -91,7 +91,7 @@ async def download_log(link: str, api: httpx.URL) -> Answer | NoAnswer:
     except (httpx.HTTPError, httpx.InvalidURL, OSError) as error:  # TimeoutError is an OSError
         if lines := sample.finish().rpartition("\n")[0]:
             return Answer(200, body=f"{lines}\n{UNFINISHED}\n")
-        return NoAnswer(describe_failure(error), sent=True)
+        return NoAnswer(describe_connection_error(error), sent=True)
 
 
 async def _read_log(client: httpx.AsyncClient, url: httpx.URL, sample: _Sample) -> Answer:

@@ -23,7 +23,7 @@ from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.sandbox.shell import Sandbox
 from bot.running import Running
 from bot.state.snapshot import compute_state_hash
-from bot.system.private_files import write_private
+from bot.system.private_files import write_private_file
 from bot.system.tasks import wait_for
 
 NAMES = "abcde"
@@ -77,7 +77,7 @@ class CrashableGroup:
         local, data = self._local, self.settings.data_dir
         self._found(self._names[0])
         shared = Shared(self._stack.enter_context(listen(LOOPBACK, 0)), operator_token(data))
-        write_private(address_in(data), f"{url_of(shared.listening)}\n")
+        write_private_file(address_in(data), f"{url_of(shared.listening)}\n")
         self._stack.callback(address_in(data).unlink)
         for name in self._names:
             file = read_group_file(local.files.file(name))

@@ -11,7 +11,12 @@ from bot.lab.sandbox.model.records import Issue
 from bot.lab.sandbox.model.store import Store
 from bot.lab.sandbox.world import World
 from bot.record.policy import Policy
-from bot.system.terminal import command_line, quote, setting, this_program
+from bot.system.terminal import (
+    format_command_line,
+    format_program_invocation,
+    format_set_variables,
+    shell_quote,
+)
 from bot.vocabulary import IssueId, ItemKind, RepoName
 
 _LAST = re.compile(r"(?:([\w-]+)/)?([\w.-]+)#([0-9]+)$")
@@ -38,21 +43,21 @@ def invitation(world: World, policy: Policy, url: str, folder: Path) -> str:
         "Type     /ecos help  (then /ecos status, /ecos why, /ecos link …) and watch the answer arrive\n"
         f"{_about_replicas(world, folder)}"
         f"{_turning_green(store, url)}"
-        f"{_reader(folder, f'status {quote(typed)}')}\n"
+        f"{_reader(folder, f'status {shell_quote(typed)}')}\n"
         f"{_reader(folder, 'events --follow')}\n"
         f"{_reader(folder, 'ready')}\n"
         f"{_reader(folder, 'brief')}\n"
         "Or type  /ecos split  (proposes the issues that the plan lacks; /ecos approve files them)\n"
         "Or type  /ecos research --papers-sync --domain multi-agent-systems  (arXiv and Crossref are stand-ins)\n"
-        f"Next     {this_program()} demo --story agents  (agents and people share a plan; you can join)\n"
+        f"Next     {format_program_invocation()} demo --story agents  (agents and people share a plan; you can join)\n"
         "Ctrl-C ends it."
     )
 
 
 def team_invitation(page: str, folder: Path, token: str) -> str:
     """``token``: that of the guest agent."""
-    place, ecos = str(folder.absolute()), this_program()
-    settings = setting({"ECOS_DATA_DIR": place, "ECOS_TOKEN": token})
+    place, ecos = str(folder.absolute()), format_program_invocation()
+    settings = format_set_variables({"ECOS_DATA_DIR": place, "ECOS_TOKEN": token})
     return (
         f"Look at  {page}  (the comment of ecos shows who works on what)\n"
         "Join     as the agent guest, in another terminal:\n"
@@ -106,5 +111,5 @@ def _named_last(store: Store, pull: Issue, title: str) -> Issue | None:
 
 def _reader(folder: Path, command: str) -> str:
     """How to reach this bot from another terminal: with its folder, and the ``ecos`` that runs here."""
-    line = command_line(command, ECOS_DATA_DIR=str(folder.absolute()))
+    line = format_command_line(command, ECOS_DATA_DIR=str(folder.absolute()))
     return f"Or       {line}  (in another terminal)"

@@ -12,7 +12,7 @@ from pathlib import Path
 from bot.app import open_ledger
 from bot.lab.demo.power import Disk, plugged_in
 from bot.log.ledger import Ledger
-from bot.system.private_files import make_private
+from bot.system.private_files import ensure_private_file
 
 
 @dataclass(slots=True)
@@ -51,6 +51,6 @@ class Machine:
             self.ledger.with_name(f"{name}{suffix}").unlink(missing_ok=True)
         for file, data in kept.items():
             path = self.ledger.with_name(file)
-            make_private(path)
+            ensure_private_file(path)
             path.write_bytes(data)
         self._disk = Disk.after(kept, self.seed + self.losses, lies=self.lies)

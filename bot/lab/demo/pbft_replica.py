@@ -18,7 +18,7 @@ from bot.lab.demo.liar import Liar
 from bot.lab.demo.timeouts import APP_ID, SECRET, TIMEOUTS
 from bot.running import run_replica
 from bot.system.event_loop import new_event_loop
-from bot.system.garbage_collector import calm_collector
+from bot.system.garbage_collector import freeze_and_tune_collector
 
 
 async def main(path: str, folder: str, api: str, clock: str, character: str) -> None:
@@ -32,7 +32,7 @@ async def main(path: str, folder: str, api: str, clock: str, character: str) -> 
     async with run_replica(settings, TIMEOUTS, adapters) as run:
         if isinstance(run.bot.agreement, Liar):
             run.bot.agreement.corrupt(run.bot)
-        calm_collector()
+        freeze_and_tune_collector()
         sys.stdout.write(f"{run.url}\n")
         sys.stdout.flush()
         parent = asyncio.StreamReader()

@@ -12,7 +12,7 @@ from bot.lab.sandbox.stage import newest_of_the_app
 from bot.lab.sandbox.stories.story import StoryAct
 from bot.lab.sandbox.tour import Stop, Tour
 from bot.record.comment import build_comment_anchor
-from bot.system.terminal import this_program
+from bot.system.terminal import format_program_invocation
 
 PLAN = Stop(
     "plan",
@@ -38,7 +38,7 @@ COMMANDS = ("status 'WAZAA#29'", "ready", "brief")
 
 
 def invitation(stage: DemoRun) -> str:
-    url, ecos = f"{stage.box.url}/try", this_program()
+    url, ecos = f"{stage.box.url}/try", format_program_invocation()
     return (
         f"Look at  {url}/{PLAN.name}\n"
         f"         {PLAN.title}, on a simulated GitHub.\n"

@@ -42,7 +42,7 @@ from bot.lab.sandbox.stories.story import Story
 from bot.runner.git.program import check_git_version
 from bot.system.child_process import ChildProcess
 from bot.system.clock import wall_clock
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Duration, Instant, Permission, RepoName, Visibility
 
 OWNER, USER, REVIEWER = "shop", "marie", "paul"
@@ -201,7 +201,7 @@ class Lab:
             yield runner
         finally:
             await process.stop(GRACE_S)
-            await cancel(reading)
+            await cancel_and_wait(reading)
 
     @asynccontextmanager
     async def command(self, *arguments: str) -> AsyncIterator[asyncio.Task[tuple[int, str]]]:

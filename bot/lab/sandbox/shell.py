@@ -36,7 +36,7 @@ from bot.lab.sandbox.web import breaking, oauth, registering, site
 from bot.lab.sandbox.web.pages import HERE
 from bot.lab.sandbox.wire import Answered, NoAnswer, Request, Response, Webhook
 from bot.lab.sandbox.world import World
-from bot.system.tasks import cancel, wait_for
+from bot.system.tasks import cancel_and_wait, wait_for
 from bot.vocabulary import Instant
 
 _EXTENSION = "sandbox.connection"
@@ -185,7 +185,7 @@ class Sandbox:
                     self.write()
                     await self._until_due()
             finally:
-                await cancel(*self.flying)
+                await cancel_and_wait(*self.flying)
 
     async def _until_due(self) -> None:
         due = self.world.next_due()

@@ -79,7 +79,7 @@ class SqliteBus:
             self._db.run("REPLACE INTO topics VALUES (?, ?)", topic, messages[-1].id)
             newest = self._db.run(_NEWEST)
         self._newest = newest
-        self._published.ring()
+        self._published.notify_all()
         return True
 
     async def receive(self, topic: str, group: str, wait: float) -> Sequence[Delivery]:
@@ -126,7 +126,7 @@ class SqliteBus:
             self._timer = asyncio.get_running_loop().call_later(POLL, self._look)
         self._waiting += 1
         try:
-            await self._published.wait(self._published.rung, seconds)
+            await self._published.wait(self._published.notification_count, seconds)
         finally:
             self._waiting -= 1
             if self._timer is not None and not self._waiting:
@@ -140,4 +140,4 @@ class SqliteBus:
             newest = None  # the readers wake, and get the error from their own queries
         if newest is None or newest != self._newest:
             self._newest = newest
-            self._published.ring()
+            self._published.notify_all()

@@ -51,7 +51,7 @@ class Feed:
             self._at = after
         else:
             self._recent.append((before, after, payload))
-            self._folded.ring()
+            self._folded.notify_all()
 
     @property
     def behind(self) -> int:
@@ -64,7 +64,7 @@ class Feed:
         while self._at.applied < upto:
             if self.fault is not None:
                 raise Outage("ecos cannot store events at present; its log says why")
-            await self._progress.wait(self._progress.rung, SAVE)
+            await self._progress.wait(self._progress.notification_count, SAVE)
 
     async def run(self) -> None:
         """Raises Outage; it can then be run again."""
@@ -77,12 +77,12 @@ class Feed:
             if monotonic() > self._saved_at + SAVE:
                 self.save()
             self.fault = None
-            self._progress.ring()
+            self._progress.notify_all()
             if self.behind:
                 await asyncio.sleep(0)
             else:
                 unsaved = self._saved < self._at.applied
-                await self._folded.wait(self._folded.rung, SAVE if unsaved else None)
+                await self._folded.wait(self._folded.notification_count, SAVE if unsaved else None)
 
     def save(self) -> None:
         """Note how far the log is read, so that a start need not fold it again."""
@@ -117,7 +117,7 @@ class Feed:
             self.store.add(made, after.applied)
             self._saved = after.applied
             self._saved_at = monotonic()
-            self.news.ring()
+            self.news.notify_all()
         self._at = after
 
     def _next(self) -> tuple[State, State, Payload | None]:

@@ -41,7 +41,7 @@ class Relay:
         trim = monotonic()
         last = await self._resume()
         while True:
-            seen = news.rung
+            seen = news.notification_count
             events = await self._reader.read()
             messages = [Message(one.id, CLOUD_EVENTS.write(one)) for one in events]
             if not await self._bus.publish(self._topic, last, messages):

@@ -81,7 +81,7 @@ class Dispatcher:
         wanted = _Wanted(job, work, asyncio.Event())
         self._wanted[job.id] = wanted
         work.waits()
-        self._changed.ring()
+        self._changed.notify_all()
         try:
             await wanted.ended.wait()
         finally:
@@ -89,7 +89,7 @@ class Dispatcher:
 
     async def run(self) -> None:
         while True:
-            seen = self._changed.rung
+            seen = self._changed.notification_count
             self.listed = await self.jobs() if self._group.leads else []
             self.fault = None
             await self._changed.wait(seen, REFRESH)
@@ -97,11 +97,11 @@ class Dispatcher:
     def close(self) -> None:
         """Hand out no more jobs."""
         self._closed = True
-        self._changed.ring()
+        self._changed.notify_all()
 
     def look(self) -> None:
         """The lead may have changed."""
-        self._changed.ring()
+        self._changed.notify_all()
 
     def lost(self, member: ReplicaId) -> None:
         """Give its jobs to others."""
@@ -110,7 +110,7 @@ class Dispatcher:
             if wanted.member == member and wanted.lease is not None:
                 wanted.lost = wanted.lease
                 wanted.lease = None
-        self._changed.ring()
+        self._changed.notify_all()
 
     async def claim(self, taker: Taker, wait: float) -> Assignment | None:
         """The next job for ``taker``, if there is one within ``wait`` seconds."""
@@ -128,7 +128,7 @@ class Dispatcher:
         while not self._closed:
             if not self._group.leads:
                 raise Outage(NEW_LEADER)
-            seen = self._changed.rung
+            seen = self._changed.notification_count
             if self._wanted and (assignment := await self._assign(taker)):
                 return assignment
             left = end - monotonic()
@@ -166,7 +166,7 @@ class Dispatcher:
                 await self._queue.release(report.lease)
         if wanted.lease == report.lease:
             wanted.lease = None
-        self._changed.ring()
+        self._changed.notify_all()
         return False
 
     async def jobs(self) -> list[Job]:
@@ -176,7 +176,7 @@ class Dispatcher:
 
     async def retry(self, job: str) -> None:
         await self._queue.retry(job)
-        self._changed.ring()
+        self._changed.notify_all()
 
     async def drop(self, job: str) -> None:
         async with self._turn:
@@ -197,7 +197,7 @@ class Dispatcher:
                 return None
             wanted.lease = job.lease
             wanted.member = taker.member
-        self._changed.ring()
+        self._changed.notify_all()
         given = await wanted.work.input(remote=taker.remote)
         if given is None:
             self._end(wanted)
@@ -237,7 +237,7 @@ class Dispatcher:
         wanted.ended.set()
         if self._wanted.get(wanted.job.id) is wanted:
             del self._wanted[wanted.job.id]
-            self._changed.ring()
+            self._changed.notify_all()
 
 
 async def _kept(keeping: "asyncio.Future[Any] | None") -> GoOn:

@@ -109,17 +109,17 @@ class Worker:
         def update(**changes: Any) -> Awaitable[str | None]:
             nonlocal report
             report = replace(report, **changes)
-            news.ring()
+            news.notify_all()
             unheard.append(asyncio.get_running_loop().create_future())
             return unheard[-1]
 
         task = asyncio.create_task(self._perform(assignment, update))
-        seen = news.rung
+        seen = news.notification_count
         try:
             while True:
                 await news.wait(seen, assignment.interval / 1000)
                 sent = report
-                rung = news.rung
+                rung = news.notification_count
                 count = len(unheard)
                 try:
                     if not (answer := await self.source.report(sent)):

@@ -331,7 +331,7 @@ class Context:
     def notify_watchers(self) -> None:
         """Set the signals of the watches whose object changed. This is called after a batch of entries is folded."""
         self.freshness.drop_decided_causes()
-        self.advanced.ring()
+        self.advanced.notify_all()
         for watch in self._watches:
             current = watch.look(self.state)
             if current is not watch.seen:

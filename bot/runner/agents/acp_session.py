@@ -16,7 +16,7 @@ from acp import schema
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.output import ExitKind, classify_error, parse_json_event
 from bot.system.places import find_command
-from bot.system.terminal import SECOND_NAME
+from bot.system.terminal import ALTERNATIVE_PROGRAM_NAME
 
 _SIGN_IN_REQUIRED_CODE = acp.RequestError.auth_required().code
 _KINDS_BY_STOP_REASON: dict[str, ExitKind] = {
@@ -113,10 +113,10 @@ def _list_mcp_servers(job: LaunchJob) -> list[schema.McpServerStdio]:
         return []
     if Path(job.profile.command[0]).stem == "goose":
         return []  # A server would replace all its own tools, the shell and the editor included.
-    program = SECOND_NAME
+    program = ALTERNATIVE_PROGRAM_NAME
     if not job.profile.wrapper:  # In a container it has another path.
         folders = os.get_exec_path(job.build_environment(agent=True))
-        program = find_command(SECOND_NAME, folders) or SECOND_NAME
+        program = find_command(ALTERNATIVE_PROGRAM_NAME, folders) or ALTERNATIVE_PROGRAM_NAME
     variables = [schema.EnvVariable(name=name, value=text) for name, text in job.variables.items()]
     return [schema.McpServerStdio(name="ecos", command=program, args=["mcp"], env=variables)]
 

@@ -7,7 +7,7 @@ import os
 from pathlib import Path
 
 from bot.system.files import remove_tree
-from bot.system.private_files import create_private
+from bot.system.private_files import create_private_file
 
 _CONFIG_FILES = {
     "config.yml": 'version: "1"\n',  # gh would ask GitHub in order to convert an older one
@@ -23,5 +23,5 @@ def write_gh_config(folder: Path) -> None:
     """
     for name, text in _CONFIG_FILES.items():
         remove_tree(folder / name)  # an agent may have left a link
-        with os.fdopen(create_private(folder / name), "wb") as file:
+        with os.fdopen(create_private_file(folder / name), "wb") as file:
             file.write(text.encode())

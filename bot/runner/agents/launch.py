@@ -19,7 +19,7 @@ from bot.runner.agents.profiles import (
     SharedPaths,
     is_relative_program,
 )
-from bot.system.places import find_command, unsafe_argument
+from bot.system.places import find_command, find_unsafe_batch_argument
 from bot.text.secrets import Secrets, read_secrets
 
 _SANDBOX_SYSTEM_PATHS = (
@@ -163,7 +163,7 @@ class LaunchJob:
                 f"the profile {self.profile.name} needs the program {name}, which was not found or is not "
                 "executable: install it, or write its whole path in the profile"
             )
-        if unsafe_word := unsafe_argument((program, *command[1:])):
+        if unsafe_word := find_unsafe_batch_argument((program, *command[1:])):
             raise CannotStart(
                 f"{program} is a batch file, and cmd.exe would interpret {quoted(unsafe_word)}: remove & | < > ^ % ! "
                 "and quotes from it, or name the program that the batch file starts"

@@ -7,7 +7,7 @@ from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
 from bot.system.files import replace_file
-from bot.system.private_files import make_private, make_private_folder
+from bot.system.private_files import ensure_private_file, make_private_folder
 from bot.text.hidden import without_escapes
 from bot.text.secrets import Secrets
 
@@ -54,7 +54,7 @@ class ProgramLog:
 
     def __init__(self, path: Path, secrets: Secrets | None = None) -> None:
         make_private_folder(path.parent)
-        make_private(path)
+        ensure_private_file(path)
         self._path = path
         self._secrets = secrets or Secrets()
         self._file = path.open("ab")
@@ -82,7 +82,7 @@ class ProgramLog:
             replace_file(self._path, _get_rotated_path(self._path))
         except PermissionError:  # on Windows, somebody is reading it
             self._path.write_bytes(b"")
-        make_private(self._path)
+        ensure_private_file(self._path)
         self._file = self._path.open("ab")
 
     def close(self) -> None:

@@ -20,7 +20,7 @@ from bot.errors import Misconfigured
 from bot.features.claims.runs.arguments import MOST_NAMED_SIBLINGS
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.agents.output import READERS_BY_FORMAT
-from bot.system.places import config_folder
+from bot.system.places import get_config_folder
 
 Command = tuple[str, ...]
 """A program and its arguments."""
@@ -151,7 +151,7 @@ class Profile:
 def locate_user_profiles(environment: Mapping[str, str]) -> Path | None:
     """Return the path of the user's profiles file, which need not exist, or ``None`` without a home folder."""
     try:
-        folder = config_folder(environment) / "ecos"
+        folder = get_config_folder(environment) / "ecos"
     except OSError:
         return None
     candidates = folder / "profiles.yml", folder / "profiles.yaml"

@@ -28,10 +28,10 @@ from bot.runner.agents.output import (
 from bot.runner.agents.profiles import Command
 from bot.runner.agents.summary import SummaryStore
 from bot.system.files import remove_file, remove_tree
-from bot.system.private_files import create_private, make_private_folder
-from bot.system.process_tree import ProcessTree, end_marked
-from bot.system.tasks import cancel
-from bot.system.terminal import join
+from bot.system.private_files import create_private_file, make_private_folder
+from bot.system.process_tree import ProcessTree, kill_marked_trees
+from bot.system.tasks import cancel_and_wait
+from bot.system.terminal import shell_join
 
 if TYPE_CHECKING:
     from bot.runner.agents.acp_session import AcpSession
@@ -101,7 +101,7 @@ async def run_agent(job: LaunchJob, prompt: str, progress: ProgramProgress) -> P
     _prepare_job_folders(job)
     prompt_bytes = prompt.encode(errors="replace")
     remove_file(job.prompt_file)
-    with os.fdopen(create_private(job.prompt_file), "wb") as file:
+    with os.fdopen(create_private_file(job.prompt_file), "wb") as file:
         file.write(prompt_bytes)
     profile = job.profile
     reader = (AcpUpdateReader if profile.acp else READERS_BY_FORMAT[profile.output])(
@@ -167,7 +167,7 @@ async def _run_commands(job: LaunchJob, name: str, commands: tuple[Command, ...]
 async def end_leftover_processes(job: LaunchJob) -> None:
     """End the processes that still run for this issue because an earlier runner was killed."""
     if (job.folder / "running").exists():
-        await end_marked(job.id)
+        await kill_marked_trees(job.id)
         await _run_cleanup_command(job)
         remove_file(job.folder / "running")
 
@@ -250,7 +250,7 @@ class _SupervisedProgram:
         ``work`` talks to the program, and returns when the program is done.
         """
         with closing(ProgramLog(self._job.log, self._job.secrets)) as self._log:
-            self._log.append_text(f"--- {self._name}: {join(self._command)}")
+            self._log.append_text(f"--- {self._name}: {shell_join(self._command)}")
             (self._job.folder / "running").touch()
             try:
                 await self._start_process()
@@ -338,7 +338,7 @@ class _SupervisedProgram:
             progress.alive = max(progress.alive, progress.seconds)
             raise
         finally:
-            await _run_shielded(cancel(work))
+            await _run_shielded(cancel_and_wait(work))
 
     def _update_progress(self) -> None:
         self._reader.poll_report_file()
@@ -349,10 +349,10 @@ class _SupervisedProgram:
     async def _end_processes(self) -> None:
         """End all processes of the program, log their remaining output, and run the clean-up command if needed."""
         try:
-            await self.process.end()
+            await self.process.terminate_all()
             if self._reader_tasks:
                 await asyncio.wait(self._reader_tasks, timeout=_DRAIN_SECONDS)
-                await cancel(*self._reader_tasks)
+                await cancel_and_wait(*self._reader_tasks)
         finally:
             await self.process.stop()
         self._reader.poll_report_file()

@@ -131,7 +131,7 @@ class Git:
             except BlockingIOError:
                 await asyncio.sleep(0.01)
         with closing(lock):
-            yield replace(self, locks=lock.inherited)
+            yield replace(self, locks=lock.inheritable_descriptors)
 
     async def __call__(self, *arguments: str, stdin: str = "", ok: tuple[int, ...] = (0,)) -> str:
         """Run git with ``arguments``, and return its standard output.

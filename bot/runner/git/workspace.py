@@ -41,7 +41,7 @@ from bot.runner.git.tidying import tidy_commit
 from bot.runner.git.tree import WorkingTree
 from bot.runner.pulls import PullRequestClient, RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
-from bot.system.terminal import join
+from bot.system.terminal import shell_join
 
 Refs = Mapping[str, str]
 """The commit id of each git ref."""
@@ -549,7 +549,7 @@ class Workspace:
             path for path in changes.unpublished if path.lower().startswith(".github/workflows/")
         ]:
             target = (self._record.remote.clone_url, f"{commit}:refs/heads/{self.branch}")
-            command = join(("git", f"--git-dir={self._clone.path}", "push", *target))
+            command = shell_join(("git", f"--git-dir={self._clone.path}", "push", *target))
             raise NeedsPerson(
                 f"the work on {self.ref} changes {sanitize_message(', '.join(workflows))}. "
                 f"Review it in {self.path}, and push it yourself: {command}"

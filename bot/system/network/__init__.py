@@ -1,1 +1,1 @@
-"""How ecos reaches other machines over HTTP: the authorities that it trusts, proxies, and why a connection failed."""
+"""Connects ecos to other machines over HTTP: trusted certificate authorities, proxies, and error explanations."""

@@ -1,4 +1,4 @@
-"""The certificate authorities that ecos trusts: those of the system, unless a variable names others."""
+"""Loads the certificate authorities that ecos trusts: the system's, unless an environment variable names others."""
 
 import os
 import ssl
@@ -11,19 +11,30 @@ import truststore
 
 from bot.errors import Misconfigured
 
-FILE = "SSL_CERT_FILE"
-FOLDER = "SSL_CERT_DIR"
-SYSTEM_VERIFIES = sys.platform in ("win32", "darwin")
-"""Elsewhere the store is a file. truststore would load it again for each connection, and keep every copy."""
+CERT_FILE_VARIABLE = "SSL_CERT_FILE"
+CERT_FOLDER_VARIABLE = "SSL_CERT_DIR"
+HAS_NATIVE_VERIFIER = sys.platform in ("win32", "darwin")
+"""Whether the operating system verifies certificates itself, through truststore.
+
+On other systems the store is a file, which truststore would load again for each connection, keeping every
+copy.
+"""
 
 
 def find_authority_variable() -> str | None:
-    """Return the name of the variable that replaces the system's store, if one is set."""
-    return next((name for name in (FILE, FOLDER) if os.environ.get(name, "").strip()), None)
+    """Return the name of the environment variable that replaces the system's certificate store, if one is set."""
+    return next(
+        (
+            name
+            for name in (CERT_FILE_VARIABLE, CERT_FOLDER_VARIABLE)
+            if os.environ.get(name, "").strip()
+        ),
+        None,
+    )
 
 
-def load_authorities() -> ssl.SSLContext:
-    """Return the context that verifies servers. Raises Misconfigured if a variable names no certificates."""
+def load_ssl_context() -> ssl.SSLContext:
+    """Return the SSL context that verifies servers. Raises Misconfigured if a variable names no certificates."""
     variable = find_authority_variable()
     if variable is None:
         return _load_system_store()
@@ -33,7 +44,7 @@ def load_authorities() -> ssl.SSLContext:
 
 @cache
 def _load_system_store() -> ssl.SSLContext:
-    if SYSTEM_VERIFIES:
+    if HAS_NATIVE_VERIFIER:
         return truststore.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context = _create_context()
     if ssl.get_default_verify_paths().cafile is None:  # a small container may have no store
@@ -43,21 +54,24 @@ def _load_system_store() -> ssl.SSLContext:
 
 @cache
 def _load_named_store(variable: str, path: str) -> ssl.SSLContext:
-    or_unset = "or unset it to use the system's certificates"
-    if variable == FOLDER:
+    """Load the certificates from ``path``, which the environment ``variable`` names. Raises Misconfigured."""
+    unset_advice = "or unset it to use the system's certificates"
+    if variable == CERT_FOLDER_VARIABLE:
         if not any(Path(folder).is_dir() for folder in path.split(os.pathsep)):
-            raise Misconfigured(f"{FOLDER}: {path} is no folder: correct it, {or_unset}")
+            raise Misconfigured(
+                f"{CERT_FOLDER_VARIABLE}: {path} is no folder: correct it, {unset_advice}"
+            )
         return _create_context(folder=path)
     try:
         return _create_context(file=path)
     except ssl.SSLError:
         raise Misconfigured(
-            f"{FILE}: {path} has no certificate that can be read: export it as PEM (Base-64) "
-            f"and save it as UTF-8, not UTF-16, {or_unset}"
+            f"{CERT_FILE_VARIABLE}: {path} has no certificate that can be read: export it as PEM (Base-64) "
+            f"and save it as UTF-8, not UTF-16, {unset_advice}"
         ) from None
     except OSError as error:
         raise Misconfigured(
-            f"{FILE}: cannot read {path} ({error.strerror}): correct it, {or_unset}"
+            f"{CERT_FILE_VARIABLE}: cannot read {path} ({error.strerror}): correct it, {unset_advice}"
         ) from None
 
 

@@ -1,6 +1,6 @@
-"""Says why a connection failed and what to do, if a certificate or a proxy is the cause.
+"""Explains why a connection failed and what to do about it, if a certificate or a proxy is the cause.
 
-No text quotes an error's message, which may have a header or a password.
+No explanation quotes an error's message, which may contain a header or a password.
 """
 
 import re
@@ -8,52 +8,61 @@ import ssl
 
 import httpx
 
-from bot.system.network.authorities import FILE, find_authority_variable
+from bot.system.network.authorities import CERT_FILE_VARIABLE, find_authority_variable
 from bot.system.network.proxies import Proxy
 
 # OpenSSL's codes, and those of Windows.
-_OUT_OF_DATE = (9, 10, 0x800B0101)
-_OTHER_NAME = (62, 64, 0x800B010F)
-_WANTS_PASSWORD = re.compile(r"407\b|Invalid username|Requested .* from proxy server")
-"""How httpcore reports it, for HTTP and for SOCKS."""
-_EXPLANATION = re.compile(
+_CERTIFICATE_DATE_ERROR_CODES = (9, 10, 0x800B0101)
+_HOST_MISMATCH_ERROR_CODES = (62, 64, 0x800B010F)
+_PROXY_AUTHENTICATION_PATTERN = re.compile(r"407\b|Invalid username|Requested .* from proxy server")
+"""Matches the errors with which httpcore reports that an HTTP or SOCKS proxy wants a password."""
+_EXPLANATION_START_PATTERN = re.compile(
     r"the server's certificate |the proxy in |no connection through the proxy "
 )
+"""Matches the start of each explanation that this module writes."""
 
 
 class ConnectionBlocked(httpx.ConnectError):
-    """The request was not sent. The message has the cause and the remedy, and no secret."""
+    """A request was not sent because of a certificate or a proxy.
+
+    The message has the cause and the remedy, and no secret.
+    """
 
 
-def describe_failure(error: BaseException) -> str:
-    """Return the cause and the remedy if they are known, and else only the type of ``error``."""
+def describe_connection_error(error: BaseException) -> str:
+    """Return the cause of ``error`` and its remedy if they are known, and otherwise only the name of its type."""
     return str(error) if isinstance(error, ConnectionBlocked) else type(error).__name__
 
 
 def has_remedy(reason: str) -> bool:
-    """Whether ``reason``, from :func:`describe_failure`, says what to do."""
-    return bool(_EXPLANATION.match(reason))
+    """Return whether ``reason``, a result of :func:`describe_connection_error`, tells the user what to do."""
+    return bool(_EXPLANATION_START_PATTERN.match(reason))
 
 
-def explain_failure(
+def explain_connection_error(
     error: BaseException, proxy: Proxy | None, *, is_connecting: bool = False
 ) -> str | None:
-    """Return the cause and the remedy for an error of any HTTP library, or ``None`` if it has another cause.
+    """Return the cause and the remedy for an error of any HTTP library, if a certificate or the proxy caused it.
 
-    ``is_connecting``: the caller knows that the request had not been sent yet.
+    For any other cause the result is ``None``. ``is_connecting`` means that the caller knows that the request
+    had not been sent yet.
     """
     causes = _list_causes(error)
     for cause in causes:
         if isinstance(cause, ssl.SSLCertVerificationError):
-            return _explain_certificate(cause)
+            return _explain_certificate_error(cause)
     if proxy is None:
         return None
     # httpx, httpx2 and their cores each have these classes.
-    by_name = {type(cause).__name__: cause for cause in causes}
-    if "ProxyError" in by_name:
-        return explain_refusal(str(by_name["ProxyError"]), proxy)
+    causes_by_class_name = {type(cause).__name__: cause for cause in causes}
+    if "ProxyError" in causes_by_class_name:
+        return explain_proxy_refusal(str(causes_by_class_name["ProxyError"]), proxy)
     is_socks_error = any(type(cause).__module__.startswith("socksio") for cause in causes)
-    if is_connecting or is_socks_error or by_name.keys() & {"ConnectError", "ConnectTimeout"}:
+    if (
+        is_connecting
+        or is_socks_error
+        or causes_by_class_name.keys() & {"ConnectError", "ConnectTimeout"}
+    ):
         return (
             f"no connection through the proxy in {proxy.source}: start it or the VPN, "
             "correct its address and kind (http:// or socks5://), or remove it"
@@ -61,9 +70,9 @@ def explain_failure(
     return None
 
 
-def explain_refusal(answer: str, proxy: Proxy) -> str:
+def explain_proxy_refusal(answer: str, proxy: Proxy) -> str:
     """Explain the ``answer`` with which a proxy refused, such as ``407``."""
-    if _WANTS_PASSWORD.match(answer):
+    if _PROXY_AUTHENTICATION_PATTERN.match(answer):
         status = " (407)" if answer.startswith("407") else ""
         return (
             f"the proxy in {proxy.source} wants a valid user name and password{status}: "
@@ -77,11 +86,11 @@ def explain_refusal(answer: str, proxy: Proxy) -> str:
     )
 
 
-def _explain_certificate(error: ssl.SSLCertVerificationError) -> str:
+def _explain_certificate_error(error: ssl.SSLCertVerificationError) -> str:
     code = getattr(error, "verify_code", None)
-    if code in _OUT_OF_DATE:
+    if code in _CERTIFICATE_DATE_ERROR_CODES:
         return "the server's certificate has expired or is not valid yet: check this machine's date"
-    if code in _OTHER_NAME:
+    if code in _HOST_MISMATCH_ERROR_CODES:
         return "the server's certificate is for another host: check the address, or sign in to this network"
     if variable := find_authority_variable():
         return (
@@ -90,11 +99,12 @@ def _explain_certificate(error: ssl.SSLCertVerificationError) -> str:
         )
     return (
         "the server's certificate is from an unknown authority, such as a company's proxy or a virus scanner: "
-        f"add that authority to the system's certificates, or name its PEM file in {FILE}"
+        f"add that authority to the system's certificates, or name its PEM file in {CERT_FILE_VARIABLE}"
     )
 
 
 def _list_causes(error: BaseException | None) -> list[BaseException]:
+    """List ``error`` and the chain of exceptions that led to it."""
     causes: list[BaseException] = []
     while error is not None and error not in causes:
         causes.append(error)

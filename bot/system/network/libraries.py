@@ -1,4 +1,4 @@
-"""Has the libraries that make their own HTTP clients, such as CrewAI's providers, connect as ecos does."""
+"""Makes the libraries that create their own HTTP clients, such as CrewAI's providers, connect as ecos does."""
 
 import os
 from contextlib import suppress
@@ -8,22 +8,25 @@ import httpx
 import truststore
 
 from bot.errors import Misconfigured
-from bot.system.network.authorities import find_authority_variable, load_authorities
-from bot.system.network.failures import explain_failure
-from bot.system.network.proxies import find_proxy, is_exempt, read_proxy
+from bot.system.network.authorities import find_authority_variable, load_ssl_context
+from bot.system.network.failures import explain_connection_error
+from bot.system.network.proxies import find_proxy, is_exempt_from_proxy, read_proxy
 
-_KINDS = ("http", "https", "all")
+_PROXY_KINDS = ("http", "https", "all")
 
 
 def configure_libraries(address: str) -> None:
-    """Change this whole process, so that its libraries reach ``address``. Raises Misconfigured."""
+    """Set up certificates and proxies for this whole process, so that its libraries can reach ``address``.
+
+    Raises Misconfigured.
+    """
     url = httpx.URL(address)
     find_proxy(url)
     if find_authority_variable():
-        load_authorities()
+        load_ssl_context()
     else:
         truststore.inject_into_ssl()
-    _rewrite_proxies(url)
+    _rewrite_proxy_variables(url)
 
 
 def explain_library_failure(error: BaseException, address: str) -> str | None:
@@ -31,24 +34,27 @@ def explain_library_failure(error: BaseException, address: str) -> str | None:
     try:
         url = httpx.URL(address)
         if find_authority_variable():
-            load_authorities()
-        return explain_failure(error, find_proxy(url))
+            load_ssl_context()
+        return explain_connection_error(error, find_proxy(url))
     except Misconfigured as mistake:
         return str(mistake)
     except httpx.InvalidURL:
         return None
 
 
-def _rewrite_proxies(url: httpx.URL) -> None:
-    """Leave only proxies that httpx understands, since it fails even for one that it does not need."""
+def _rewrite_proxy_variables(url: httpx.URL) -> None:
+    """Rewrite the proxy variables of the environment so that they name only proxies that httpx understands.
+
+    httpx fails even for a malformed proxy that it does not need.
+    """
     variables = {}
-    for kind in _KINDS:
+    for kind in _PROXY_KINDS:
         with suppress(Misconfigured):
             if proxy := read_proxy(kind):
                 variables[f"{kind.upper()}_PROXY"] = str(proxy.url)
-    exempt_hosts = [getproxies().get("no", ""), url.host if is_exempt(url) else ""]
+    exempt_hosts = [getproxies().get("no", ""), url.host if is_exempt_from_proxy(url) else ""]
     variables["NO_PROXY"] = ",".join(filter(None, exempt_hosts))
-    for kind in (*_KINDS, "no"):
+    for kind in (*_PROXY_KINDS, "no"):
         os.environ.pop(f"{kind}_proxy", None)
         os.environ.pop(f"{kind.upper()}_PROXY", None)
     os.environ.update(variables)

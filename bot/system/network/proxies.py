@@ -11,30 +11,34 @@ import httpx
 
 from bot.errors import Misconfigured
 
-LOOPBACK = ("localhost", "127.0.0.1", "::1")
-_SCHEMES = ("http", "https", "socks5", "socks5h")
+LOOPBACK_HOSTS = ("localhost", "127.0.0.1", "::1")
+_PROXY_SCHEMES = ("http", "https", "socks5", "socks5h")
 
 
 @dataclass(frozen=True, slots=True)
 class Proxy:
-    """``source`` is where the user can change it, such as ``HTTPS_PROXY``."""
+    """A proxy server that the user has configured."""
 
     source: str
+    """Where the user can change the proxy, such as ``HTTPS_PROXY``."""
     url: httpx.URL = field(repr=False)
 
 
 def find_proxy(url: httpx.URL) -> Proxy | None:
-    """Return the proxy for ``url``; this machine needs none. Raises Misconfigured if it is malformed."""
-    if is_exempt(url):
+    """Return the proxy to use for ``url``, or ``None``. An address on this machine needs no proxy.
+
+    Raises Misconfigured if the proxy's address is malformed.
+    """
+    if is_exempt_from_proxy(url):
         return None
     return read_proxy(url.scheme) or read_proxy("all")
 
 
-def is_exempt(url: httpx.URL) -> bool:
-    """Whether ``url`` is reached without any proxy."""
+def is_exempt_from_proxy(url: httpx.URL) -> bool:
+    """Return whether ``url`` is reached without any proxy."""
     proxies = getproxies()
     host = url.netloc.decode()
-    if url.host in LOOPBACK or not proxies or proxy_bypass(host):
+    if url.host in LOOPBACK_HOSTS or not proxies or proxy_bypass(host):
         return True
     # urllib knows no entry with a scheme, which httpx does.
     entries = {entry.strip().lower().rstrip("/") for entry in proxies.get("no", "").split(",")}
@@ -49,7 +53,7 @@ def read_proxy(kind: str) -> Proxy | None:
         return None
     names = (f"{kind}_proxy", f"{kind.upper()}_PROXY")
     source = next((name for name in names if os.environ.get(name)), "the system's settings")
-    url = _parse_address(address)
+    url = _parse_proxy_address(address)
     if url is None:
         raise Misconfigured(
             f"The proxy in {source} is no address that ecos can use: write http://HOST:PORT or socks5://HOST:PORT, "
@@ -58,7 +62,8 @@ def read_proxy(kind: str) -> Proxy | None:
     return Proxy(source, url)
 
 
-def _parse_address(address: str) -> httpx.URL | None:
+def _parse_proxy_address(address: str) -> httpx.URL | None:
+    """Parse the address of a proxy, and return ``None`` if ecos cannot use it."""
     try:
         url = httpx.URL(address if "://" in address else f"http://{address}")
     except (httpx.InvalidURL, UnicodeError):
@@ -68,6 +73,6 @@ def _parse_address(address: str) -> httpx.URL | None:
     has_host = bool(url.raw_host) and b"%" not in url.raw_host
     has_valid_port = url.port is None or 0 < url.port < 2**16
     has_cut_password = b"@" in url.raw_path or "@" in url.fragment
-    if url.scheme in _SCHEMES and has_host and has_valid_port and not has_cut_password:
+    if url.scheme in _PROXY_SCHEMES and has_host and has_valid_port and not has_cut_password:
         return url
     return None

@@ -10,7 +10,7 @@ from bot.config.folder import own_writes_in, sessions_in
 from bot.features.sessions.yjs.store import Store
 from bot.github.own.journal import SCHEMA, Journal
 from bot.messaging.database import Database
-from bot.system.private_files import write_private
+from bot.system.private_files import write_private_file
 from tests.cli.conftest import Ecos
 
 
@@ -37,7 +37,7 @@ def test_a_script_may_move_the_file_and_use_its_name_again(
 ) -> None:
     backup = tmp_path / "backup"
     for key in ("old", "new"):
-        write_private(folder / "app.pem", key)
+        write_private_file(folder / "app.pem", key)
         assert ecos("backup", str(backup)).code == 0
         backup.rename(tmp_path / key)
 
@@ -89,8 +89,8 @@ def test_all_that_a_restore_needs_is_saved_privately(
     with closing(Database(own_writes_in(folder), SCHEMA)) as database:
         Journal(database.run, b"the key")
         (tmp_path / "policy.yml").write_text("owners: [gerivdb]\n")
-        write_private(folder / "ecos.env", f"ECOS_ECOSYSTEM={tmp_path / 'policy.yml'}\n")
-        write_private(folder / "app.pem", "a key")
+        write_private_file(folder / "ecos.env", f"ECOS_ECOSYSTEM={tmp_path / 'policy.yml'}\n")
+        write_private_file(folder / "app.pem", "a key")
         told = ecos("backup", str(tmp_path / "backup"))
 
     saved = {file.name: file for file in tmp_path.glob("backup*")}
@@ -106,7 +106,7 @@ def test_all_that_a_restore_needs_is_saved_privately(
 def test_a_mistake_in_the_settings_is_told_and_does_not_cost_the_ledger(
     ecos: Ecos, folder: Path, tmp_path: Path
 ) -> None:
-    write_private(folder / "ecos.env", "ECOS_ECOSYSTEM=a.yml\nECOS_ECOSYSTEM=b.yml\n")
+    write_private_file(folder / "ecos.env", "ECOS_ECOSYSTEM=a.yml\nECOS_ECOSYSTEM=b.yml\n")
     told = ecos("backup", str(tmp_path / "backup"))
 
     assert (told.code, (tmp_path / "backup").exists()) == (0, True)

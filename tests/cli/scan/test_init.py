@@ -19,7 +19,7 @@ from bot.config.saved import with_saved
 from bot.config.settings import read_settings
 from bot.lab.sandbox import acts
 from bot.record.policy import AgentRules, Policy, RepositorySelection
-from bot.system.private_files import write_private
+from bot.system.private_files import write_private_file
 from bot.vocabulary import IssueRef, RepoName, Visibility
 from tests.cli.scan.conftest import Shell, complaint, git
 from tests.cli.scan.hub import ANNA, API, BAD_GATEWAY, LIB, WEB, Hub, at
@@ -158,7 +158,7 @@ def test_the_settings_file_cannot_say_where_a_token_of_the_environment_goes(
     with socket.create_server(("127.0.0.1", 0)) as elsewhere:
         port = elsewhere.getsockname()[1]
         settings = f"ECOS_GITHUB_API_URL=http://127.0.0.1:{port}\nECOS_POLL=yes\nECOS_PORT={port}\n"
-        write_private(SETTINGS, settings)
+        write_private_file(SETTINGS, settings)
 
         told = run(*command.split(), ECOS_GITHUB_API_URL="")
 
@@ -177,12 +177,12 @@ def test_a_full_disk_loses_no_setting(
     run: Shell, hub: Hub, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def full(path: Path, _: str) -> None:
-        write_private(path, "")
+        write_private_file(path, "")
         raise OSError(errno.ENOSPC, "No space left on device")
 
     SETTINGS.parent.mkdir()
-    write_private(SETTINGS, "ECOS_PORT=9000\n")
-    monkeypatch.setattr("bot.cli.init.files.write_private", full)
+    write_private_file(SETTINGS, "ECOS_PORT=9000\n")
+    monkeypatch.setattr("bot.cli.init.files.write_private_file", full)
 
     assert "No space left" in run(*OCTO, "--name", "lib").err
     assert SETTINGS.read_text("utf-8") == "ECOS_PORT=9000\n"

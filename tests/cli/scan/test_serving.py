@@ -23,7 +23,7 @@ from bot.running import run_replica
 from bot.state.imports import is_filled_by_scan
 from bot.state.views import get_issue_ref
 from bot.system.clock import wall_clock
-from bot.system.private_files import write_private
+from bot.system.private_files import write_private_file
 from bot.vocabulary import Permission, Visibility
 from tests.cli.conftest import unstyled
 from tests.cli.living import LONG_TIMEOUTS, Life, lived_in, sandbox, settled
@@ -269,7 +269,7 @@ async def test_a_scan_elsewhere_lists_what_waits_in_the_installation(town, run, 
         await settled(town, replica)
         town.world.act(acts.Comment("anna", API, 1, "/ecos docs --summary"), wall_clock())
         await until(lambda: any(draft.comment for draft in OPEN.of(replica.bot.state).values()))
-    write_private(installation / "ecos.env", "ECOS_POLL=yes\n")
+    write_private_file(installation / "ecos.env", "ECOS_POLL=yes\n")
     assert remember_installation(run.variables, installation)
 
     async def list_rules(**variables):

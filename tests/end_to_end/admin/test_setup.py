@@ -16,7 +16,7 @@ import pytest
 from bot.config.folder import make_folder, settings_in
 from bot.config.saved import read_saved
 from bot.lab.sandbox.wire import Observer
-from bot.system.private_files import write_private
+from bot.system.private_files import write_private_file
 from tests.cli.living import Life, sandbox
 from tests.end_to_end.process import begin, folded, serving, until
 from tests.programs import free_ports
@@ -128,7 +128,7 @@ async def test_from_nothing_to_a_webhook_of_the_new_app(
 
 async def test_an_address_ends_the_polling_of_a_folder_without_an_app(tmp_path: Path) -> None:
     make_folder(folder := tmp_path / "data")
-    write_private(settings_in(folder), "ECOS_POLL=yes\nECOS_PORT=9000\n")
+    write_private_file(settings_in(folder), "ECOS_POLL=yes\nECOS_PORT=9000\n")
     async with (
         sandbox(tmp_path) as life,
         httpx.AsyncClient(trust_env=False, timeout=None) as browser,

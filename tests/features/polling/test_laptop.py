@@ -26,7 +26,7 @@ from bot.lab.sandbox import acts, wire
 from bot.lab.sandbox.world import World
 from bot.running import run_replica
 from bot.state.feature_tables.claims import CLAIMS
-from bot.system.clock import steady_clock, wall_clock
+from bot.system.clock import monotonic_clock_ms, wall_clock
 from bot.vocabulary import HOUR, Instant, RepoName
 from tests.cli.living import LONG_TIMEOUTS, WAZAA, Life, sandbox, settled
 from tests.cli.scan.test_token import fake_gh
@@ -162,7 +162,9 @@ async def test_a_wake_up_extends_claims_without_a_warning(tmp_path: Path, system
     def now() -> Instant:
         return Instant(wall_clock() + slept[0])
 
-    clocks = Adapters(now, steady=lambda: steady_clock() + slept[0] * (system == "it runs on"))
+    clocks = Adapters(
+        now, steady=lambda: monotonic_clock_ms() + slept[0] * (system == "it runs on")
+    )
     async with laptop_in(tmp_path) as laptop:
         laptop.life.box.clock = now
         settings = read_settings(laptop.settings(*APP) | {"ECOS_POLL": "yes"})

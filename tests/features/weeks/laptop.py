@@ -21,7 +21,7 @@ from bot.record.inbound import CommentWritten
 from bot.record.payload import Decided, Received
 from bot.record.policy import Agent
 from bot.replica import DEDUPLICATED_KINDS
-from bot.system.checked_clock import TOLERANCE
+from bot.system.checked_clock import TOLERANCE_MS
 from bot.vocabulary import Index, RepoName
 from tests.features.claims.harness import AgentHarness
 from tests.replica.harness import policy, seeded_store
@@ -106,7 +106,7 @@ class Laptop(AgentHarness):
 
     def __init__(self, world, line, seed, now, folder=None):
         self._line, self._edits, self._folder = line, Store(None), folder
-        limits = Limits(polling=PollingSettings(), asleep=TOLERANCE)
+        limits = Limits(polling=PollingSettings(), asleep=TOLERANCE_MS)
         VirtualReplica.__init__(self, world, POLICY, Course(seed, limits=limits, token=TOKEN), now)
 
     def _live(self):

@@ -19,7 +19,7 @@ from bot.runner.agents.supervise import (
     run_setup,
     run_tests,
 )
-from bot.system.keeper import MARK
+from bot.system.keeper import MARK_VARIABLE
 from tests.runner.agents.jobs import (
     ACP_AGENT,
     TOKEN,
@@ -160,7 +160,7 @@ async def test_the_next_runner_ends_what_is_left_of_this_issue_only(tmp_path: Pa
     job.folder.mkdir()
     (job.folder / "running").touch()
     left, other = [
-        await asyncio.create_subprocess_exec("sleep", "1h", env={MARK: mark})
+        await asyncio.create_subprocess_exec("sleep", "1h", env={MARK_VARIABLE: mark})
         for mark in (job.id, f"{job.id}0")
     ]
 

@@ -23,8 +23,8 @@ from bot.lab.demo.timeouts import TIMEOUTS
 from bot.lab.runs.lab import Lab
 from bot.running import run_replica
 from bot.system.child_process import ChildProcess
-from bot.system.private_files import write_private
-from bot.system.tasks import cancel
+from bot.system.private_files import write_private_file
+from bot.system.tasks import cancel_and_wait
 from bot.vocabulary import Duration
 
 ROOT = Path(__file__).parents[3]
@@ -78,7 +78,7 @@ async def in_processes(lab: Lab) -> AsyncIterator[Processes]:
     await bot.end()
     with listen(LOOPBACK, 0) as listening:
         if len(members) > 1:
-            write_private(address_in(lab.folder), f"{url_of(listening)}\n")
+            write_private_file(address_in(lab.folder), f"{url_of(listening)}\n")
             lab.stage.box.webhook_url = f"{url_of(listening)}/webhooks"
         processes = Processes(lab, listening, operator_token(lab.folder))
         tasks = [asyncio.create_task(processes.keep(n, one.settings)) for n, one in members.items()]
@@ -89,7 +89,7 @@ async def in_processes(lab: Lab) -> AsyncIterator[Processes]:
                     ended.result()
             yield processes
         finally:
-            await cancel(*tasks, again=10)
+            await cancel_and_wait(*tasks, repeat_seconds=10)
 
 
 async def serve() -> None:

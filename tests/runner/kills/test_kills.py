@@ -25,7 +25,7 @@ from bot.features.claims.runs.operations import ENROLL, SET
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, Event, Lab, Runner, run_lab
-from bot.system.tasks import cancel
+from bot.system.tasks import cancel_and_wait
 from tests.runner.kills import agent
 from tests.runner.kills.bots import in_processes
 from tests.runner.kills.checks import lost_work, passed_limits, processes_in, starts_in
@@ -124,7 +124,7 @@ class Trial:
                 runner.process.kill()
             await asyncio.gather(*keeping)
         finally:
-            await cancel(*keeping, again=60)
+            await cancel_and_wait(*keeping, repeat_seconds=60)
 
 
 async def set_limits(lab: Lab, limits: Mapping[str, Any]) -> None:

@@ -29,7 +29,7 @@ from bot.system.network import authorities
 from bot.system.network.clients import create_client
 from bot.system.network.failures import ConnectionBlocked
 from bot.system.network.libraries import configure_libraries
-from bot.system.network.proxies import is_exempt
+from bot.system.network.proxies import is_exempt_from_proxy
 from bot.system.places import PROXY_VARIABLES
 from tests.system.network.office import (
     HOST,
@@ -150,7 +150,7 @@ def test_a_malformed_proxy_is_refused_without_repeating_it(environment, address)
 )
 def test_no_proxy_may_name_a_host_with_its_scheme(environment, entry, is_direct):
     environment.update(HTTPS_PROXY="http://proxy.example:3128", NO_PROXY=f"other.example, {entry}")
-    assert is_exempt(httpx.URL("https://git.example/api/v3")) == is_direct
+    assert is_exempt_from_proxy(httpx.URL("https://git.example/api/v3")) == is_direct
 
 
 async def test_this_machine_needs_no_proxy(environment, certificate, port):
@@ -179,11 +179,11 @@ async def test_failed_handshakes_do_not_fill_the_pool(environment, port):
 
 
 async def test_windows_and_macos_ask_their_own_store(monkeypatch, certificate, port):
-    monkeypatch.setattr(authorities, "SYSTEM_VERIFIES", True)
+    monkeypatch.setattr(authorities, "HAS_NATIVE_VERIFIER", True)
     monkeypatch.setattr(
         authorities, "_load_system_store", authorities._load_system_store.__wrapped__
     )
-    assert isinstance(authorities.load_authorities(), truststore.SSLContext)
+    assert isinstance(authorities.load_ssl_context(), truststore.SSLContext)
     assert "unknown authority" in await find_reason(f"https://localhost:{port}")
     monkeypatch.setattr(ssl.SSLContext, "set_default_verify_paths", trust(certificate))
     assert isinstance(await ask_github(f"https://localhost:{port}"), Answer)

@@ -59,7 +59,7 @@ class NextIssue:
         changes = waiting.changes
         with waiting.joined(caller.holder.agent) as turn:
             while not waiting.closed:
-                rung = turn.rung
+                rung = turn.notification_count
                 before = (caller.sees, caller.works)
                 caller = await caller_of(caller.grant, caller.access, caller.ports)
                 if (caller.sees, caller.works) != before:

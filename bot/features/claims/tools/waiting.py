@@ -13,7 +13,7 @@ from bot.features.claims.facts import ClaimRenewed, NoteAdded
 from bot.record.clients import InboxRead
 from bot.record.fact import OperatorAnswered
 from bot.record.payload import Decided, Payload, Received
-from bot.system.files import open_file_limit
+from bot.system.files import get_open_file_limit
 from bot.system.notifier import Notifier
 
 MOST_WAITING = 1_000
@@ -33,7 +33,7 @@ class WaitingCalls:
         self._agents = Counter[str]()
         self._due = Notifier()
         self._rounds: asyncio.Task[None] | None = None
-        self._most = min(MOST_WAITING, open_file_limit() // 4)
+        self._most = min(MOST_WAITING, get_open_file_limit() // 4)
 
     def folded(self, payload: Payload | None) -> None:
         if isinstance(payload, Received | InboxRead):
@@ -49,13 +49,13 @@ class WaitingCalls:
         self.wake()
 
     def wake(self) -> None:
-        self._due.ring()
+        self._due.notify_all()
 
     def close(self) -> None:
         """Ends all waiting, so that the server can stop."""
         self.closed = True
         for turn in self._turns:
-            turn.ring()
+            turn.notify_all()
 
     @contextmanager
     def joined(self, agent: str) -> Iterator[Notifier]:
@@ -67,7 +67,9 @@ class WaitingCalls:
         turn = Notifier()
         self._turns[turn] = None
         self._agents[agent] += 1
-        rounds = self._rounds = self._rounds or asyncio.create_task(self._run(self._due.rung))
+        rounds = self._rounds = self._rounds or asyncio.create_task(
+            self._run(self._due.notification_count)
+        )
         try:
             yield turn
         finally:
@@ -81,10 +83,10 @@ class WaitingCalls:
         clock = asyncio.get_running_loop().time
         while True:
             await self._due.wait(seen)
-            seen = self._due.rung
+            seen = self._due.notification_count
             start = clock()
             for turn in [*self._turns]:
-                turn.ring()
+                turn.notify_all()
                 # Let that call check for work now, and let webhooks be answered in between.
                 await asyncio.sleep(0)
             await asyncio.sleep(max(PAUSE, clock() - start))

@@ -78,11 +78,11 @@ class Sessions:
         if isinstance(payload, Erased):
             self.documents.erased(payload.texts)
         if before.tables is not after.tables and SESSIONS.of(before) is not SESSIONS.of(after):
-            self._changed.ring()
+            self._changed.notify_all()
 
     async def run(self) -> None:
         while True:
-            seen = self._changed.rung
+            seen = self._changed.notification_count
             await self.documents.follow()
             self.documents.tidy()
             self.announce()

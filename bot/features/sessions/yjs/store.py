@@ -7,7 +7,7 @@ from pathlib import Path
 
 from bot.errors import Outage
 from bot.messaging.database import Database
-from bot.system.files import sync
+from bot.system.files import sync_to_disk
 
 OVERHEAD = 100
 """Bytes that each edit counts towards the size limit, besides its length."""
@@ -118,6 +118,6 @@ class Store:
 def _sync(log: Path) -> None:
     """SQLite holds no lock on its write-ahead log, so closing the file here releases none."""
     try:
-        sync(log)
+        sync_to_disk(log)
     except OSError as error:
         raise Outage(f"{log} cannot be written: {error.strerror}") from error

@@ -117,7 +117,7 @@ class Starter:
             self.declared[caller.holder.agent] = settings_of(asked.limits)
         with waiting.joined(caller.holder.agent) as turn:
             while not waiting.closed:
-                rung = turn.rung
+                rung = turn.notification_count
                 job = None
                 is_last_look = clock() >= end
                 # Read this before checking for work, since ecos may catch up just after that check.
