@@ -5,7 +5,7 @@ Cheap to make and the same in every run: it uses counters, not random numbers.
 
 from collections.abc import Iterator
 
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.record.action import Refresh, make_action_id
 from bot.record.fact import CommandsHandled, EvidenceStated, Fact, ItemObserved
 from bot.record.inbound import (
@@ -87,7 +87,7 @@ class Clockwork:
 def _decided(nth: int, cause: str, state: State) -> Decided:
     item = _place(nth)
     facts = (ItemObserved(_item(nth)), _statement(nth, proves=nth % 5 == 0))
-    actions = (Refresh(item, ROLL_UP),) if nth % 5 == 0 else ()
+    actions = (Refresh(item, ROLL_UP_ASPECT),) if nth % 5 == 0 else ()
     seen = (PermissionSeen(item.repo, _ANNA.id, Permission.WRITE),)
     observed = Observed(Instant(START + nth), _APP, seen)
     based_on = list_key_versions(state, (*ALWAYS_READ_KEYS, keys.make_item_key(item)))

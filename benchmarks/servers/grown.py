@@ -14,7 +14,7 @@ import uvloop
 from benchmarks.harness import machine
 from benchmarks.harness.report import Measures
 from bot.feature_list import register_features
-from bot.features.rollup.layout import roll_up
+from bot.features.rollup.layout import render_roll_up
 from bot.github.pacer import Pacer
 from bot.github.port import Answer, Call
 from bot.log.memory import Memory
@@ -231,7 +231,7 @@ async def rolled_up(children: int) -> Measures:
     state, spent = state.to_persistent(), []
     for _ in range(5):
         start = time.process_time_ns()
-        text = roll_up(plan, Audience(state, words.get, PAGES, repository(1))) or ""
+        text = render_roll_up(plan, Audience(state, words.get, PAGES, repository(1))) or ""
         spent.append((time.process_time_ns() - start) / 1e6)
     return {"ms": median(spent), "characters": float(len(text))}
 

@@ -16,7 +16,7 @@ import structlog
 from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.threads import Jobs, in_thread
 from bot.dashboard.titles import Titles
-from bot.features.awareness.open_work import Habits, habits
+from bot.features.awareness.open_work import UsualClosingDays, compute_usual_closing_days
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
@@ -67,7 +67,7 @@ class Cache:
         self._jobs = Jobs[_Result](at_once=2)
         self._turn = asyncio.Lock()
         self._oldest = Index(0)
-        self._habits: tuple[Instant, Habits] | None = None
+        self._habits: tuple[Instant, UsualClosingDays] | None = None
         self.renewals = 0
 
     async def get(self, name: Hashable, viewer: Viewer, compute: Compute, kind: str = "") -> Data:
@@ -149,14 +149,14 @@ class Cache:
             slot.result = result
         return result
 
-    async def _shared_habits(self) -> Habits | None:
+    async def _shared_habits(self) -> UsualClosingDays | None:
         """They sum up a year, and take longer than the rest of a plan's page. So they may be as old as a result."""
         state = self._parts.state
         now = self._parts.now()
         if len(state.items) < LARGE:
             return None
         if self._habits is None or not 0 <= now - self._habits[0] < OLDEST:
-            self._habits = now, await in_thread(habits, state, now)
+            self._habits = now, await in_thread(compute_usual_closing_days, state, now)
         return self._habits[1]
 
     async def _renew(self, slot: _Slot, old: _Result) -> None:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from bot.api.calls import Calls
 from bot.errors import Outage, UserMistake
-from bot.features.awareness.open_work import Habits
+from bot.features.awareness.open_work import UsualClosingDays
 from bot.features.claims.runs.service.reports import Reports
 from bot.features.sessions.yjs.service import Sessions
 from bot.log.history import Reading
@@ -91,7 +91,7 @@ class Viewer:
     audience: Audience
     role: Callable[[RepoId], Awaitable[Permission]]
     operates: bool = False
-    habits: Habits | None = None
+    habits: UsualClosingDays | None = None
 
     async def may(self, needed: Permission, repo: RepoId) -> bool:
         """Whether to show what needs this role. Not if GitHub cannot say."""

@@ -7,7 +7,7 @@ from itertools import chain
 
 from bot.dashboard.forecast import Forecast, forecast, trend
 from bot.dashboard.page import Data, Viewer, iso
-from bot.features.awareness.ranking import silenced_in
+from bot.features.awareness.ranking import list_plan_silences
 from bot.features.checks.verdict import report
 from bot.features.rollup.data import PlanSummary
 from bot.orchestrator.say.findings import collect_dependency_findings
@@ -48,7 +48,7 @@ class Plan:
     def status(self) -> dict[IssueId, str]:
         ends = Status.DONE, Status.DROPPED
         return self._open | {
-            one: end.value for end in ends for one in chain(*self.rollup.ended(end))
+            one: end.value for end in ends for one in chain(*self.rollup.list_ended_pieces(end))
         }
 
     @cached_property
@@ -72,7 +72,7 @@ class Plan:
         return {
             "item": self.viewer.item(self.master),
             "path": self.path,
-            **shown.counts(),
+            **shown.count_by_status(),
             "longest_wait": self.row(shown.waits[0].item) if shown.waits else None,
             "trend": [{"done": week.done, "total": week.total} for week in weeks],
             "forecast": asdict(expected) | dates,
@@ -119,7 +119,7 @@ class Plan:
         )
 
     def silences(self) -> Data:
-        found = silenced_in(self.master, self.audience)
+        found = list_plan_silences(self.master, self.audience)
         rows = [
             {
                 "item": self.viewer.item(item),

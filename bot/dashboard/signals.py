@@ -3,8 +3,8 @@
 from dataclasses import replace
 
 from bot.dashboard.page import Data, Viewer, iso
-from bot.features.awareness.needs import Entry, describe, find_proposals
-from bot.features.awareness.ranking import sentence, silencing
+from bot.features.awareness.needs import Entry, describe_entry, find_proposals
+from bot.features.awareness.ranking import format_silence_command, render_signal
 from bot.features.awareness.signal import Signal
 from bot.features.drafts.table import OPEN
 from bot.text.markdown.strip import without_markup
@@ -21,11 +21,11 @@ def signal_row(signal: Signal, viewer: Viewer, more: int = 0) -> Data:
     return {
         "rule": signal.rule.value,
         "item": viewer.item(signal.item),
-        "text": str(sentence(signal, untitled, more)),
-        "words": str(sentence(signal, untitled, more, untitled.state.policy.language)),
+        "text": str(render_signal(signal, untitled, more)),
+        "words": str(render_signal(signal, untitled, more, untitled.state.policy.language)),
         "since": iso(signal.since),
         "evidence": {"named": named, "more": len(signal.evidence) - len(named)},
-        "silence": str(silencing(signal, viewer.audience)),
+        "silence": str(format_silence_command(signal, viewer.audience)),
     }
 
 
@@ -38,8 +38,8 @@ def entry_row(entry: Entry, viewer: Viewer, more: int = 0) -> Data:
     return {
         "rule": entry.rule.value,
         "item": viewer.item(entry.item),
-        "text": describe(entry, untitled, more),
-        "words": describe(entry, untitled, more, untitled.state.policy.language),
+        "text": describe_entry(entry, untitled, more),
+        "words": describe_entry(entry, untitled, more, untitled.state.policy.language),
         "since": iso(entry.since),
         "evidence": {"named": [], "more": 0},
         "silence": None,

@@ -1,1 +1,4 @@
-"""The features, a folder each. Its ``feature.py`` lists what it brings; ``bot/feature_list.py`` lists the features."""
+"""The features of ecos, each in its own folder.
+
+A feature's ``feature.py`` lists what it adds to the core, and ``bot/feature_list.py`` lists the features.
+"""

@@ -9,7 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.errors import BrokenInvariant
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.port import Answer, Call, NoAnswer, Outcome
 from bot.github.writes.label import Label
 from bot.github.writes.marker import kept_marker, reply_marker, signed
@@ -39,7 +39,7 @@ def reply(stage: Stage, **more: Any) -> Task:
 
 
 def links(stage: Stage, **more: Any) -> Task:
-    return stage.task(Refresh(stage.item, ROLL_UP), **{"text": TEXT} | more)
+    return stage.task(Refresh(stage.item, ROLL_UP_ASPECT), **{"text": TEXT} | more)
 
 
 def label(stage: Stage, present: bool, **more: Any) -> Task:

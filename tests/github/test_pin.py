@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.rollup.pin import Pin, PinEnd, PinEnded
+from bot.features.rollup.pin import PinEnd, PinEnded, PinPlan
 from bot.github.writes.marker import kept_marker, signed
 from bot.github.writes.task import Performed, Postponed, Result, Task
 from bot.lab.sandbox import faults
@@ -33,11 +33,11 @@ def pin_of(done: Result) -> PinEnd | None:
 
 def known(stage: Stage, before: Performed, **more: object) -> Task:
     """The next task, which knows of the receipt ``before``."""
-    return links(stage, **{"comment": before.comment, "plan": Pin(True, pin_of(before))} | more)
+    return links(stage, **{"comment": before.comment, "plan": PinPlan(True, pin_of(before))} | more)
 
 
 def test_new_links_are_pinned_and_edits_cost_no_further_call(stage: Stage) -> None:
-    first = run(stage, perform_task(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=PinPlan(True))))
     assert methods(stage) == ["GET", "POST", "GET", "PUT"]
     assert (pin_of(first), pinned(stage)) == (PinEnd.PINNED, first.comment)
 
@@ -61,7 +61,7 @@ def test_what_a_person_pinned_stays_first(stage: Stage) -> None:
     theirs = say(stage, "Read this first")
     stage.world.act(PinComment("anna", theirs), stage.now)
 
-    first = run(stage, perform_task(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=PinPlan(True))))
 
     assert methods(stage) == ["GET", "POST", "GET"]
     assert (pin_of(first), pinned(stage)) == (PinEnd.LEFT, theirs)
@@ -77,14 +77,14 @@ def test_links_that_a_person_has_pinned_are_pinned(stage: Stage) -> None:
 
 @pytest.mark.parametrize("anew", [False, True])
 def test_a_pin_that_a_person_took_off_stays_off(stage: Stage, anew: bool) -> None:
-    first = run(stage, perform_task(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=PinPlan(True))))
     stage.world.act(UnpinComment("anna", first.comment), stage.now)
 
     second = run(stage, perform_task(known(stage, first, text=OTHER, anew=anew)))
     third = run(
         stage,
         perform_task(
-            known(stage, second, plan=Pin(True, pin_of(second) or pin_of(first)), anew=anew)
+            known(stage, second, plan=PinPlan(True, pin_of(second) or pin_of(first)), anew=anew)
         ),
     )
 
@@ -95,7 +95,7 @@ def test_a_pin_that_a_person_took_off_stays_off(stage: Stage, anew: bool) -> Non
 
 @pytest.mark.parametrize("gone", ["deleted by a person", "written anew"])
 def test_a_pin_goes_to_the_comment_that_takes_the_place(stage: Stage, gone: str) -> None:
-    first = run(stage, perform_task(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=PinPlan(True))))
     if gone == "deleted by a person":
         stage.world.act(DeleteComment("anna", first.comment), stage.now)
 
@@ -108,7 +108,7 @@ def test_a_pin_goes_to_the_comment_that_takes_the_place(stage: Stage, gone: str)
 def test_a_github_that_pins_nothing_costs_the_pin_once_and_nothing_else(stage: Stage) -> None:
     stage.suffer(faults.FaultPlan(natives_missing=True))
 
-    first = run(stage, perform_task(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=PinPlan(True))))
     assert (pin_of(first), first.refusal) == (
         PinEnd.REFUSED,
         "the comment is not pinned: 404 Not Found",
@@ -125,7 +125,7 @@ def test_a_refusal_is_no_failure(stage: Stage, status: int) -> None:
     rule = faults.Rule(faults.Status(status, retry_after_s=None), "PUT")
     stage.suffer(faults.FaultPlan((rule,)))
 
-    result = run(stage, perform_task(links(stage, plan=Pin(True))))
+    result = run(stage, perform_task(links(stage, plan=PinPlan(True))))
 
     assert stage.comments() == [TEXT]
     if status == 403:
@@ -139,12 +139,12 @@ def test_a_pin_that_must_wait_finds_its_comment_again(stage: Stage) -> None:
         faults.FaultPlan((faults.Rule(faults.Status(429, retry_after_s=5), "PUT"),)),
     )
 
-    first = run(stage, perform_task(links(stage, plan=Pin(True))))
+    first = run(stage, perform_task(links(stage, plan=PinPlan(True))))
 
     assert isinstance(first, Postponed)
     assert first.uncertain, "the comment is there, and lists may not show it yet"
     assert stage.comments() == [TEXT]
-    stage.do(links(stage, plan=Pin(True)))
+    stage.do(links(stage, plan=PinPlan(True)))
     assert pinned(stage) == stage.comment_ids()[0]
     assert stage.created() == 1
 
@@ -156,13 +156,13 @@ def test_a_twin_that_goes_takes_no_pin_along(stage: Stage) -> None:
     stage.world.act(PinComment("anna", later), stage.now)
     stage.now = Instant(stage.now + 20_000)
 
-    run(stage, perform_task(links(stage, plan=Pin(True))))
+    run(stage, perform_task(links(stage, plan=PinPlan(True))))
 
     assert stage.comment_ids() == [oldest]
     assert pinned(stage) == oldest
 
 
 def test_replies_are_not_pinned(stage: Stage) -> None:
-    run(stage, perform_task(reply(stage, plan=Pin(True))))
+    run(stage, perform_task(reply(stage, plan=PinPlan(True))))
 
     assert pinned(stage) is None

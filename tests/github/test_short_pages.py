@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.port import Call, Outcome
 from bot.github.registration import INSTALLATIONS, ask
 from bot.github.standing import standing_call, stands
@@ -55,7 +55,7 @@ def test_a_roll_up_is_found_behind_the_first_page() -> None:
         say(stage, f"before {nth}")
     known = write(stage, signed("old", kept_marker("links", "old")))
 
-    done = stage.do(stage.task(Refresh(stage.item, ROLL_UP), text="new")).result
+    done = stage.do(stage.task(Refresh(stage.item, ROLL_UP_ASPECT), text="new")).result
 
     assert isinstance(done, Performed)
     assert done.comment == known

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.pacer import Pacer
 from bot.github.port import Answer, Call
 from bot.lab.simulation.event_loop import virtual_loop
@@ -228,7 +228,7 @@ def decided(replica: Replica) -> list[Proposal]:
 ACTIONS: dict[str, Callable[[IssueId], Action]] = {
     "reply": lambda item: Reply(item, (HelpShown(),)),
     "react": lambda item: React(item, None, Reaction.EYES),
-    "links": lambda item: Refresh(item, ROLL_UP),
+    "links": lambda item: Refresh(item, ROLL_UP_ASPECT),
     "label": lambda item: Refresh(item, BLOCKED_LABEL),
 }
 

@@ -21,8 +21,8 @@ from bot.features.claims.discoveries.filing import FileIssue
 from bot.features.claims.holds.ending import EndQuestion
 from bot.features.claims.runs.comment.feature import RUN_COMMENT
 from bot.features.claims.writes import CLAIM_LABEL, Assign, Close
-from bot.features.config_files.check import CHECK as CONFIGURATION_CHECK
-from bot.features.config_files.check import ToRead
+from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
+from bot.features.config_files.check import ConfigCheckPlan
 from bot.features.drafts.closing import CloseProposal
 from bot.features.drafts.facts import ASPECTS, THEORY
 from bot.features.drafts.lines.facts import EditLines
@@ -32,8 +32,8 @@ from bot.features.drafts.split.writes import ClosePart, Filed, FilePart
 from bot.features.folding.write import Minimize
 from bot.features.merging.write import MergePull
 from bot.features.native.facts import Mirror
-from bot.features.rollup.comment import ROLL_UP
-from bot.features.rollup.pin import Pin, PinEnd
+from bot.features.rollup.comment import ROLL_UP_ASPECT
+from bot.features.rollup.pin import PinEnd, PinPlan
 from bot.github.port import Call
 from bot.github.writes import kept_comment, marker, reply
 from bot.github.writes.check_run import Annotation, CheckRun, Conclusion
@@ -190,7 +190,7 @@ def replies_deleted(stage: Stage) -> Task:
 
 
 def links(stage: Stage, **more: Any) -> Task:
-    return stage.task(Refresh(stage.item, ROLL_UP), **more)
+    return stage.task(Refresh(stage.item, ROLL_UP_ASPECT), **more)
 
 
 def older_links(stage: Stage) -> CommentId:
@@ -262,18 +262,18 @@ def relations(stage: Stage) -> int:
 
 
 def pinned_links(stage: Stage) -> Task:
-    return links(stage, text=TEXT, plan=Pin(True))
+    return links(stage, text=TEXT, plan=PinPlan(True))
 
 
 def links_pinned_late(stage: Stage) -> Task:
     """They stood before anybody pinned them, as a proposal did."""
-    return links(stage, text=TEXT, comment=older_links(stage), plan=Pin(True))
+    return links(stage, text=TEXT, comment=older_links(stage), plan=PinPlan(True))
 
 
 def pinned_links_anew(stage: Stage) -> Task:
-    done = stage.do(links(stage, text=OLDER, plan=Pin(True))).result
+    done = stage.do(links(stage, text=OLDER, plan=PinPlan(True))).result
     assert isinstance(done, Performed)
-    plan = Pin(True, PinEnd.PINNED)
+    plan = PinPlan(True, PinEnd.PINNED)
     return links(stage, text=TEXT, comment=done.comment, plan=plan, anew=True)
 
 
@@ -383,7 +383,7 @@ def a_configuration_check(stage: Stage) -> Task:
     one = pull(stage)
     assert one.branch is not None
     taken: dict[FileKind, tuple[Alias, ...]] = {FileKind.REPOSITORY: ()}
-    plan = ToRead(one.branch.head, Language.ENGLISH, taken, None, None)
+    plan = ConfigCheckPlan(one.branch.head, Language.ENGLISH, taken, None, None)
     return stage.task(Refresh(one.at, CONFIGURATION_CHECK), plan=plan)
 
 
@@ -392,7 +392,7 @@ def newest_check(stage: Stage) -> object:
     return newest.conclusion, len(newest.output.annotations)
 
 
-LINKS, BLOCKED = (Refresh, ROLL_UP), (Refresh, BLOCKED_LABEL)
+LINKS, BLOCKED = (Refresh, ROLL_UP_ASPECT), (Refresh, BLOCKED_LABEL)
 MIRROR, SECTION, RESTORE = (Mirror, None), (Refresh, THEORY), (Restore, None)
 CASES = {
     "a reply": Case((Reply, None), "POST", a_reply, Stage.comments, [TEXT]),

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from bot.features.checks import follow_up
-from bot.features.config_files.watcher import FileWatcher
+from bot.features.config_files.watcher import ConfigFileWatcher
 from bot.features.drafts.writers import masters
 from bot.features.rollup import wanted
 from bot.orchestrator.inputs import text_parsing
@@ -107,7 +107,7 @@ def test_a_bug_in_a_hook_of_a_feature_is_parked(monkeypatch: pytest.MonkeyPatch)
 
 def test_a_worker_with_a_bug_is_started_again(monkeypatch: pytest.MonkeyPatch) -> None:
     calls = iter(range(1_000_000))
-    plant(monkeypatch, FileWatcher, "_places", lambda _: next(calls) < 3)
+    plant(monkeypatch, ConfigFileWatcher, "_places", lambda _: next(calls) < 3)
     harness = ReplicaHarness()
     harness.flow().wait(60_000)
 

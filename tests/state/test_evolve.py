@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from bot.errors import BrokenInvariant
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.record.action import BLOCKED_LABEL, Refresh, Reply, Withdraw, make_action_id
 from bot.record.entry import CommittedEntry
 from bot.record.fact import (
@@ -38,7 +38,7 @@ from tests.state.golden_log import golden_log
 from tests.state.logs import ITEMS, LINKS, NAMES, ORIGINS, START, Writer
 
 SAM = Provenance(UserId(1), "sam", Permission.TRIAGE)
-ROLLED_UP = Refresh(ITEMS[0], ROLL_UP)
+ROLLED_UP = Refresh(ITEMS[0], ROLL_UP_ASPECT)
 LABEL = Refresh(ITEMS[0], BLOCKED_LABEL)
 LATER = Instant(START + 60_000)
 
@@ -197,7 +197,7 @@ def test_nothing_of_ours_is_left_at_an_item_that_is_gone(log: Writer) -> None:
     kept = log.write(
         Done("1/0", make_action_id("1/0", 0), Term(1), 201, CommentId(3), "0f", Index(2))
     )
-    assert kept.own[ITEMS[0], ROLL_UP].comment == 3
+    assert kept.own[ITEMS[0], ROLL_UP_ASPECT].comment == 3
 
     assert not log.find(ItemRemoved(ITEMS[0])).own
 
@@ -212,7 +212,7 @@ def test_whom_a_comment_names_is_known_of_every_attempt_and_of_all_it_ever_was(
             log.write(Attempting(cause, action, Term(1), tuple(map(RepoId, names))))
             log.write(Failed(cause, action, "timed out", LATER, uncertain=True))
         done = Done(cause, action, Term(1), 201, CommentId(comment), "0f", Index(2))
-        return log.write(done).own[ITEMS[0], ROLL_UP].names
+        return log.write(done).own[ITEMS[0], ROLL_UP_ASPECT].names
 
     assert write("1/0", 3, (2,), (5,)) == (2, 5)
     assert write(f"1/{len(log.entries)}", 3, (4,)) == (2, 4, 5)

@@ -20,10 +20,14 @@ def test_one_count_equals_those_for_each_hidden_repository(
 
     def check() -> None:
         harness.settle()
-        counts = events._counts(plan, build_work_for_readers(harness.state, None))
+        counts = events._count_pieces_by_repository(
+            plan, build_work_for_readers(harness.state, None)
+        )
         with monkeypatch.context() as slow:
-            slow.setattr(events, "_is_apart", lambda *_: False)
-            assert counts == events._counts(plan, build_work_for_readers(harness.state, None))
+            slow.setattr(events, "_are_pieces_independent", lambda *_: False)
+            assert counts == events._count_pieces_by_repository(
+                plan, build_work_for_readers(harness.state, None)
+            )
 
     if listed:
         harness.rewrite("anna", "WAZAA#29", "- [ ] gerivdb/Vault#7")

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.awareness.ranking import sentence, signals
+from bot.features.awareness.ranking import list_signals, render_signal
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
@@ -32,7 +32,7 @@ def standing(harness: AgentHarness, where: str) -> str:
 
 def brief(harness: AgentHarness) -> str:
     audience = Audience(harness.state, harness.history.text, "", now=harness.now)
-    return "\n".join(sentence(one, audience) for one in signals(audience))
+    return "\n".join(render_signal(one, audience) for one in list_signals(audience))
 
 
 def test_a_dropped_dependency_blocks_and_the_brief_asks_until_it_is_unlinked() -> None:

@@ -11,7 +11,7 @@ from bot.features.drafts.closing import CloseProposal, ProposalClosed
 from bot.features.drafts.facts import ASPECTS
 from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN, SECTIONS, is_theirs
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.writes.new_issue import IssueFiled
 from bot.log.history import Reading
 from bot.record import codec
@@ -135,7 +135,7 @@ class Footprint:
 
 def _kept(state: State) -> Iterator[Thing]:
     for (item, aspect), own in state.own.items():
-        if aspect == ROLL_UP:
+        if aspect == ROLL_UP_ASPECT:
             yield Thing("roll-up", item)
         elif aspect == RUN_COMMENT:
             yield Thing("run comment", item)

@@ -4,7 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from itertools import permutations
 
-from bot.features.readers.short_names import find_short_named
+from bot.features.readers.short_names import find_short_name_references
 from bot.record.policy import Policy
 from bot.record.text import TextLookup
 from bot.state.fold.away import apply_policy
@@ -51,7 +51,7 @@ def _find_references(state: State, words: TextLookup) -> Iterator[tuple[RepoId, 
                 yield named.repo, where.repo
     for item in state.items.values():
         if item.state is ItemState.OPEN and item.body is not None:
-            for named in find_short_named(words(item.body) or "", item.id.repo, state):
+            for named in find_short_name_references(words(item.body) or "", item.id.repo, state):
                 yield named.repo, item.id.repo
 
 

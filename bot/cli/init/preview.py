@@ -7,7 +7,7 @@ from bot.cli.client.ledger import Opened
 from bot.cli.init.files import Answers
 from bot.cli.output.formatting import marked, unmarked
 from bot.cli.scan.session import Session
-from bot.features.rollup.wanted import renderer
+from bot.features.rollup.wanted import choose_roll_up_renderer
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.proposal import render_adoption_previews
@@ -50,5 +50,7 @@ def preview(session: Session, ledger: Opened, answers: Answers) -> Preview:
     if (item := adoption.find_proposal_issue(state)) is None:
         return Preview(None, None, adopted)
     home = state.repositories[item.repo].snapshot
-    render = renderer(item, Audience(state, audience.words, ledger.pages, home, audience.now))
+    render = choose_roll_up_renderer(
+        item, Audience(state, audience.words, ledger.pages, home, audience.now)
+    )
     return Preview(get_issue_ref(state, item), render(None) if render else None, adopted)

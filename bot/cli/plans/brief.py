@@ -9,9 +9,15 @@ from bot.cli.client.service import bot_report, find_staleness
 from bot.cli.output.formatting import read_since, show, show_result, wants_json, warn_if_stale
 from bot.cli.output.markdown import show_table
 from bot.cli.terminal import json_option, pass_environment
-from bot.features.awareness.needs import Entry, describe, find_needs, list_advice, shorten
-from bot.features.awareness.ranking import signals, silenced, silencing
-from bot.features.awareness.signal import FIGURES
+from bot.features.awareness.needs import (
+    Entry,
+    collect_needs,
+    describe_entry,
+    list_advice,
+    select_brief_entries,
+)
+from bot.features.awareness.ranking import format_silence_command, list_signals, list_silences
+from bot.features.awareness.signal import FIGURE_NAMES
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day, format_minute
 from bot.state.views import get_issue_ref
@@ -43,11 +49,11 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
             show(f"As of {format_minute(now)}, when the log ends.", err=True)
         staleness = find_staleness(bot_report(environment), known.state)
         warn_if_stale(staleness)
-        found = signals(audience)
-        entries = find_needs(found, audience) + list_advice(found)
+        found = list_signals(audience)
+        entries = collect_needs(found, audience) + list_advice(found)
         entries = [entry for entry in entries if entry.since is None or entry.since >= start]
-        lines = [(entry, 0) for entry in entries] if everything else shorten(entries)
-        quiet = len(silenced(audience))
+        lines = [(entry, 0) for entry in entries] if everything else select_brief_entries(entries)
+        quiet = len(list_silences(audience))
         if wants_json():
             data = [_build_data(entry, more, audience) for entry, more in lines]
             show_result(
@@ -71,7 +77,7 @@ def brief_command(environment: Mapping[str, str], since: str | None, everything:
 
 def _build_row(entry: Entry, more: int, audience: Audience) -> tuple[str, str, str]:
     since = format_day(entry.since) if entry.since else "unknown   "
-    return entry.rule, since, describe(entry, audience, more)
+    return entry.rule, since, describe_entry(entry, audience, more)
 
 
 def _build_data(entry: Entry, more: int, audience: Audience) -> dict[str, object]:
@@ -82,8 +88,10 @@ def _build_data(entry: Entry, more: int, audience: Audience) -> dict[str, object
         "item": get_issue_ref(state, entry.item) if entry.item else None,
         "since": entry.since,
         "evidence": [get_issue_ref(state, item) for item in signal.evidence] if signal else [],
-        "figures": dict(zip(FIGURES[signal.rule], signal.figures, strict=True)) if signal else {},
-        "text": describe(entry, audience),
+        "figures": dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True))
+        if signal
+        else {},
+        "text": describe_entry(entry, audience),
         "more": more,
-        "silence": silencing(signal, audience) if signal else None,
+        "silence": format_silence_command(signal, audience) if signal else None,
     }

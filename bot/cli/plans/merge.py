@@ -12,8 +12,15 @@ from bot.cli.terminal import json_option, pass_settings
 from bot.config.installation import is_in_run
 from bot.config.settings import read_settings
 from bot.errors import Outage, UserMistake
-from bot.features.merging.arguments import OFF, ListMerge, MergeList, RequestMerge, Row, Shown
-from bot.features.merging.operations import LIST, REQUEST
+from bot.features.merging.arguments import (
+    MERGING_OFF_MESSAGE,
+    ListMerge,
+    MergeList,
+    RequestMerge,
+    Row,
+    Shown,
+)
+from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.features.merging.policy_key import turn_on_merging
 from bot.state.feature_tables.merges import MergeStage
 from bot.system.terminal import has_terminal
@@ -48,7 +55,7 @@ def merge_command(
     item = bare(item)
     if cancel:
         return _cancel(environment, item)
-    listed = as_operator(environment, LIST, ListMerge(item))
+    listed = as_operator(environment, LIST_OPERATION, ListMerge(item))
     for line in _describe(listed):
         show(line, err=wants_json())
     if listed.is_merged:
@@ -61,13 +68,13 @@ def merge_command(
     if not (yes or _confirm(listed, despite_checks=despite_checks)):
         raise UserMistake("nothing was merged")
     shown = tuple(Shown(row.item, row.head, row.base) for row in listed.pulls)
-    as_operator(environment, REQUEST, RequestMerge(item, shown, despite_checks))
+    as_operator(environment, REQUEST_OPERATION, RequestMerge(item, shown, despite_checks))
     show(f'ecos goes on after Ctrl+C. `ecos merge "{listed.item}" --cancel` stops it.', err=True)
     return _report(listed, _follow(environment, item))
 
 
 def _cancel(environment: Mapping[str, str], item: str) -> int:
-    was_waiting = as_operator(environment, REQUEST, RequestMerge(item, cancel=True))
+    was_waiting = as_operator(environment, REQUEST_OPERATION, RequestMerge(item, cancel=True))
     message = "Nothing to do: nothing waits to be merged."
     if was_waiting:
         message = "Cancelled. What is merged already stays merged."
@@ -87,17 +94,19 @@ def _describe(listed: MergeList) -> Iterator[str]:
 def _offer_to_turn_on(environment: Mapping[str, str], listed: MergeList, *, may_ask: bool) -> None:
     """Return once merging is on. Raises UserMistake if it stays off."""
     if not (may_ask and listed.is_laptop):
-        raise UserMistake(OFF)
+        raise UserMistake(MERGING_OFF_MESSAGE)
     file = read_settings(environment, complete=False).policy_file
     show(OFFER, err=True)
     if file is None:
-        raise UserMistake(OFF)
+        raise UserMistake(MERGING_OFF_MESSAGE)
     file = file.resolve()
     if not click.confirm(f"Set `merge: true` in {file}?", err=True):
-        raise UserMistake(OFF)
+        raise UserMistake(MERGING_OFF_MESSAGE)
     turn_on_merging(file)
     for _ in range(POLICY_LOOKS):
-        if as_operator(environment, LIST, ListMerge(listed.item, only_request=True)).is_on:
+        if as_operator(
+            environment, LIST_OPERATION, ListMerge(listed.item, only_request=True)
+        ).is_on:
             return
         time.sleep(PAUSE)
     raise Outage(f"the bot has not read {file} yet: restart it, and ask again")
@@ -115,7 +124,7 @@ def _follow(environment: Mapping[str, str], item: str) -> MergeList:
     """Print each change, until nothing waits."""
     printed = set[str]()
     while True:
-        progress = as_operator(environment, LIST, ListMerge(item, only_request=True))
+        progress = as_operator(environment, LIST_OPERATION, ListMerge(item, only_request=True))
         for row in progress.request:
             line = f"{row.item} {row.note}"
             if line not in printed:

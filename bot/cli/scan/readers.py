@@ -5,7 +5,7 @@ from functools import partial
 
 from bot.cli.scan.repositories import Found
 from bot.cli.scan.scanner import Scanner
-from bot.features.readers.listing import fetch_change
+from bot.features.readers.listing import fetch_reader_change
 from bot.features.readers.short_names import find_revealed_texts
 from bot.state.model import State
 from bot.vocabulary import RepoId, Visibility
@@ -15,7 +15,7 @@ async def learn_readers(scanner: Scanner, repositories: Iterable[Found]) -> None
     """Log the readers, and read the texts again whose short names an earlier scan could not resolve."""
 
     async def read_list(repo: RepoId) -> None:
-        if change := await fetch_change(scanner.state.repositories[repo], scanner.send):
+        if change := await fetch_reader_change(scanner.state.repositories[repo], scanner.send):
             await scanner.say(change)
 
     snapshots = (found.snapshot for found in repositories if found.is_personal)

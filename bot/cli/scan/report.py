@@ -5,17 +5,21 @@ from typing import Any
 
 from bot.features.awareness.needs import (
     Entry,
-    describe,
-    find_needs,
+    collect_needs,
+    describe_entry,
     list_advice,
     list_needs,
-    shorten,
+    select_brief_entries,
 )
 from bot.features.awareness.open_work import OpenWork
-from bot.features.awareness.ranking import signals
+from bot.features.awareness.ranking import list_signals
 from bot.features.awareness.signal import Signal
 from bot.features.claims.texts import why
-from bot.features.plan_finder.report import describe_file, list_files, list_gaps
+from bot.features.plan_finder.report import (
+    describe_plan_file,
+    list_incomplete_repositories,
+    list_plan_files,
+)
 from bot.features.rollup.data import PlanSummary
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day
@@ -74,7 +78,7 @@ class Report:
             },
             "plans": self.plans(),
             "plan_files": self._list_plan_files(),
-            "plan_file_gaps": list_gaps(state, repos),
+            "plan_file_gaps": list_incomplete_repositories(state, repos),
             "attention": self._list_attention(served),
             "blocked": [*map(self._waiting, blocked[:LISTED])],
             "ready": [*map(self._ranked, ready[:LISTED])],
@@ -99,15 +103,18 @@ class Report:
     def roll_up(self, item: IssueId) -> Data:
         """The plan ``item`` with its work. An entry of a checklist has only a title."""
         shown = PlanSummary(item, self._audience)
-        ticked, unticked = shown.task_words(self._audience)
+        ticked, unticked = shown.list_task_texts(self._audience)
         work = {
             "waiting": [self._waiting(one.item) for one in shown.waits],
             "in_progress": [*map(self._taken, shown.in_progress)],
             "on_hold": [*map(self._item, shown.on_hold)],
             "ready": [*map(self._item, shown.ready)],
             "tasks": [{"title": one} for one in unticked],
-            "done": [*self._ended(shown.ended(Status.DONE)), *({"title": one} for one in ticked)],
-            "dropped": self._ended(shown.ended(Status.DROPPED)),
+            "done": [
+                *self._ended(shown.list_ended_pieces(Status.DONE)),
+                *({"title": one} for one in ticked),
+            ],
+            "dropped": self._ended(shown.list_ended_pieces(Status.DROPPED)),
         }
         activity = assess_activity(item, self._audience.work)
         return self._plan(item, activity) | {"work": work, "indirect": shown.indirect}
@@ -116,20 +123,20 @@ class Report:
         repositories = self._state.repositories
         pages = self._audience.pages
         return [
-            describe_file(repositories[repo].snapshot.name, path, pages)
-            for repo, path in list_files(self._state, self._repos, self._audience.words)
+            describe_plan_file(repositories[repo].snapshot.name, path, pages)
+            for repo, path in list_plan_files(self._state, self._repos, self._audience.words)
         ]
 
     def _list_attention(self, served: Audience | None) -> list[Data]:
         """List the lines of ``ecos brief`` about these repositories. A paused profile holds up all of them."""
-        found = signals(self._audience)
+        found = list_signals(self._audience)
         needs = self._find_needs(found, served)
         sources = needs | dict.fromkeys(list_advice(found), self._audience)
         here = [entry for entry in sources if not entry.item or entry.item.repo in self._repos]
         return [
             (self._item(entry.item) if entry.item else {"item": None, "url": None})
-            | {"rule": entry.rule, "text": describe(entry, sources[entry], more)}
-            for entry, more in shorten(here)
+            | {"rule": entry.rule, "text": describe_entry(entry, sources[entry], more)}
+            for entry, more in select_brief_entries(here)
         ]
 
     def _find_needs(
@@ -140,7 +147,7 @@ class Report:
         Only the bot knows of questions, proposals and repairs. If it is not running, only the scan knows what was
         opened or closed since.
         """
-        scanned = dict.fromkeys(find_needs(found, self._audience), self._audience)
+        scanned = dict.fromkeys(collect_needs(found, self._audience), self._audience)
         if served is None:
             return scanned
         known = {
@@ -148,7 +155,7 @@ class Report:
             for entry in list_needs(served)
             if entry.item is None or self._audience.is_open(entry.item)
         }
-        followed = OpenWork(served).watched
+        followed = OpenWork(served).watched_repositories
         for entry in scanned:
             if entry.item and not (entry.item.repo in followed and served.is_open(entry.item)):
                 known[entry] = self._audience
@@ -190,7 +197,7 @@ class Report:
     def _plan(self, item: IssueId, activity: PlanActivity) -> Data:
         return {
             **self._item(item),
-            **PlanSummary(item, self._audience).counts(),
+            **PlanSummary(item, self._audience).count_by_status(),
             "activity": activity.liveness.value,
             "last_progress": format_day(activity.progressed_at) if activity.progressed_at else None,
         }

@@ -11,7 +11,7 @@ from bot.cli.scan.github import ReadOnly
 from bot.cli.scan.repositories import Found, Repositories
 from bot.config.repository_file import config_file
 from bot.features.imports.facts import RepositoryNamed, RescanAsked, ScanEnded
-from bot.features.plan_finder.listing import is_listed, update_list
+from bot.features.plan_finder.listing import is_file_list_current, update_file_list
 from bot.github.files.contents import contents_call, read_contents
 from bot.github.objects import GHOST
 from bot.github.port import Call, Outcome
@@ -202,10 +202,10 @@ class Scanner:
     async def list_plan_files(self, repo: RepoId) -> None:
         """Log its plan files, unless nobody has pushed since they were listed."""
         pushed_at = self._scanned[repo].pushed_at
-        if is_listed(repo, pushed_at, self.context):
+        if is_file_list_current(repo, pushed_at, self.context):
             return
         async with self._room:
-            await update_list(repo, pushed_at, self.context, self.send, salt())
+            await update_file_list(repo, pushed_at, self.context, self.send, salt())
 
     async def end(
         self, entries: ImportEntryWriter, complete: Instant, plans: Iterable[int] = ()

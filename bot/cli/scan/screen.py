@@ -12,7 +12,7 @@ from bot.cli.output.formatting import counted, one_line, show, visible
 from bot.cli.output.markdown import on_terminal
 from bot.cli.output.styled import cell, console, print_table
 from bot.cli.scan.report import Data
-from bot.features.plan_finder.facts import Gap
+from bot.features.plan_finder.facts import ListGapReason
 from bot.system.terminal import format_command_line, get_program_name, shell_quote
 from bot.work.activity import Liveness
 
@@ -39,8 +39,8 @@ NEXT = (
     "`ecos up` starts the bot, whose dashboard offers your checklists as plans."
 )
 GAPS = {
-    Gap.REFUSED: "GitHub does not show the files of {}: to find plans there, the token needs read access to contents.",
-    Gap.TRUNCATED: "There are too many files to list all plans of {}. `ecos split OWNER/REPO:PATH` takes any file.",
+    ListGapReason.REFUSED: "GitHub does not show the files of {}: to find plans there, the token needs read access to contents.",
+    ListGapReason.TRUNCATED: "There are too many files to list all plans of {}. `ecos split OWNER/REPO:PATH` takes any file.",
 }
 NOT_SAVED = "Not saved: `ecos serve` keeps {} up to date. `ecos status`, `ready` and `brief` answer from there."
 

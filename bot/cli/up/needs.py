@@ -6,7 +6,7 @@ from collections.abc import Collection
 
 from bot.app import Bot
 from bot.cli.output.formatting import one_line, unmarked, visible
-from bot.features.awareness.needs import describe, list_needs
+from bot.features.awareness.needs import describe_entry, list_needs
 from bot.orchestrator.say.audience import Audience
 from bot.system.terminal import substitute_program_name
 from bot.vocabulary import RepoId
@@ -64,7 +64,7 @@ def describe_news(
     """
     entries = [entry for entry in list_needs(audience) if not entry.item or entry.item.repo in read]
     new = [entry for entry in entries if entry.key not in known]
-    lines = [one_line(unmarked(describe(entry, audience))) for entry in new[:LINES]]
+    lines = [one_line(unmarked(describe_entry(entry, audience))) for entry in new[:LINES]]
     if new[LINES:]:
         lines.append(f"{len(new[LINES:])} more, which `ecos brief --all` lists.")
     return {entry.key for entry in entries}, lines

@@ -10,7 +10,7 @@ from bot.dashboard.graphs.layout import MARGIN
 from bot.dashboard.page import Data
 from bot.dashboard.plan import Plan
 from bot.dashboard.plan_views.contents import Contents
-from bot.features.awareness.ranking import critical_path
+from bot.features.awareness.ranking import find_critical_path
 from bot.vocabulary import IssueId
 from bot.work.reasons import Status
 
@@ -25,7 +25,7 @@ def graph(contents: Contents, query: dict[str, str]) -> Data:
     plan = contents.plan
     passes = contents.passes
     work = plan.audience.work
-    path = critical_path(plan.master, plan.audience)
+    path = find_critical_path(plan.master, plan.audience)
     waits, met = (
         {edge: fields for edge, fields in edges.items() if any(map(passes, edge))}
         for edges in _dependencies(plan, path)

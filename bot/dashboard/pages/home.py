@@ -18,14 +18,14 @@ from bot.dashboard.translation import message
 from bot.features.awareness.needs import (
     Entry,
     Wait,
-    describe,
-    find_needs,
+    collect_needs,
+    describe_entry,
     is_stopped,
     list_advice,
-    shorten,
+    select_brief_entries,
 )
-from bot.features.awareness.ranking import brief, signals, waiting_for_people
-from bot.features.awareness.signal import NEEDS, Concern, Signal
+from bot.features.awareness.ranking import list_need_signals, list_signals, select_brief_lines
+from bot.features.awareness.signal import BLOCKING_CONCERNS, Concern, Signal
 from bot.features.drafts.table import OPEN
 from bot.orchestrator.say.plan_order import MergeStep, compute_merge_order, is_pull
 from bot.orchestrator.say.wording import format_day
@@ -54,7 +54,7 @@ GROUPS: dict[str, str] = {
 }
 """The list of the page's data in which a need is. All others are ``obstacles``.
 
-The released fields ``signals`` and ``others`` have those too; pages show ``advice`` in their place.
+The released fields ``list_signals`` and ``others`` have those too; pages show ``advice`` in their place.
 """
 
 
@@ -126,8 +126,8 @@ def needs_of(plan: Plan) -> Data:
     """Group the needs of the plan, of all that it waits for, and of the pull requests that close those."""
     audience = plan.audience
     planned = {plan.master, *plan.rollup.open}
-    found = waiting_for_people(planned, audience)
-    return needs(plan.viewer, find_needs(found, audience, planned | find_open_pulls(plan)))
+    found = list_need_signals(planned, audience)
+    return needs(plan.viewer, collect_needs(found, audience, planned | find_open_pulls(plan)))
 
 
 def find_open_pulls(plan: Plan) -> set[IssueId]:
@@ -150,11 +150,13 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     activities = {master: assess_activity(master, audience.work) for master in known}
     ordered = (Plan(master, viewer) for master in sort_plans_by_activity(activities))
     plans = {plan: _summary(plan, activities[plan.master], twin=twin) for plan in ordered}
-    found = signals(audience, viewer.habits)
-    advice = brief([signal for signal in found if signal.rule not in NEEDS])
-    others = brief([signal for signal in found if signal.rule not in GROUPS])
-    entries = find_needs(found, audience)
-    lines = shorten([entry for entry in entries if entry.item] + list_advice(found))
+    found = list_signals(audience, viewer.habits)
+    advice = select_brief_lines(
+        [signal for signal in found if signal.rule not in BLOCKING_CONCERNS]
+    )
+    others = select_brief_lines([signal for signal in found if signal.rule not in GROUPS])
+    entries = collect_needs(found, audience)
+    lines = select_brief_entries([entry for entry in entries if entry.item] + list_advice(found))
     threads = {draft.item for draft in OPEN.of(state).values()}
     rows = [
         summary
@@ -191,7 +193,7 @@ def _describe_wait(wait: Wait, entries: Sequence[Entry], viewer: Viewer) -> str 
     audience = viewer.audience
     for entry in entries:
         if entry.rule is wait:
-            return describe(entry, audience, language=audience.state.policy.language)
+            return describe_entry(entry, audience, language=audience.state.policy.language)
     return None
 
 

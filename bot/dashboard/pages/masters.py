@@ -23,8 +23,8 @@ from bot.dashboard.signals import drafts, signal_row
 from bot.dashboard.starting.offers import list_issues_to_request, offer_buttons
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
-from bot.features.awareness.ranking import signals_of
-from bot.features.awareness.signal import NEEDS, Signal
+from bot.features.awareness.ranking import list_plan_signals
+from bot.features.awareness.signal import BLOCKING_CONCERNS, Signal
 from bot.orchestrator.runtime.recovery import get_entry_time
 from bot.orchestrator.say.wording import format_day
 from bot.state.repo_settings import find_master_issues
@@ -114,10 +114,12 @@ def _master(choice: _Choice, plan: Plan, as_of: str | None) -> Data:
     }
     if as_of:
         return data
-    found = signals_of(plan.master, plan.audience, plan.viewer.habits)
+    found = list_plan_signals(plan.master, plan.audience, plan.viewer.habits)
     return data | {
         "needs": needs_of(plan),
-        "advice": _list_signals([signal for signal in found if signal.rule not in NEEDS], plan),
+        "advice": _list_signals(
+            [signal for signal in found if signal.rule not in BLOCKING_CONCERNS], plan
+        ),
         "others": _list_signals([signal for signal in found if signal.rule not in GROUPS], plan),
         "has_work_to_run": bool(list_issues_to_request(plan.master, plan.audience.work)),
         "open_pull_requests": len(find_open_pulls(plan)),
@@ -156,10 +158,10 @@ def _view(choice: _Choice, contents: Contents, as_of: str | None) -> Data:
 def _lists(plan: Plan, as_of: str | None) -> Data:
     """Only programs read these."""
     shown = plan.rollup
-    tasks = [] if as_of else shown.task_words(plan.audience)[1][:ROWS]
+    tasks = [] if as_of else shown.list_task_texts(plan.audience)[1][:ROWS]
     return {
         "ready": plan.ready(),
-        "tasks": {"rows": tasks, "more": shown.counts()["tasks"] - len(tasks)},
+        "tasks": {"rows": tasks, "more": shown.count_by_status()["tasks"] - len(tasks)},
         "working": plan.working(),
     }
 

@@ -8,7 +8,7 @@ from bot.dashboard.page import Data, Forbidden, Page, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import Misconfigured, UserMistake
 from bot.features.merging.arguments import RequestMerge, Shown
-from bot.features.merging.listing import Listing, fetch_listing
+from bot.features.merging.listing import MergeListing, fetch_merge_listing
 from bot.features.merging.policy_key import turn_on_merging
 from bot.features.merging.tools.service import (
     ListOutdated,
@@ -43,9 +43,9 @@ async def _show_merge(viewer: Viewer, request: Request) -> Data:
     language = audience.state.policy.language
     send = request.parts.calls.ports.github.send
     may_write = await viewer.may(Permission.WRITE, item.repo)
-    described = describe_merge(item, Listing({}, ()), audience, language)
+    described = describe_merge(item, MergeListing({}, ()), audience, language)
     if may_write and not described.is_running:
-        listing = await fetch_listing(item, audience, send)
+        listing = await fetch_merge_listing(item, audience, send)
         described = describe_merge(item, listing, audience, language)
         may_write = all([await viewer.may(Permission.WRITE, pull.repo) for pull in listing.pulls])
     reviewed = request.query.get("reviewed")

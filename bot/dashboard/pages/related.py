@@ -10,7 +10,7 @@ from bot.dashboard.cache import Cache
 from bot.dashboard.page import Data, Forbidden, Page, Parts, Request, Viewer
 from bot.dashboard.translation import message
 from bot.errors import UserMistake
-from bot.features.suggestions.search import Search
+from bot.features.suggestions.search import SuggestionSearch
 from bot.features.suggestions.verdicts import VERDICTS, SuggestionAnswered
 from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.item_terms import get_creation_sort_key
@@ -51,13 +51,13 @@ def _issues(parts: Parts, viewer: Viewer) -> Data:
         and state.repositories[one.id.repo].installation is not None
     )
     # The cache checks at each request that the texts which were read still exist. Only those that are shown need that.
-    search = Search(replace(viewer.audience, words=parts.ledger.text))
+    search = SuggestionSearch(replace(viewer.audience, words=parts.ledger.text))
     newest = heapq.nlargest(ISSUES, issues, key=get_creation_sort_key)
     return {"issues": [_issue(one.id, search, viewer) for one in newest]}
 
 
-def _issue(item: IssueId, search: Search, viewer: Viewer) -> Data:
-    found = search.find(item)
+def _issue(item: IssueId, search: SuggestionSearch, viewer: Viewer) -> Data:
+    found = search.find_suggestions(item)
     return {
         "item": viewer.item(item),
         "master": viewer.item(found.master) if found.master else None,

@@ -6,7 +6,7 @@ from itertools import islice
 from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.starting.offers import offer_buttons
 from bot.dashboard.starting.plan_files import build_file_rows, list_visible_files
-from bot.features.plan_finder.report import list_gaps
+from bot.features.plan_finder.report import list_incomplete_repositories
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.plans import PLAN_ENTRIES
@@ -53,7 +53,7 @@ async def offer_files(viewer: Viewer, parts: Parts) -> Data:
     return {
         "rows": await build_file_rows(viewer, parts, files[:OFFERED]),
         "total": len(files),
-        "gaps": list_gaps(viewer.audience.state, viewer.sees),
+        "gaps": list_incomplete_repositories(viewer.audience.state, viewer.sees),
     }
 
 

@@ -9,7 +9,7 @@ from bot.dashboard.translation import message
 from bot.features.drafts.plan_files.master_issue import list_master_issues, make_key
 from bot.features.drafts.plan_files.refusal import Reason
 from bot.features.drafts.plan_files.service.writing import RIGHT
-from bot.features.plan_finder.report import describe_file, list_files
+from bot.features.plan_finder.report import describe_plan_file, list_plan_files
 from bot.vocabulary import IssueId, RepoId
 
 PAGE = "/plan-files"
@@ -44,7 +44,7 @@ REFUSALS = {
 
 
 def list_visible_files(viewer: Viewer) -> list[tuple[RepoId, str]]:
-    return list_files(viewer.audience.state, viewer.sees, viewer.audience.words)
+    return list_plan_files(viewer.audience.state, viewer.sees, viewer.audience.words)
 
 
 def find_file(viewer: Viewer, fields: Mapping[str, str]) -> tuple[RepoId, str]:
@@ -95,7 +95,7 @@ async def _build_row(viewer: Viewer, repo: RepoId, path: str, master: IssueId | 
     is_here = master is None or master.repo == repo
     may_split = is_here and await viewer.may(RIGHT, repo)
     confirmation = f"{PAGE}?{urlencode({'repository': str(name), 'path': path})}"
-    return describe_file(name, path, audience.pages) | {
+    return describe_plan_file(name, path, audience.pages) | {
         "master": viewer.item(master) if master else None,
         "split": confirmation if may_split else None,
     }

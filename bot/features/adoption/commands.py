@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.command import Command
 from bot.commands.row import CommandGroup, CommandSpec
-from bot.features.adoption.facts import ADOPTED_IN, Adopted, AdoptionStopped
+from bot.features.adoption.facts import ADOPTION_THREADS, Adopted, AdoptionStopped
 from bot.features.adoption.texts import AdoptionConfirmed, AdoptionEnded, StopRefused
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.adoption import is_adopted_by_owner, is_adopted_in_policy
@@ -24,19 +24,20 @@ from bot.vocabulary import InstallationId, IssueId, Permission
 
 @dataclass(frozen=True, slots=True)
 class Adopt(Command):
-    """Let ecos write on its own initiative here, or ``stop`` that."""
+    """The command ``/ecos adopt``, which lets ecos write on its own initiative in an installation."""
 
     stop: bool = False
+    """Whether the command ends the adoption instead."""
 
 
-ROWS = (
+COMMAND_SPECS = (
     CommandSpec(
         value=Adopt,
         group=CommandGroup.WRITING,
         permission=Permission.MAINTAIN,
         acting=True,
         slots=(ArgumentSlot.STOP,),
-        build=lambda filled: Adopt(bool(filled.stop)),
+        build=lambda arguments: Adopt(bool(arguments.stop)),
         words=lambda command: ("--stop" if command.stop else None,),
         usage="/ecos adopt [--stop]",
         examples=("/ecos adopt", "/ecos adopt --stop"),
@@ -44,67 +45,96 @@ ROWS = (
 )
 
 
-def _adopt(command: Adopt, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    """Adopts ecos in the installation of the thread's repository; on the terminal in all installations."""
+def _handle_adopt(command: Adopt, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Adopt ecos in the installation of the thread's repository, or on the terminal in all installations.
+
+    With ``--stop``, end the adoption there instead.
+    """
     if command.stop:
-        return _stop(speaker.repository, speaker, situation.known)
+        return _stop_adoption(speaker.repository, speaker, situation.known)
     state = situation.known
-    here = speaker.origin.item if speaker.origin else None
-    observed = (one for one in _meant(state, speaker.repository) if not _is_adopted(one, state))
-    facts = tuple(Adopted(one, speaker.provenance, speaker.at, here) for one in observed)
+    thread = speaker.origin.item if speaker.origin else None
+    unadopted = (
+        installation
+        for installation in _list_target_installations(state, speaker.repository)
+        if not _is_adopted(installation, state)
+    )
+    facts = tuple(
+        Adopted(installation, speaker.provenance, speaker.at, thread) for installation in unadopted
+    )
     return CommandAnswer(AdoptionConfirmed(news=bool(facts)), facts)
 
 
-def _stop(where: RepositorySnapshot | None, speaker: Speaker, state: State) -> CommandAnswer:
-    """Only the operator overrides the policy. Their stop is always logged, so that ecos cleans up again."""
-    meant = _meant(state, where)
+def _stop_adoption(
+    repository: RepositorySnapshot | None, speaker: Speaker, state: State
+) -> CommandAnswer:
+    """End the adoption in the installation of ``repository``, or in all installations if that is ``None``.
+
+    Only the operator can override a policy that lists the owner as adopted. The operator's stop is always
+    logged, so that ecos cleans up again.
+    """
+    installations = _list_target_installations(state, repository)
     if speaker.repository is not None:
-        meant = tuple(one for one in meant if _is_adopted(one, state))
-        if any(is_adopted_in_policy(_login(one, state), state) for one in meant):
+        installations = tuple(
+            installation for installation in installations if _is_adopted(installation, state)
+        )
+        if any(
+            is_adopted_in_policy(_get_owner_login(installation, state), state)
+            for installation in installations
+        ):
             return CommandAnswer(StopRefused())
-    facts = tuple(AdoptionStopped(one, speaker.provenance) for one in meant)
-    return CommandAnswer(AdoptionEnded(bool(facts), everywhere=where is None), facts)
+    facts = tuple(
+        AdoptionStopped(installation, speaker.provenance) for installation in installations
+    )
+    return CommandAnswer(AdoptionEnded(bool(facts), everywhere=repository is None), facts)
 
 
-def _meant(state: State, where: RepositorySnapshot | None) -> tuple[InstallationId, ...]:
-    """The installation of ``where``, or all of them."""
-    known = state.repositories.get(where.id) if where else None
-    asked = (known.installation,) if known else sorted(state.installations)
-    return tuple(one for one in asked if one is not None)
+def _list_target_installations(
+    state: State, repository: RepositorySnapshot | None
+) -> tuple[InstallationId, ...]:
+    """Return the installation of ``repository``, or all installations if no known repository is given."""
+    stored_repository = state.repositories.get(repository.id) if repository else None
+    installations = (
+        (stored_repository.installation,) if stored_repository else sorted(state.installations)
+    )
+    return tuple(installation for installation in installations if installation is not None)
 
 
 def _is_adopted(installation: InstallationId, state: State) -> bool:
-    return is_adopted_by_owner(_login(installation, state), installation, state)
+    return is_adopted_by_owner(_get_owner_login(installation, state), installation, state)
 
 
-def _login(installation: InstallationId, state: State) -> str:
+def _get_owner_login(installation: InstallationId, state: State) -> str:
+    """Return the login of the account that has ``installation``, or an empty text if it is unknown."""
     account = state.installations.get(installation)
     return account.login if account else ""
 
 
-def _adopted_at(item: IssueId, state: State) -> Iterator[UndoableAct]:
+def _list_undoable_adoptions(item: IssueId, state: State) -> Iterator[UndoableAct]:
+    """List the adoptions that were commanded in the thread of ``item``, as acts that ``/ecos undo`` can take back."""
     return (
-        UndoableAct(item, "adopt", at)
-        for thread, at in ADOPTED_IN.of(state).values()
+        UndoableAct(item, "adopt", adopted_at)
+        for thread, adopted_at in ADOPTION_THREADS.of(state).values()
         if thread == item
     )
 
 
-def _take_back(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _undo_adoption(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     state = situation.known
-    return _stop(state.repositories[act.item.repo].snapshot, speaker, state)
+    return _stop_adoption(state.repositories[act.item.repo].snapshot, speaker, state)
 
 
-MEANINGS = (
+COMMAND_HANDLERS = (
     CommandHandler(
         Adopt,
-        _adopt,
+        _handle_adopt,
         subject=lambda command: CommandSubject(matter="adoption", undoes=command.stop),
     ),
 )
-REVERSAL = UndoHandler(
-    _adopted_at,
-    _take_back,
+ADOPTION_REVERSAL = UndoHandler(
+    _list_undoable_adoptions,
+    _undo_adoption,
     needed=Permission.MAINTAIN,
     enables=True,
 )
+"""Tells ``/ecos undo`` how to find an adoption and how to take it back."""

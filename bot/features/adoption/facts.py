@@ -11,21 +11,19 @@ from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, InstallationId, Instant, IssueId
 
 ADOPTED = FeatureTable("adopted", InstallationId, Index, whole=True)
-"""Since which entry ecos is adopted in an installation."""
-ADOPTED_IN = FeatureTable("adopted-in", InstallationId, tuple[IssueId, Instant], whole=True)
-"""In which thread and when, for `/ecos undo`."""
+"""For each installation in which ecos is adopted, the index of the log entry that adopted it."""
+ADOPTION_THREADS = FeatureTable("adopted-in", InstallationId, tuple[IssueId, Instant], whole=True)
+"""For each adopted installation, the thread and the time of the command. `/ecos undo` needs them."""
 
 
 @kind("adopted")
 class Adopted(WritingAllowed):
-    """Somebody allowed ecos to write on its own initiative in an installation, where it only observed before.
-
-    ``item``: the thread of the command.
-    """
+    """Somebody allowed ecos to write on its own initiative in an installation, where it only observed before."""
 
     provenance: Provenance
     at: Instant
     item: IssueId | None = None
+    """The thread in which the command was given, or ``None`` if it was given outside a thread."""
 
 
 @kind("adoption-stopped")
@@ -35,19 +33,21 @@ class AdoptionStopped(WritingAllowed):
     provenance: Provenance
 
 
-def _adopt(branch: State, fact: Adopted, index: Index, now: Instant) -> None:
+def _fold_adopted(branch: State, fact: Adopted, index: Index, now: Instant) -> None:
     ADOPTED.put(branch, fact.installation, index, index)
     ADOPTION_STOPS.discard(branch, fact.installation)
     if fact.item is not None:
-        ADOPTED_IN.put(branch, fact.installation, (fact.item, fact.at), index)
+        ADOPTION_THREADS.put(branch, fact.installation, (fact.item, fact.at), index)
 
 
-def _stop(branch: State, fact: AdoptionStopped, index: Index, now: Instant) -> None:
+def _fold_adoption_stopped(
+    branch: State, fact: AdoptionStopped, index: Index, now: Instant
+) -> None:
     ADOPTION_STOPS.put(
         branch, fact.installation, Stop(index, fact.provenance.by == OPERATOR), index
     )
     ADOPTED.discard(branch, fact.installation)
-    ADOPTED_IN.discard(branch, fact.installation)
+    ADOPTION_THREADS.discard(branch, fact.installation)
 
 
-FOLDS = (Fold(Adopted, _adopt), Fold(AdoptionStopped, _stop))
+FOLDS = (Fold(Adopted, _fold_adopted), Fold(AdoptionStopped, _fold_adoption_stopped))

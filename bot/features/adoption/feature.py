@@ -1,21 +1,21 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the commands, facts, tables and rules of adoption with the core."""
 
-from bot.features.adoption.commands import MEANINGS, REVERSAL, ROWS
-from bot.features.adoption.facts import ADOPTED, ADOPTED_IN, FOLDS
-from bot.features.adoption.leaving import WRITE, left
-from bot.features.adoption.texts import SENTENCES, WORDINGS
+from bot.features.adoption.commands import ADOPTION_REVERSAL, COMMAND_HANDLERS, COMMAND_SPECS
+from bot.features.adoption.facts import ADOPTED, ADOPTION_THREADS, FOLDS
+from bot.features.adoption.leaving import DELETE_REPLIES_WRITE, clean_up_left_thread
+from bot.features.adoption.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.adoption import ADOPTION_STOPS
 
 ADOPTION = Feature(
-    commands=ROWS,
-    command_handlers=MEANINGS,
+    commands=COMMAND_SPECS,
+    command_handlers=COMMAND_HANDLERS,
     folds=FOLDS,
-    tables=(ADOPTED, ADOPTED_IN, ADOPTION_STOPS),
+    tables=(ADOPTED, ADOPTION_THREADS, ADOPTION_STOPS),
     adoption_tables=(ADOPTED,),
-    message_renderers=WORDINGS,
-    log_descriptions=SENTENCES,
-    undo_handlers=(REVERSAL,),
-    write_kinds=(WRITE,),
-    rules=(left,),
+    message_renderers=MESSAGE_RENDERERS,
+    log_descriptions=LOG_DESCRIPTIONS,
+    undo_handlers=(ADOPTION_REVERSAL,),
+    write_kinds=(DELETE_REPLIES_WRITE,),
+    rules=(clean_up_left_thread,),
 )

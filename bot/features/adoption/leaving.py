@@ -14,55 +14,70 @@ from bot.record.leaving import DeleteReplies, RepliesKept, ThreadLeft
 from bot.vocabulary import Instant
 
 
-def left(inbound: Inbound, situation: Situation) -> Decision:
+def clean_up_left_thread(inbound: Inbound, situation: Situation) -> Decision:
+    """Decide to delete ecos's replies and reactions in a thread that the operator had ecos leave."""
     if not isinstance(inbound, ThreadLeft):
         return EMPTY_DECISION
     item = inbound.item
     actions: list[Action] = [DeleteReplies(item, inbound.replies)] if inbound.replies else []
-    actions += (Unreact(item, *one) for one in inbound.reactions)
+    actions += (Unreact(item, *reaction) for reaction in inbound.reactions)
     return Decision((), tuple(actions))
 
 
 async def delete_replies(task: Task) -> Result:
-    """Replies are found by their markers, which also works after a transfer. If one is missing, the list may be out of
-    date, so the thread is checked again.
+    """Delete ecos's replies in a thread, except those that a person has edited.
+
+    The replies are found by their markers, which also works after a transfer. If a reply is missing, GitHub's
+    list may be out of date, so the thread is checked again later.
     """
     assert isinstance(task.action, DeleteReplies), "no other action is written here"
-    wrote: dict[str | None, str] = {reply_marker(name): text for name, text in task.action.replies}
-    found = await find(task, wrote.__contains__, None)
-    if not isinstance(found, Found):
-        return failure(task, found)
-    edited = [one for one in found.comments if _is_edited(one, wrote[marker_of(one.body)])]
-    removed = await remove(task, [one for one in found.comments if one not in edited])
+    digests_by_marker: dict[str | None, str] = {
+        reply_marker(name): text_digest for name, text_digest in task.action.replies
+    }
+    search = await find(task, digests_by_marker.__contains__, None)
+    if not isinstance(search, Found):
+        return failure(task, search)
+    edited = [
+        comment
+        for comment in search.comments
+        if _is_edited(comment, digests_by_marker[marker_of(comment.body)])
+    ]
+    removed = await remove(task, [comment for comment in search.comments if comment not in edited])
     if not isinstance(removed, Removed):
         return failure(task, removed)
-    markers = {marker_of(one.body) for one in edited}
-    kept = tuple(name for name, _ in task.action.replies if reply_marker(name) in markers)
-    missing = len(found.comments) < len(wrote)
+    edited_markers = {marker_of(comment.body) for comment in edited}
+    kept_replies = tuple(
+        name for name, _ in task.action.replies if reply_marker(name) in edited_markers
+    )
+    is_any_missing = len(search.comments) < len(digests_by_marker)
     return Performed(
         200,
         already=not removed.count,
-        settle_at=Instant(found.at + 2 * task.timeouts.quiet) if missing else None,
-        details=Details(RepliesKept(kept)) if kept else Details(),
+        settle_at=Instant(search.at + 2 * task.timeouts.quiet) if is_any_missing else None,
+        details=Details(RepliesKept(kept_replies)) if kept_replies else Details(),
     )
 
 
-def _is_edited(comment: SeenComment, wrote: str) -> bool:
-    """Whether a person edited the reply. The receipts of a few notices have no digest; then GitHub's flag counts."""
-    return digest(text_of(comment.body)) != wrote if wrote else comment.edited
+def _is_edited(comment: SeenComment, written_digest: str) -> bool:
+    """Return whether a person has edited the reply, by comparing its text with the digest of what ecos wrote.
+
+    The receipts of a few notices have no digest. For them, GitHub's ``edited`` flag decides.
+    """
+    return digest(text_of(comment.body)) != written_digest if written_digest else comment.edited
 
 
-async def settle_replies(task: Task) -> Settlement:
-    done = await delete_replies(task)
-    return Settled() if isinstance(done, Performed) else done
+async def settle_reply_deletion(task: Task) -> Settlement:
+    """Settle a deletion of replies whose outcome is uncertain, by deleting them again."""
+    result = await delete_replies(task)
+    return Settled() if isinstance(result, Performed) else result
 
 
-WRITE = WriteKind(
+DELETE_REPLIES_WRITE = WriteKind(
     action=DeleteReplies,
     target=make_item_target("replies"),
     urgency=Urgency.ONCE,
     late_duplicate=LateWriteHarm.NONE,
     perform=delete_replies,
-    settle=settle_replies,
+    settle=settle_reply_deletion,
     describe=lambda action, log: f"delete our replies in {log.format_item(action.item)}",
 )

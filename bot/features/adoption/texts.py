@@ -1,4 +1,4 @@
-"""The reply in the thread, and the sentence of `ecos why`."""
+"""Renders the replies to ``/ecos adopt``, and describes the log entries of adoption for `ecos why`."""
 
 from typing import ClassVar
 
@@ -13,36 +13,39 @@ from bot.text.templates import Texts
 
 @kind("adoption-confirmed")
 class AdoptionConfirmed(Message):
-    """``news`` is false if ecos was adopted there already."""
+    """The reply which confirms that ecos is adopted."""
 
     news: bool = True
+    """False if ecos was adopted there already."""
 
 
 @kind("adoption-ended")
 class AdoptionEnded(Message):
-    """``news`` is false if ecos was not adopted there."""
+    """The reply which confirms that an adoption has ended."""
 
     news: bool
+    """False if ecos was not adopted there."""
     everywhere: bool
+    """Whether the command was for all installations."""
 
 
 @kind("stop-refused")
 class StopRefused(Message):
-    """The policy lists the owner as adopted."""
+    """The reply which refuses to end an adoption, because the policy lists the owner as adopted."""
 
     failed: ClassVar[bool] = True
 
 
 TEXTS = Texts(__file__)
 
-WORDINGS = (
+MESSAGE_RENDERERS = (
     MessageRenderer(
         AdoptionEnded,
-        lambda message, to: TEXTS[to.language].adoption_ended(
+        lambda message, audience: TEXTS[audience.language].adoption_ended(
             news=message.news, everywhere=message.everywhere
         ),
     ),
-    MessageRenderer(StopRefused, lambda _, to: TEXTS[to.language].stop_refused()),
+    MessageRenderer(StopRefused, lambda _, audience: TEXTS[audience.language].stop_refused()),
     MessageRenderer(
         AdoptionConfirmed,
         lambda message, audience: TEXTS[audience.language].adoption_confirmed(
@@ -52,21 +55,22 @@ WORDINGS = (
 )
 
 
-def _adopted(fact: Adopted, log: LogFormatter) -> str:
+def _describe_adopted(fact: Adopted, log: LogFormatter) -> str:
     return f"{format_provenance(fact.provenance)} allowed ecos to write by itself in installation {fact.installation}"
 
 
-def _stopped(fact: AdoptionStopped, log: LogFormatter) -> str:
+def _describe_adoption_stopped(fact: AdoptionStopped, log: LogFormatter) -> str:
     return f"{format_provenance(fact.provenance)} stopped ecos from writing by itself in installation {fact.installation}"
 
 
-SENTENCES = (
-    LogDescription(Adopted, _adopted),
-    LogDescription(AdoptionStopped, _stopped),
+LOG_DESCRIPTIONS = (
+    LogDescription(Adopted, _describe_adopted),
+    LogDescription(AdoptionStopped, _describe_adoption_stopped),
     LogDescription(
-        ThreadLeft, lambda one, log: f"the operator had ecos leave {log.format_item(one.item)}"
+        ThreadLeft,
+        lambda inbound, log: f"the operator had ecos leave {log.format_item(inbound.item)}",
     ),
     LogDescription(
-        RepliesKept, lambda one, _: f"replies that a person edited stay: {len(one.replies)}"
+        RepliesKept, lambda detail, _: f"replies that a person edited stay: {len(detail.replies)}"
     ),
 )

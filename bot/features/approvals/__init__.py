@@ -1,4 +1,5 @@
 """Approvals: a person with triage rights vouches for the texts of an item, so that agents may read and take it.
 
-Setting the policy's label does that, and so does ``/ecos approve-text``. An edit withdraws it.
+The person approves by setting the policy's label, or with ``/ecos approve-text``. An edit of the texts
+withdraws the approval.
 """

@@ -1,4 +1,4 @@
-"""The command ``/ecos approve-text``, and the answers to an approval."""
+"""Handles the command ``/ecos approve-text``, and renders the replies to an approval."""
 
 from typing import ClassVar
 
@@ -33,54 +33,59 @@ TEXTS = Texts(__file__)
 
 @dataclass(frozen=True, slots=True)
 class ApproveText(Command):
-    """Vouch for the title and body of the thread's item."""
+    """The command ``/ecos approve-text``, which vouches for the title and body of the thread's item."""
 
 
 @kind("approval-confirmed")
 class ApprovalConfirmed(Message):
-    """The title and body of the thread's item are approved."""
+    """The reply which confirms that the title and body of the thread's item are approved."""
 
 
 @kind("approval-refused")
 class ApprovalRefused(Message):
-    """An agent asked, or else the text was edited around that time."""
+    """The reply which refuses an approval, because an agent asked for it or the text was edited around that time."""
 
     failed: ClassVar[bool] = True
 
     by_agent: bool = False
 
 
-def approve(item: IssueId, approval: Approval, state: State) -> TextApproved | ApprovalRefused:
-    raced = any(
+def decide_approval(
+    item: IssueId, approval: Approval, state: State
+) -> TextApproved | ApprovalRefused:
+    """Return the fact that approves the text of ``item``, or a refusal if an edit around that time voids it."""
+    is_voided_by_edit = any(
         edit.invalidates_approval(approval.by.id, approval.at)
         for edit in EDITS.of(state).get(item, ())
     )
-    return ApprovalRefused() if raced else TextApproved(item, approval)
+    return ApprovalRefused() if is_voided_by_edit else TextApproved(item, approval)
 
 
-def _approve(command: ApproveText, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_approve_text(
+    command: ApproveText, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="approve-text"))
     if build_claim_holder(speaker, situation.known).agent:
         return CommandAnswer(ApprovalRefused(by_agent=True))
     approver = Actor(speaker.provenance.by, speaker.provenance.login)
-    outcome = approve(speaker.origin.item, Approval(approver, speaker.at), situation.known)
+    outcome = decide_approval(speaker.origin.item, Approval(approver, speaker.at), situation.known)
     if isinstance(outcome, ApprovalRefused):
         return CommandAnswer(outcome)
     return CommandAnswer(ApprovalConfirmed(), (outcome,))
 
 
-def _confirmed(message: ApprovalConfirmed, audience: Audience) -> str:
+def _render_approval_confirmed(message: ApprovalConfirmed, audience: Audience) -> str:
     return TEXTS[audience.language].confirmed(label=audience.state.policy.agent_rules.label)
 
 
-def _refused(message: ApprovalRefused, audience: Audience) -> str:
+def _render_approval_refused(message: ApprovalRefused, audience: Audience) -> str:
     return TEXTS[audience.language].refused(
         by_agent=message.by_agent, minutes=MIN_TIME_FROM_EDIT_TO_APPROVAL // 60_000
     )
 
 
-ROW = CommandSpec(
+COMMAND_SPEC = CommandSpec(
     value=ApproveText,
     group=CommandGroup.WORK,
     permission=Permission.TRIAGE,
@@ -92,10 +97,12 @@ ROW = CommandSpec(
     aliases=("approve text",),
     natural=("/ecos approve text",),
 )
-MEANING = CommandHandler(
-    ApproveText, _approve, subject=lambda _: CommandSubject((None,), (Hindrance.EDITED,))
+COMMAND_HANDLER = CommandHandler(
+    ApproveText,
+    _handle_approve_text,
+    subject=lambda _: CommandSubject((None,), (Hindrance.EDITED,)),
 )
-WORDINGS = (
-    MessageRenderer(ApprovalConfirmed, _confirmed),
-    MessageRenderer(ApprovalRefused, _refused),
+MESSAGE_RENDERERS = (
+    MessageRenderer(ApprovalConfirmed, _render_approval_confirmed),
+    MessageRenderer(ApprovalRefused, _render_approval_refused),
 )

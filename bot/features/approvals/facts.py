@@ -1,4 +1,4 @@
-"""The facts about approvals and edits, and their sentences in `ecos why`."""
+"""Folds the facts about approvals and edits into the state, and describes them for `ecos why`."""
 
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.record.kind import Fact, kind
@@ -19,19 +19,20 @@ from bot.vocabulary import Index, Instant, IssueId
 
 @kind("text-edited")
 class TextEdited(Fact):
-    """``comment``: as in ``BotEdit``."""
+    """Somebody edited the text of an item, or a bot edited somebody else's comment on it."""
 
     item: IssueId
     by: Actor
     at: Instant
     comment: Instant = DESCRIPTION_PLACEHOLDER_TIME
+    """When the edited comment was created, which identifies it, or ``DESCRIPTION`` for the item's own text."""
 
 
-def _approve(branch: State, fact: TextApproved, index: Index, now: Instant) -> None:
+def _fold_text_approved(branch: State, fact: TextApproved, index: Index, now: Instant) -> None:
     APPROVALS.put(branch, fact.item, fact.approval, index)
 
 
-def _edit(branch: State, fact: TextEdited, index: Index, now: Instant) -> None:
+def _fold_text_edited(branch: State, fact: TextEdited, index: Index, now: Instant) -> None:
     if fact.comment == DESCRIPTION_PLACEHOLDER_TIME:
         record_description_edit(branch, fact.item, DescriptionEdit(fact.at, fact.by.id), index)
     edits = BOT_EDITS.of(branch).get(fact.item, ())
@@ -40,18 +41,21 @@ def _edit(branch: State, fact: TextEdited, index: Index, now: Instant) -> None:
         BOT_EDITS.put(branch, fact.item, (*edits, edit), index)
 
 
-def _approved(fact: TextApproved, log: LogFormatter) -> str:
+def _describe_text_approved(fact: TextApproved, log: LogFormatter) -> str:
     return f"{fact.approval.by.login} approved the text of {log.format_item(fact.item)} for agents"
 
 
-def _edited(fact: TextEdited, log: LogFormatter) -> str:
-    what = (
+def _describe_text_edited(fact: TextEdited, log: LogFormatter) -> str:
+    edited_part = (
         "the text of"
         if fact.comment == DESCRIPTION_PLACEHOLDER_TIME
         else "somebody else's comment at"
     )
-    return f"{fact.by.login} edited {what} {log.format_item(fact.item)}"
+    return f"{fact.by.login} edited {edited_part} {log.format_item(fact.item)}"
 
 
-FOLDS = (Fold(TextApproved, _approve), Fold(TextEdited, _edit))
-SENTENCES = (LogDescription(TextApproved, _approved), LogDescription(TextEdited, _edited))
+FOLDS = (Fold(TextApproved, _fold_text_approved), Fold(TextEdited, _fold_text_edited))
+LOG_DESCRIPTIONS = (
+    LogDescription(TextApproved, _describe_text_approved),
+    LogDescription(TextEdited, _describe_text_edited),
+)

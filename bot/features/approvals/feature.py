@@ -1,16 +1,16 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the command, facts, tables and rules of approvals with the core."""
 
 from bot.features.approvals import commands, facts, rules
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.approvals import APPROVALS, BOT_EDITS, EDITS
 
 APPROVING = Feature(
-    commands=(commands.ROW,),
-    command_handlers=(commands.MEANING,),
+    commands=(commands.COMMAND_SPEC,),
+    command_handlers=(commands.COMMAND_HANDLER,),
     folds=facts.FOLDS,
     tables=(EDITS, APPROVALS, BOT_EDITS),
-    message_renderers=commands.WORDINGS,
-    log_descriptions=facts.SENTENCES,
-    rules=(rules.edited, rules.labelled),
+    message_renderers=commands.MESSAGE_RENDERERS,
+    log_descriptions=facts.LOG_DESCRIPTIONS,
+    rules=(rules.record_text_edit, rules.approve_by_label),
     decision_inputs=(rules.NEEDS,),
 )

@@ -1,6 +1,6 @@
-"""Notes who edits a text, and takes a maintainer's label for an approval."""
+"""Records who edits a text, and treats a label that a maintainer sets as an approval."""
 
-from bot.features.approvals.commands import approve
+from bot.features.approvals.commands import decide_approval
 from bot.features.approvals.facts import TextEdited
 from bot.orchestrator.inputs import reply_limit
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -25,8 +25,12 @@ from bot.text.skills import label_digest, name_digest
 from bot.vocabulary import ItemKind, Permission
 
 
-def edited(inbound: Inbound, situation: Situation) -> Decision:
-    """The fold notes each change of a text by itself. This adds the editor, and edits that no snapshot showed."""
+def record_text_edit(inbound: Inbound, situation: Situation) -> Decision:
+    """Record who edited an item's text, or that a bot edited somebody else's comment.
+
+    The fold notes each change of a text by itself. This rule adds the editor, and the edits that no snapshot
+    showed.
+    """
     state = situation.known
     if not isinstance(inbound, (ItemWritten, CommentWritten)) or inbound.imported:
         return EMPTY_DECISION
@@ -41,46 +45,51 @@ def edited(inbound: Inbound, situation: Situation) -> Decision:
         return Decision((TextEdited(item.id, editor, comment.updated_at, comment.created_at),))
     if inbound.change is not ItemChange.EDITED:
         return EMPTY_DECISION
-    noted = DescriptionEdit(item.updated_at) in EDITS.of(state).get(item.id, ())
-    if noted and editor.id == item.author.id and item.id not in APPROVALS.of(state):
+    is_already_noted = DescriptionEdit(item.updated_at) in EDITS.of(state).get(item.id, ())
+    if is_already_noted and editor.id == item.author.id and item.id not in APPROVALS.of(state):
         return EMPTY_DECISION
     return Decision((TextEdited(item.id, editor, item.updated_at),))
 
 
-def labelled(inbound: Inbound, situation: Situation) -> Decision:
-    """GitHub names an issue's author as the one who set the labels of its template."""
+def approve_by_label(inbound: Inbound, situation: Situation) -> Decision:
+    """Approve an issue's text when a person with triage rights sets the policy's label on it.
+
+    For the labels that an issue's template sets, GitHub names the issue's author as the person who set them.
+    """
     state = situation.known
-    if (label := _required_label(inbound, state)) is None:
+    if (label := _find_added_approval_label(inbound, state)) is None:
         return EMPTY_DECISION
     assert isinstance(inbound, ItemWritten)
     item = inbound.item
     approver = inbound.source.sender
 
-    def has_rights(person: Actor) -> bool:
+    def has_triage_rights(person: Actor) -> bool:
         return not person.bot and situation.get_permission(person.id, item.id.repo).is_at_least(
             Permission.TRIAGE
         )
 
     if (
         item.id not in state.items
-        or not has_rights(approver)
+        or not has_triage_rights(approver)
         or find_current_approval(item.id, state)
     ):
         return EMPTY_DECISION
-    outcome = approve(item.id, Approval(approver, item.updated_at, label_digest(label)), state)
+    outcome = decide_approval(
+        item.id, Approval(approver, item.updated_at, label_digest(label)), state
+    )
     if isinstance(outcome, TextApproved):
         return Decision((outcome,))
-    needed = not has_rights(item.author) or list_bot_editors(
+    needs_approval = not has_triage_rights(item.author) or list_bot_editors(
         item.id, DESCRIPTION_PLACEHOLDER_TIME, state
     )
-    muted = get_silence_end(item.id, state) > situation.now
-    if needed and not muted and reply_limit.has_room_for_reply(item.id, situation):
+    is_muted = get_silence_end(item.id, state) > situation.now
+    if needs_approval and not is_muted and reply_limit.has_room_for_reply(item.id, situation):
         return Decision((), (Reply(item.id, (outcome,)),))
     return EMPTY_DECISION
 
 
-def _required_label(inbound: Inbound, state: State) -> str | None:
-    """The policy's label, if ``inbound`` says that it was set on an issue."""
+def _find_added_approval_label(inbound: Inbound, state: State) -> str | None:
+    """Return the policy's approval label if ``inbound`` says that it was set on an issue, and otherwise ``None``."""
     label = state.policy.agent_rules.label
     if label is None or not isinstance(inbound, ItemWritten):
         return None
@@ -88,12 +97,13 @@ def _required_label(inbound: Inbound, state: State) -> str | None:
     return label if is_set else None
 
 
-def _people(inbound: Inbound, state: State) -> list[Actor]:
-    if _required_label(inbound, state) is None:
+def _list_people_to_check(inbound: Inbound, state: State) -> list[Actor]:
+    """List the people whose rights decide an approval by label: the one who set it, and the issue's author."""
+    if _find_added_approval_label(inbound, state) is None:
         return []
     assert isinstance(inbound, ItemWritten)
     accounts = (inbound.source.sender, inbound.item.author)
     return [account for account in accounts if account.login and not account.bot]
 
 
-NEEDS = DecisionNeeds(lambda *_: (), people=_people)
+NEEDS = DecisionNeeds(lambda *_: (), people=_list_people_to_check)

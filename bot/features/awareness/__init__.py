@@ -1,1 +1,4 @@
-"""Awareness: finds signals about the work and ranks them. Commands silence its rules or ask for a weekly digest."""
+"""Awareness: finds and ranks signals, which point out work that needs a person's attention.
+
+Commands silence the rules that find the signals, or ask for a weekly digest.
+"""

@@ -1,6 +1,7 @@
-"""The rules about agents' pull requests that wait for CI or for their base: one signal for each cause.
+"""Finds the signals about agents' pull requests that wait for CI or for their base branch, one for each cause.
 
-Its item is the pull request that has waited longest, and its evidence all that wait.
+A signal's evidence lists all pull requests that wait. Its item is the one that has waited longest, but those
+whose rerun was refused come first.
 """
 
 from collections import defaultdict
@@ -26,20 +27,20 @@ from bot.text.plain import shortened
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId
 
-RULES = (Concern.CI_NOT_STARTED, Concern.BASE_FAILS, Concern.RERUN)
-LONGEST_NAME = 60
+CI_OUTAGE_RULES = (Concern.CI_NOT_STARTED, Concern.BASE_FAILS, Concern.RERUN)
+MAX_CHECK_NAME_LENGTH = 60
 
 
-def find_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
-    """Find the signals about the pull requests that close ``items``."""
+def find_ci_outage_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
+    """Yield a signal for each CI failure that holds up agents' pull requests which close ``items``."""
     state = work.state
     pulls = {
         pull
         for item in items
         for pull in find_closing_items(item, state)
-        if pull.repo in work.watched
+        if pull.repo in work.watched_repositories
     }
-    causes = defaultdict[tuple[Concern, Hashable], list[tuple[IssueId, RunSnapshot]]](list)
+    runs_by_cause = defaultdict[tuple[Concern, Hashable], list[tuple[IssueId, RunSnapshot]]](list)
     # The line about the runner says already that these bases fail.
     sightings = work.runner_faults.values()
     named_by_runners = {seen.item.repo for seen in sightings if seen.attempt.ending in BASE_FAULTS}
@@ -47,18 +48,20 @@ def find_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
         if not is_agent_pull(pull, state):
             continue
         for run in list_failed_head_runs(pull, state):
-            rule = _find_rule(pull, run, state)
+            rule = _classify_failed_run(pull, run, state)
             if rule and not (rule is Concern.BASE_FAILS and pull.repo in named_by_runners):
                 base = pull.repo, BRANCHES.of(state)[pull].base
-                causes[rule, None if rule is Concern.CI_NOT_STARTED else base].append((pull, run))
-    for (rule, _), held in causes.items():
+                runs_by_cause[rule, None if rule is Concern.CI_NOT_STARTED else base].append(
+                    (pull, run)
+                )
+    for (rule, _), held_runs in runs_by_cause.items():
         # The line links the first one, which should be one that ecos cannot run again.
-        held.sort(key=lambda pair: (not pair[1].rerun_refused, pair[1].id))
-        waiting = tuple(dict.fromkeys(pull for pull, _ in held))
-        since = min(work.now, *(run.at for _, run in held))
+        held_runs.sort(key=lambda pair: (not pair[1].rerun_refused, pair[1].id))
+        waiting = tuple(dict.fromkeys(pull for pull, _ in held_runs))
+        since = min(work.now, *(run.at for _, run in held_runs))
         figures: tuple[int, ...] = (len(waiting),)
         if rule is Concern.CI_NOT_STARTED:
-            figures += (sum(run.rerun_refused for _, run in held),)
+            figures += (sum(run.rerun_refused for _, run in held_runs),)
         yield Signal(
             rule=rule,
             item=waiting[0],
@@ -69,8 +72,8 @@ def find_signals(items: Iterable[IssueId], work: OpenWork) -> Iterator[Signal]:
         )
 
 
-def _find_rule(pull: IssueId, run: RunSnapshot, state: State) -> Concern | None:
-    """Find the rule that the failed ``run`` falls under; ``None`` if ecos or an agent takes care of it."""
+def _classify_failed_run(pull: IssueId, run: RunSnapshot, state: State) -> Concern | None:
+    """Return the rule that a failed workflow ``run`` falls under, or ``None`` if ecos or an agent takes care of it."""
     match blame_failure(run):
         case Blame.NOT_STARTED:
             return Concern.CI_NOT_STARTED
@@ -84,14 +87,16 @@ def _find_rule(pull: IssueId, run: RunSnapshot, state: State) -> Concern | None:
             return None
 
 
-def describe_check(signal: Signal, audience: Audience) -> dict[str, object]:
-    """Return the values of the sentence: the repository, the check's name, and the page on which to act."""
+def build_check_template_values(signal: Signal, audience: Audience) -> dict[str, object]:
+    """Return the values for the sentence about a CI outage: the repository, the check's name, and the page to
+    act on.
+    """
     pull = signal.item
     state = audience.state
     runs = (
         run
         for run in list_failed_head_runs(pull, state)
-        if _find_rule(pull, run, state) is signal.rule
+        if _classify_failed_run(pull, run, state) is signal.rule
     )
     run = next(runs, None)
     if run is None:  # The cause ended before the digest was written.
@@ -107,6 +112,6 @@ def describe_check(signal: Signal, audience: Audience) -> dict[str, object]:
     return {
         **cause,
         "repository": audience.render_repo_name(pull.repo),
-        "check": shortened((name or "").strip(), LONGEST_NAME),
+        "check": shortened((name or "").strip(), MAX_CHECK_NAME_LENGTH),
         "address": Markdown(f"{audience.pages}/{repository}/{page}"),
     }

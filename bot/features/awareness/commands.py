@@ -13,9 +13,9 @@ from bot.commands.canonical import format_duration_argument, format_item_argumen
 from bot.commands.catalogue import get_command_spec
 from bot.commands.command import Command, Mistake
 from bot.commands.row import CommandGroup, CommandSpec
-from bot.features.awareness.digest import next_digest
+from bot.features.awareness.digest import compute_next_digest_time
 from bot.features.awareness.facts import DigestPlanned, RuleSilenced
-from bot.features.awareness.signal import QUIET, Concern
+from bot.features.awareness.signal import SILENCED_RULES, Concern
 from bot.features.awareness.texts import DigestConfirmed, SilenceConfirmed, SilencesShown
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
@@ -38,39 +38,47 @@ from bot.vocabulary import FOREVER, Duration, Instant, IssueId, Permission, Repo
 
 @dataclass(frozen=True, slots=True)
 class Silence(Command):
-    """``target`` None: the thread's item. ``duration`` None: for good."""
+    """The command ``/ecos silence``, which hides the signals of one rule for an item."""
 
     rule: Concern
     target: Mention | None = None
+    """The item to silence, or ``None`` for the thread's item."""
     duration: Duration | None = None
+    """How long the silence lasts, or ``None`` for good."""
 
 
 @dataclass(frozen=True, slots=True)
 class Unsilence(Command):
+    """The command ``/ecos unsilence``, which ends the silence of one rule for an item."""
+
     rule: Concern
     target: Mention | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Silenced(Command):
-    """List what is silenced."""
+    """The command ``/ecos silenced``, which lists the rules and items that are silenced."""
 
 
 @dataclass(frozen=True, slots=True)
 class Digest(Command):
+    """The command ``/ecos digest``, which starts or stops the weekly digest in an item's thread."""
+
     target: Mention | None = None
     stop: bool = False
 
 
-def _with_rule(filling: ArgumentParser) -> Arguments:
-    """Parse the arguments, of which one must be a rule."""
-    filled = filling.parse_arguments()
+def _parse_arguments_with_rule(filling: ArgumentParser) -> Arguments:
+    """Parse a command's arguments, and raise a Refusal unless one of them names an awareness rule."""
+    arguments = filling.parse_arguments()
     rules = [rule.value for rule in Concern]
-    if filled.what in rules:
-        return filled
-    if filled.what and (near := suggest_similar_word(filled.what, rules)):
-        word = next(one for one in filling.words if one.text.lower() == filled.what)
-        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, word, near)
+    if arguments.what in rules:
+        return arguments
+    if arguments.what and (suggestion := suggest_similar_word(arguments.what, rules)):
+        word = next(
+            candidate for candidate in filling.words if candidate.text.lower() == arguments.what
+        )
+        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, word, suggestion)
     start = filling.line.start
     end = filling.line.end
     end = min(end, start + QUOTE_LIMIT)
@@ -79,23 +87,23 @@ def _with_rule(filling: ArgumentParser) -> Arguments:
     )
 
 
-def _silence_of(filled: Arguments) -> Silence:
-    return Silence(Concern(str(filled.what)), filled.target, filled.duration)
+def _build_silence(arguments: Arguments) -> Silence:
+    return Silence(Concern(str(arguments.what)), arguments.target, arguments.duration)
 
 
-def _unsilence_of(filled: Arguments) -> Unsilence:
-    return Unsilence(Concern(str(filled.what)), filled.target)
+def _build_unsilence(arguments: Arguments) -> Unsilence:
+    return Unsilence(Concern(str(arguments.what)), arguments.target)
 
 
-ROWS = (
+COMMAND_SPECS = (
     CommandSpec(
         value=Silence,
         group=CommandGroup.WRITING,
         permission=Permission.TRIAGE,
         acting=True,
         slots=(ArgumentSlot.WHAT, ArgumentSlot.TARGET, ArgumentSlot.DURATION),
-        build=_silence_of,
-        read=lambda filling: _silence_of(_with_rule(filling)),
+        build=_build_silence,
+        read=lambda filling: _build_silence(_parse_arguments_with_rule(filling)),
         words=lambda command: (
             command.rule.value,
             *format_item_argument(command.target),
@@ -110,8 +118,8 @@ ROWS = (
         permission=Permission.TRIAGE,
         acting=True,
         slots=(ArgumentSlot.WHAT, ArgumentSlot.TARGET),
-        build=_unsilence_of,
-        read=lambda filling: _unsilence_of(_with_rule(filling)),
+        build=_build_unsilence,
+        read=lambda filling: _build_unsilence(_parse_arguments_with_rule(filling)),
         words=lambda command: (command.rule.value, *format_item_argument(command.target)),
         usage="/ecos unsilence <rule> [<item>]",
         examples=("/ecos unsilence stale #31",),
@@ -131,7 +139,7 @@ ROWS = (
         permission=Permission.MAINTAIN,
         acting=True,
         slots=(ArgumentSlot.TARGET, ArgumentSlot.STOP),
-        build=lambda filled: Digest(filled.target, bool(filled.stop)),
+        build=lambda arguments: Digest(arguments.target, bool(arguments.stop)),
         words=lambda command: (
             *format_item_argument(command.target),
             "--stop" if command.stop else None,
@@ -140,50 +148,62 @@ ROWS = (
         examples=("/ecos digest #29", "/ecos digest #29 --stop"),
     ),
 )
-Acting = Silence | Unsilence | Digest
+TargetedCommand = Silence | Unsilence | Digest
+"""The commands of this feature that change something for a target item."""
 
 
-def _target(command: Acting, speaker: Speaker, situation: Situation) -> IssueId | MistakeNoted:
-    """The item that is meant, if the speaker has the command's right in its repository."""
-    meant = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
-    row = get_command_spec(command)
-    if isinstance(meant, MistakeNoted):
-        return meant
-    if get_speaker_right(meant.repo, speaker, situation).is_at_least(row.permission):
-        return meant
-    needed = row.permission.name.lower()
-    return MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, row.name, needed)
+def _resolve_target(
+    command: TargetedCommand, speaker: Speaker, situation: Situation
+) -> IssueId | MistakeNoted:
+    """Return the item that ``command`` is about, if the speaker has the command's right in that item's repository.
+
+    Otherwise, return the mistake to reply with.
+    """
+    target = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
+    spec = get_command_spec(command)
+    if isinstance(target, MistakeNoted):
+        return target
+    if get_speaker_right(target.repo, speaker, situation).is_at_least(spec.permission):
+        return target
+    needed_permission = spec.permission.name.lower()
+    return MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, spec.name, needed_permission)
 
 
-def _silence(command: Silence, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    if isinstance(at := _target(command, speaker, situation), MistakeNoted):
-        return CommandAnswer(at)
+def _handle_silence(command: Silence, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    if isinstance(target := _resolve_target(command, speaker, situation), MistakeNoted):
+        return CommandAnswer(target)
     until = FOREVER if command.duration is None else Instant(speaker.at + command.duration)
-    fact = RuleSilenced(at, command.rule, until, speaker.provenance)
-    return CommandAnswer(SilenceConfirmed(at, command.rule, until), (fact,))
+    fact = RuleSilenced(target, command.rule, until, speaker.provenance)
+    return CommandAnswer(SilenceConfirmed(target, command.rule, until), (fact,))
 
 
-def _unsilence(command: Unsilence, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    if isinstance(at := _target(command, speaker, situation), MistakeNoted):
-        return CommandAnswer(at)
-    quiet = QUIET.of(situation.known).get(at, ())
-    news = any(one.rule is command.rule and one.until > situation.now for one in quiet)
-    facts = (RuleSilenced(at, command.rule, None, speaker.provenance),) if news else ()
-    return CommandAnswer(SilenceConfirmed(at, command.rule, None, news), facts)
+def _handle_unsilence(command: Unsilence, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    if isinstance(target := _resolve_target(command, speaker, situation), MistakeNoted):
+        return CommandAnswer(target)
+    silences = SILENCED_RULES.of(situation.known).get(target, ())
+    was_silenced = any(
+        silence.rule is command.rule and silence.until > situation.now for silence in silences
+    )
+    facts = (RuleSilenced(target, command.rule, None, speaker.provenance),) if was_silenced else ()
+    return CommandAnswer(SilenceConfirmed(target, command.rule, None, was_silenced), facts)
 
 
-def _digest(command: Digest, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    if isinstance(at := _target(command, speaker, situation), MistakeNoted):
-        return CommandAnswer(at)
-    due = None if command.stop else next_digest(situation.now)
-    return CommandAnswer(DigestConfirmed(at, due), (DigestPlanned(at, due),))
+def _handle_digest(command: Digest, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    if isinstance(target := _resolve_target(command, speaker, situation), MistakeNoted):
+        return CommandAnswer(target)
+    due = None if command.stop else compute_next_digest_time(situation.now)
+    return CommandAnswer(DigestConfirmed(target, due), (DigestPlanned(target, due),))
 
 
-def _elsewhere(command: Acting, where: RepositorySnapshot | None, state: State) -> Iterable[RepoId]:
-    return find_other_repository(command.target, where, state)
+def _find_other_repository(
+    command: TargetedCommand, repository: RepositorySnapshot | None, state: State
+) -> Iterable[RepoId]:
+    """Return the repository of the command's target if that is not the ``repository`` where the command was given."""
+    return find_other_repository(command.target, repository, state)
 
 
 def _describe_subject(command: Silence | Unsilence | Digest) -> CommandSubject:
+    """Describe what ``command`` is about: its item, its matter, and whether it undoes an earlier command."""
     items = (command.target,)
     match command:
         case Silence():
@@ -196,13 +216,23 @@ def _describe_subject(command: Silence | Unsilence | Digest) -> CommandSubject:
             return CommandSubject(items, matter="digest", undoes=command.stop)
 
 
-MEANINGS = (
+COMMAND_HANDLERS = (
     CommandHandler(
-        Silence, _silence, elsewhere=_elsewhere, in_order=True, subject=_describe_subject
+        Silence,
+        _handle_silence,
+        elsewhere=_find_other_repository,
+        in_order=True,
+        subject=_describe_subject,
     ),
     CommandHandler(
-        Unsilence, _unsilence, elsewhere=_elsewhere, in_order=True, subject=_describe_subject
+        Unsilence,
+        _handle_unsilence,
+        elsewhere=_find_other_repository,
+        in_order=True,
+        subject=_describe_subject,
     ),
     CommandHandler(Silenced, lambda command, speaker, situation: CommandAnswer(SilencesShown())),
-    CommandHandler(Digest, _digest, elsewhere=_elsewhere, subject=_describe_subject),
+    CommandHandler(
+        Digest, _handle_digest, elsewhere=_find_other_repository, subject=_describe_subject
+    ),
 )

@@ -1,4 +1,7 @@
-"""The awareness rules. docs/plans.md#see-what-needs-a-person gives their conditions."""
+"""The awareness rules, each of which finds one kind of signal about open work.
+
+docs/plans.md#see-what-needs-a-person gives their conditions.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
@@ -32,19 +35,21 @@ from bot.work.order import is_in_backlog
 from bot.work.plan import can_be_closed, compute_progress
 from bot.work.reasons import Status
 
-GRACE = 3 * DAY
-"""A grace period that is longer than a weekend."""
+GRACE_PERIOD_MS = 3 * DAY
+"""How long ready work may stay untouched before it gets a signal. This is longer than a weekend."""
 WEEK = 7 * DAY
-ECHO = HOUR
+OWN_UPDATE_WINDOW_MS = HOUR
 """An update this soon after a dependency ended is assumed to be ecos's own, such as removing its label."""
-STALE_DAYS = 14
-SCOPE_DAYS = 28
-SCOPE_ITEMS = 3
-SCOPE_SHARE = 0.2
+MIN_STALE_DAYS = 14
+SCOPE_WINDOW_DAYS = 28
+MIN_SCOPE_GROWTH_ITEMS = 3
+MIN_SCOPE_GROWTH_SHARE = 0.2
 
 
-def held(item: IssueId, work: OpenWork) -> Signal | None:
-    """An agent's open question or proposal, or that agents kept giving ``item`` back."""
+def find_hold_signal(item: IssueId, work: OpenWork) -> Signal | None:
+    """Return the signal for an agent's open question or proposal on ``item``, or for agents giving it back
+    too often.
+    """
     if question := find_open_question(item, work.state):
         rule = Concern.NOT_PLANNED if question.not_planned else Concern.QUESTION
         since = question.at
@@ -54,91 +59,100 @@ def held(item: IssueId, work: OpenWork) -> Signal | None:
             since=since,
             evidence=(),
             figures=(),
-            weight=1 + len(work.around(item).dependents),
+            weight=1 + len(work.get_neighbors(item).dependents),
         )
-    if times := list_excess_release_times(item, work.state):
-        weight = 1 + len(work.around(item).dependents)
+    if release_times := list_excess_release_times(item, work.state):
+        weight = 1 + len(work.get_neighbors(item).dependents)
         return Signal(
             rule=Concern.GIVEN_BACK,
             item=item,
-            since=times[-1],
+            since=release_times[-1],
             evidence=(),
-            figures=(len(times),),
+            figures=(len(release_times),),
             weight=weight,
         )
     return None
 
 
-def runner(item: IssueId, work: OpenWork) -> Signal | None:
-    """Return the signal for a fault that pauses a profile or holds up a repository. Each fault has one.
+def find_runner_fault_signal(item: IssueId, work: OpenWork) -> Signal | None:
+    """Return the signal for a runner's fault that pauses a profile or holds up a repository.
 
-    Its evidence is the issue that showed the fault, if that is another one.
+    Each fault has one signal. Its evidence is the issue that showed the fault, if that is not ``item``.
     """
     sighting = work.runner_faults.get(item)
     if sighting is None or sighting.attempt.ended is None:
         return None
     evidence = () if sighting.item == item else (sighting.item,)
-    weight = 1 + len(work.around(item).dependents)
+    weight = 1 + len(work.get_neighbors(item).dependents)
     return Signal(Concern.RUNNER, item, sighting.attempt.ended, evidence, weight=weight)
 
 
-def unrepaired(item: IssueId, work: OpenWork) -> Signal | None:
-    """The signal for the issue of a pull request that agents will not repair any more."""
+def find_unrepaired_signal(item: IssueId, work: OpenWork) -> Signal | None:
+    """Return a signal if a pull request that closes ``item`` needs a repair that agents will no longer attempt."""
     for pull in sorted(find_closing_items(item, work.state)):
-        if pull.repo in work.seen and is_repair_given_up(pull, work.state):
+        if pull.repo in work.visible_repositories and is_repair_given_up(pull, work.state):
             since = min(
                 cause.at
                 for cause in list_repair_causes(pull, work.state)
                 + list_repairable_failures(pull, work.state)
             )
-            weight = 1 + len(work.around(item).dependents)
-            times = get_repair_state(pull, work.state).attempts
+            weight = 1 + len(work.get_neighbors(item).dependents)
+            attempt_count = get_repair_state(pull, work.state).attempts
             return Signal(
                 rule=Concern.UNREPAIRED,
                 item=item,
                 since=since,
                 evidence=(),
-                figures=(times,),
+                figures=(attempt_count,),
                 weight=weight,
             )
     return None
 
 
-def circles(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
-    """One signal for each group of items that wait for one another, as blockers or as parts."""
-    steps = cache(work.model.list_awaited_items)
-    for group in find_strongly_connected_components(filter(steps, items), steps, {}):
-        if len(group) == 1 or not any(one in items for one in group):
+def find_cycle_signals(items: Collection[IssueId], work: OpenWork) -> Iterator[Signal]:
+    """Yield one signal for each group of items that wait for one another, as blockers or as parts."""
+    list_awaited = cache(work.model.list_awaited_items)
+    for group in find_strongly_connected_components(filter(list_awaited, items), list_awaited, {}):
+        if len(group) == 1 or not any(member in items for member in group):
             continue
         members = {*group}
-        first = min(group, key=lambda one: (one.repo not in work.watched, one))
-        within = {item: [one for one in steps(item) if one in members] for item in group}
+        first = min(
+            group, key=lambda member: (member.repo not in work.watched_repositories, member)
+        )
+        awaited_in_group = {
+            item: [awaited for awaited in list_awaited(item) if awaited in members]
+            for item in group
+        }
         path = find_cycle_through_link(
-            Link(first, Relation.DEPENDS_ON, within[first][0]), within.__getitem__
+            Link(first, Relation.DEPENDS_ON, awaited_in_group[first][0]),
+            awaited_in_group.__getitem__,
         )
         assert path is not None, "all members reach one another"
-        links = [work.link(one, other) for one, other in pairwise(path)]
+        links = [work.find_waiting_link(waiting, awaited) for waiting, awaited in pairwise(path)]
         since = max(work.state.links[link].began_at for link in links)
-        of_parts = all(other in work.model.find_parts(one) for one, other in pairwise(path))
-        others = (path[::-1] if of_parts else path)[1:-1]
+        is_cycle_of_parts = all(
+            awaited in work.model.find_parts(waiting) for waiting, awaited in pairwise(path)
+        )
+        others = (path[::-1] if is_cycle_of_parts else path)[1:-1]
         yield Signal(
             rule=Concern.CIRCLE,
             item=first,
             since=since,
             evidence=others,
-            figures=(len(others), int(of_parts)),
+            figures=(len(others), int(is_cycle_of_parts)),
             weight=len(group),
         )
 
 
-def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
+def find_closed_parent_signal(parent: IssueId, work: OpenWork) -> Signal | None:
+    """Return a signal if ``parent`` is closed although some of its parts are still open."""
     if work.audience.is_open(parent):
         return None
     links = work.model.find_parts(parent)
     if not (parts := sorted(filter(work.audience.is_open, links))):
         return None
-    linked = min(work.state.links[links[one]].began_at for one in parts)
-    since = max(work.since(parent), linked)
+    linked_since = min(work.state.links[links[part]].began_at for part in parts)
+    since = max(work.get_state_since(parent), linked_since)
     return Signal(
         rule=Concern.CLOSED_PARENT,
         item=parent,
@@ -149,48 +163,67 @@ def closed_parent(parent: IssueId, work: OpenWork) -> Signal | None:
     )
 
 
-def dropped(item: IssueId, work: OpenWork) -> Signal | None:
-    """The signal for a dropped dependency. Only the item that states it gets one, not the parts that inherit it."""
-    own = (one.item for one in work.model.find_blockers(item) if one.of == item)
-    if not (gone := tuple(one for one in own if is_dropped(one, work.state))):
+def find_dropped_dependency_signal(item: IssueId, work: OpenWork) -> Signal | None:
+    """Return a signal if ``item`` depends on an item that was dropped.
+
+    Only the item that states the dependency gets a signal, not the parts that inherit it.
+    """
+    direct_blockers = (
+        blocker.item for blocker in work.model.find_blockers(item) if blocker.of == item
+    )
+    if not (
+        dropped_blockers := tuple(
+            blocker for blocker in direct_blockers if is_dropped(blocker, work.state)
+        )
+    ):
         return None
-    since = min(max(work.since(one), work.linked(item, one)) for one in gone)
-    weight = 1 + len(work.around(item).dependents)
+    since = min(
+        max(work.get_state_since(blocker), work.get_linked_since(item, blocker))
+        for blocker in dropped_blockers
+    )
+    weight = 1 + len(work.get_neighbors(item).dependents)
     return Signal(
         rule=Concern.DROPPED,
         item=item,
         since=since,
-        evidence=gone,
-        figures=(len(gone),),
+        evidence=dropped_blockers,
+        figures=(len(dropped_blockers),),
         weight=weight,
     )
 
 
-def closable(master: IssueId, work: OpenWork) -> Signal | None:
+def find_closable_signal(master: IssueId, work: OpenWork) -> Signal | None:
+    """Return a signal if the master issue ``master`` can be closed."""
     if not can_be_closed(master, work.model):
         return None
-    since = max(map(work.since, (master, *work.of_master(master))))
+    since = max(map(work.get_state_since, (master, *work.get_plan_items(master))))
     return Signal(
         Concern.CLOSABLE, master, since, (), (compute_progress(master, work.model).total,)
     )
 
 
-def _is_held(item: IssueId, work: OpenWork) -> bool:
+def _is_on_hold(item: IssueId, work: OpenWork) -> bool:
     return work.model.get_status(item) is Status.ON_HOLD
 
 
-def stalled_path(master: IssueId, work: OpenWork) -> Signal | None:
-    path = work.critical_path(master)
-    if not path or work.model.is_blocked(first := path[0]):
+def find_stalled_path_signal(master: IssueId, work: OpenWork) -> Signal | None:
+    """Return a signal for the first item of a plan's critical path, unless that item is blocked.
+
+    The signal applies at once if nobody works on the item, and otherwise after a week without activity.
+    """
+    path = work.find_critical_path(master)
+    if not path or work.model.is_blocked(first_item := path[0]):
         return None
-    if has_worker := work.has_worker(first):
-        since = Instant(max(work.moved(first), work.ready(first)) + WEEK)
+    if has_worker := work.has_worker(first_item):
+        since = Instant(
+            max(work.get_last_activity(first_item), work.get_ready_since(first_item)) + WEEK
+        )
     else:
-        since = max(work.ready(first), work.linked(path[1], first))
+        since = max(work.get_ready_since(first_item), work.get_linked_since(path[1], first_item))
     figures = len(path) - 1, int(has_worker)
     return Signal(
         rule=Concern.CRITICAL_PATH,
-        item=first,
+        item=first_item,
         since=since,
         evidence=(master, *path[1:]),
         figures=figures,
@@ -198,129 +231,158 @@ def stalled_path(master: IssueId, work: OpenWork) -> Signal | None:
     )
 
 
-def unblocked(item: IssueId, work: OpenWork) -> Signal | None:
-    around = work.around(item)
-    if work.model.is_blocked(item) or not around.ended or _is_held(item, work):
+def find_unblocked_signal(item: IssueId, work: OpenWork) -> Signal | None:
+    """Return a signal if ``item`` has had no activity since its last dependency was done."""
+    neighbors = work.get_neighbors(item)
+    if work.model.is_blocked(item) or not neighbors.ended or _is_on_hold(item, work):
         return None
-    last = max(around.ended, key=work.since)
-    ended = work.since(last)
-    if work.moved(item) > ended + ECHO:
+    last_dependency = max(neighbors.ended, key=work.get_state_since)
+    unblocked_at = work.get_state_since(last_dependency)
+    if work.get_last_activity(item) > unblocked_at + OWN_UPDATE_WINDOW_MS:
         return None
-    if work.linked(item, last) > ended + ECHO:
+    if work.get_linked_since(item, last_dependency) > unblocked_at + OWN_UPDATE_WINDOW_MS:
         return None  # it never waited
-    days = (work.now - ended) // DAY
-    weight = 1 + len(around.dependents)
+    days = (work.now - unblocked_at) // DAY
+    weight = 1 + len(neighbors.dependents)
     return Signal(
         rule=Concern.UNBLOCKED,
         item=item,
-        since=Instant(ended + GRACE),
-        evidence=(last,),
+        since=Instant(unblocked_at + GRACE_PERIOD_MS),
+        evidence=(last_dependency,),
         figures=(days,),
         weight=weight,
     )
 
 
-def unapproved(item: IssueId, work: OpenWork) -> Signal | None:
+def find_unapproved_signal(item: IssueId, work: OpenWork) -> Signal | None:
+    """Return a signal if ``item`` waits for a person's approval, has no worker, and is not on hold."""
     if not needs_approval(item, work.state) or not is_in_backlog(item, work.model):
         return None
-    if work.has_worker(item) or _is_held(item, work):
+    if work.has_worker(item) or _is_on_hold(item, work):
         return None
     return Signal(
-        Concern.UNAPPROVED, item, work.since(item), weight=1 + len(work.around(item).dependents)
+        Concern.UNAPPROVED,
+        item,
+        work.get_state_since(item),
+        weight=1 + len(work.get_neighbors(item).dependents),
     )
 
 
-def unowned(item: IssueId, work: OpenWork) -> Signal | None:
-    around = work.around(item)
+def find_unowned_signal(item: IssueId, work: OpenWork) -> Signal | None:
+    """Return a signal if ``item`` is ready and untaken, although it is urgent, awaited or has had many claims
+    expire.
+    """
+    neighbors = work.get_neighbors(item)
     reasons = work.model.explain_status(item).reasons
-    if any(one.taken is None or one.taken.stage is not ClaimStage.STUCK for one in reasons):
+    if any(
+        reason.taken is None or reason.taken.stage is not ClaimStage.STUCK for reason in reasons
+    ):
         return None
-    waiting = around.dependents
+    dependents = neighbors.dependents
     lapses = EXPIRED_CLAIM_COUNTS.of(work.state).get(item, 0)
-    urgent = get_stored_marks(item, work.state).marks.priority < DEFAULT_PRIORITY
-    if not waiting and not urgent and lapses < MAX_EXPIRED_CLAIMS:
+    is_urgent = get_stored_marks(item, work.state).marks.priority < DEFAULT_PRIORITY
+    if not dependents and not is_urgent and lapses < MAX_EXPIRED_CLAIMS:
         return None
-    wanted = min((work.linked(one, item) for one in waiting), default=0)
-    since = Instant(max(work.ready(item), 0 if urgent else wanted) + GRACE)
-    figures = len(waiting), int(urgent)
+    first_awaited_at = min(
+        (work.get_linked_since(dependent, item) for dependent in dependents), default=0
+    )
+    since = Instant(
+        max(work.get_ready_since(item), 0 if is_urgent else first_awaited_at) + GRACE_PERIOD_MS
+    )
+    figures = len(dependents), int(is_urgent)
     return Signal(
         rule=Concern.UNOWNED,
         item=item,
         since=since,
-        evidence=waiting,
+        evidence=dependents,
         figures=figures,
-        weight=1 + len(waiting),
+        weight=1 + len(dependents),
     )
 
 
-def stale(item: IssueId, work: OpenWork) -> Signal | None:
-    around = work.around(item)
-    if work.model.is_blocked(item) or around.parts or _is_held(item, work):
+def find_stale_signal(item: IssueId, work: OpenWork) -> Signal | None:
+    """Return a signal if the ready ``item`` has been idle for two weeks or more.
+
+    The signal applies only once the item has also been idle for longer than its repository usually takes to
+    close one.
+    """
+    neighbors = work.get_neighbors(item)
+    if work.model.is_blocked(item) or neighbors.parts or _is_on_hold(item, work):
         return None
-    moved = max(work.moved(item), work.ready(item))
-    days = (work.now - moved) // DAY
-    if days < STALE_DAYS or (habit := work.habit(item)) is None:
+    last_activity = max(work.get_last_activity(item), work.get_ready_since(item))
+    idle_days = (work.now - last_activity) // DAY
+    if idle_days < MIN_STALE_DAYS or (usual_days := work.get_usual_closing_days(item)) is None:
         return None
-    since = Instant(moved + max(habit, STALE_DAYS) * DAY)
+    since = Instant(last_activity + max(usual_days, MIN_STALE_DAYS) * DAY)
     return Signal(
         rule=Concern.STALE,
         item=item,
         since=since,
         evidence=(),
-        figures=(days, habit),
-        weight=1 + len(around.dependents),
+        figures=(idle_days, usual_days),
+        weight=1 + len(neighbors.dependents),
     )
 
 
-def scope(master: IssueId, work: OpenWork) -> Signal | None:
-    start = work.now - SCOPE_DAYS * DAY
-    joined = dict.fromkeys(work.of_master(master), FOREVER)
+def find_scope_growth_signal(master: IssueId, work: OpenWork) -> Signal | None:
+    """Return a signal if the plan in ``master`` has gained clearly more items than it closed in the last weeks."""
+    window_start = work.now - SCOPE_WINDOW_DAYS * DAY
+    join_times = dict.fromkeys(work.get_plan_items(master), FOREVER)
     for link in work.state.links_of.get(master, ()):
-        if (one := get_other_end(link, master)) in joined and work.state.links[link].is_confirmed:
-            joined[one] = min(joined[one], work.state.links[link].began_at)
-    added = sorted((at, one) for one, at in joined.items() if at > start)
-    before = len(joined) - len(added)
-    enough = max(SCOPE_ITEMS, before * SCOPE_SHARE)
+        if (item := get_other_end(link, master)) in join_times and work.state.links[
+            link
+        ].is_confirmed:
+            join_times[item] = min(join_times[item], work.state.links[link].began_at)
+    added = sorted((moment, item) for item, moment in join_times.items() if moment > window_start)
+    earlier_count = len(join_times) - len(added)
+    min_growth = max(MIN_SCOPE_GROWTH_ITEMS, earlier_count * MIN_SCOPE_GROWTH_SHARE)
     growth = 0
     since = None
-    if len(added) < enough or not before:
+    if len(added) < min_growth or not earlier_count:
         return None
-    ends = (
-        max(work.since(one), at) for one, at in joined.items() if not work.audience.is_open(one)
+    close_times = (
+        max(work.get_state_since(item), moment)
+        for item, moment in join_times.items()
+        if not work.audience.is_open(item)
     )
-    closed = [at for at in ends if at > start]
-    for at, change in sorted([(at, 1) for at, _ in added] + [(at, -1) for at in closed]):
+    recent_close_times = [moment for moment in close_times if moment > window_start]
+    for moment, change in sorted(
+        [(moment, 1) for moment, _ in added] + [(moment, -1) for moment in recent_close_times]
+    ):
         growth += change
-        since = (since or at) if growth >= enough else None
+        since = (since or moment) if growth >= min_growth else None
     if since is None:
         return None
-    newest = tuple(one for _, one in reversed(added))
+    newest = tuple(item for _, item in reversed(added))
     return Signal(
         rule=Concern.SCOPE,
         item=master,
         since=since,
         evidence=newest,
-        figures=(len(added), len(closed)),
+        figures=(len(added), len(recent_close_times)),
         weight=growth,
     )
 
 
-def orphans(
+def find_orphan_signals(
     items: Iterable[ItemSnapshot], planned: set[IssueId], work: OpenWork
 ) -> Iterator[Signal]:
-    issues = defaultdict[RepoId, set[IssueId]](set)
-    issue = ItemKind.ISSUE
-    for one in items:
-        if one.kind is issue:
-            issues[one.id.repo].add(one.id)
-    for own in (found - work.masters for found in issues.values()):
-        figures = len(own & planned), len(own)
+    """Yield a signal for each issue without a plan or a parent, in repositories where most open issues are planned."""
+    issues_by_repository = defaultdict[RepoId, set[IssueId]](set)
+    issue_kind = ItemKind.ISSUE
+    for snapshot in items:
+        if snapshot.kind is issue_kind:
+            issues_by_repository[snapshot.id.repo].add(snapshot.id)
+    for ordinary_issues in (
+        repository_issues - work.masters for repository_issues in issues_by_repository.values()
+    ):
+        figures = len(ordinary_issues & planned), len(ordinary_issues)
         if 4 * figures[0] < 3 * figures[1]:
             continue
-        for item in own - planned:
-            if not work.around(item).parents:
-                since = Instant(work.since(item) + WEEK)
-                weight = 1 + len(work.around(item).parts)
+        for item in ordinary_issues - planned:
+            if not work.get_neighbors(item).parents:
+                since = Instant(work.get_state_since(item) + WEEK)
+                weight = 1 + len(work.get_neighbors(item).parts)
                 yield Signal(
                     rule=Concern.ORPHAN,
                     item=item,

@@ -1,11 +1,14 @@
-"""The weekly digest. One decision writes it and plans the next, so it is written once, whichever replica leads."""
+"""Writes the weekly digest of signals.
+
+One decision both writes a digest and plans the next, so each digest is written once, whichever replica leads.
+"""
 
 from functools import partial
 
 from bot.features.awareness.concerns import WEEK
 from bot.features.awareness.facts import DigestDue, DigestPlanned
-from bot.features.awareness.ranking import NAMED, brief, signals
-from bot.features.awareness.signal import Line
+from bot.features.awareness.ranking import MAX_NAMED_ITEMS, list_signals, select_brief_lines
+from bot.features.awareness.signal import BriefLine
 from bot.features.awareness.texts import DigestShown
 from bot.frozen import replace
 from bot.orchestrator.inputs.adoption import is_adopted
@@ -23,17 +26,19 @@ from bot.state.feature_tables.silence import get_silence_end
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import DAY, HOUR, Instant, IssueId, ItemState
 
-MONDAY = 4 * DAY + 7 * HOUR
-"""The first Monday of 1970, 07:00 UTC."""
-CATCHING_UP = HOUR // 6
-"""No digest is made for this long after a start: ecos first reads what it missed."""
+FIRST_MONDAY_MS = 4 * DAY + 7 * HOUR
+"""The first Monday of 1970 at 07:00 UTC, from which the weekly times of the digest are counted."""
+STARTUP_DELAY_MS = HOUR // 6
+"""No digest is made for this long after a start, because ecos first reads what it missed."""
 
 
-def next_digest(after: int) -> Instant:
-    return Instant(after + WEEK - (after - MONDAY) % WEEK)
+def compute_next_digest_time(after: int) -> Instant:
+    """Return the first Monday at 07:00 UTC that is later than the time ``after``."""
+    return Instant(after + WEEK - (after - FIRST_MONDAY_MS) % WEEK)
 
 
-def digested(inbound: Inbound, situation: Situation) -> Decision:
+def decide_digest(inbound: Inbound, situation: Situation) -> Decision:
+    """Decide to post a digest that is due, if it has lines and ecos may write there, and plan the next one."""
     if not isinstance(inbound, DigestDue):
         return EMPTY_DECISION
     item = inbound.item
@@ -41,61 +46,72 @@ def digested(inbound: Inbound, situation: Situation) -> Decision:
     now = situation.now
     if DIGEST_DUE_TIMES.of(state).get(item) != inbound.due:
         return EMPTY_DECISION
-    planned = DigestPlanned(item, next_digest(max(now, inbound.due) + DAY))
+    next_planned = DigestPlanned(item, compute_next_digest_time(max(now, inbound.due) + DAY))
     may_write = is_adopted(item.repo, state) and get_silence_end(item, state) <= now
     lines = tuple(  # a repository may have been hidden since they were computed
         line
         for line in inbound.lines
         if all(
-            may_readers_know(state, one.repo, item.repo)
-            for one in (line.signal.item, *line.signal.evidence)
+            may_readers_know(state, named_item.repo, item.repo)
+            for named_item in (line.signal.item, *line.signal.evidence)
         )
     )
     if lines and may_write and get_item_state(state, item) is ItemState.OPEN:
-        return Decision((planned,), (Reply(item, (DigestShown(lines),)),))
-    return Decision((planned,))
+        return Decision((next_planned,), (Reply(item, (DigestShown(lines),)),))
+    return Decision((next_planned,))
 
 
-def _lines(audience: Audience) -> tuple[Line, ...]:
-    """The lines of the digest, with only as much evidence as their sentences name."""
+def _build_digest_lines(audience: Audience) -> tuple[BriefLine, ...]:
+    """Build the lines of the digest, with only as much evidence as their sentences name."""
     return tuple(
-        Line(replace(one.signal, evidence=one.signal.evidence[: NAMED + 1]), one.more)
-        for one in brief(signals(audience))
+        BriefLine(
+            replace(line.signal, evidence=line.signal.evidence[: MAX_NAMED_ITEMS + 1]), line.more
+        )
+        for line in select_brief_lines(list_signals(audience))
     )
 
 
 class DigestWriter(FeatureWorker):
+    """The worker that waits until a digest is due, computes its lines, and proposes them for a decision."""
+
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(DIGEST_DUE_TIMES.of)
+        change_signal = context.watch_state(DIGEST_DUE_TIMES.of)
         while True:
-            waiting = {one.item for one in context.inbounds.values() if isinstance(one, DigestDue)}
+            already_proposed = {
+                inbound.item
+                for inbound in context.inbounds.values()
+                if isinstance(inbound, DigestDue)
+            }
             digests = DIGEST_DUE_TIMES.of(context.state).items()
-            planned = [(due, item) for item, due in digests if item not in waiting]
-            at = (
-                Instant(max(min(planned)[0], context.active_since + CATCHING_UP))
+            planned = [(due, item) for item, due in digests if item not in already_proposed]
+            wake_at = (
+                Instant(max(min(planned)[0], context.active_since + STARTUP_DELAY_MS))
                 if planned
                 else None
             )
-            if at is None or at > context.now:
-                await changed.wait(at)
-            elif ready := [
+            if wake_at is None or wake_at > context.now:
+                await change_signal.wait(wake_at)
+            elif ready_digests := [
                 (due, item)
                 for due, item in planned
                 if due <= context.now and context.has_polled_until(due, item.repo)
             ]:
-                await self._propose(*min(ready))
+                await self._propose_digest(*min(ready_digests))
             else:
-                await changed.wait(context.compute_next_poll_time())
+                await change_signal.wait(context.compute_next_poll_time())
 
-    async def _propose(self, due: Instant, item: IssueId) -> None:
-        """The rules run in a thread. They read no texts."""
+    async def _propose_digest(self, due: Instant, item: IssueId) -> None:
+        """Compute the digest for the thread of ``item``, and propose it as a ``DigestDue`` event.
+
+        The awareness rules run in a separate thread, and read no texts.
+        """
         context = self._context
         state = self._context.state
-        where = state.repositories[item.repo].snapshot
-        readers = Audience(state, lambda _: None, context.pages, where, context.now)
+        repository = state.repositories[item.repo].snapshot
+        audience = Audience(state, lambda _: None, context.pages, repository, context.now)
         try:
-            lines = await context.run_in_thread(partial(_lines, readers))
+            lines = await context.run_in_thread(partial(_build_digest_lines, audience))
         except Exception as error:  # noqa: BLE001 whatever it is, the other digests go on
             park_failed_work(context, error, "making a digest", item)
             lines = ()

@@ -1,6 +1,6 @@
-"""What the log says about silenced rules and digests."""
+"""Defines the log's records about silenced rules and digests, and folds them into the state."""
 
-from bot.features.awareness.signal import QUIET, Concern, Line, Quiet
+from bot.features.awareness.signal import SILENCED_RULES, BriefLine, Concern, RuleSilence
 from bot.record.fact import IdleObserved
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
@@ -14,50 +14,61 @@ from bot.vocabulary import Index, Instant, IssueId
 
 @kind("rule-silenced")
 class RuleSilenced(Fact):
-    """``until`` None: the silence is ended."""
+    """Somebody silenced an awareness rule for an item, or ended that silence."""
 
     item: IssueId
     rule: Concern
     until: Instant | None
+    """When the silence ends, or ``None`` if this fact ends it."""
     provenance: Provenance
 
 
 @kind("digest-planned")
 class DigestPlanned(Fact):
-    """``due`` None: there are no more digests in the thread of ``item``."""
+    """The next weekly digest in the thread of ``item`` was scheduled, or the digests there were stopped."""
 
     item: IssueId
     due: Instant | None
+    """When the next digest is due, or ``None`` if the thread gets no more digests."""
 
 
 @kind("digest-due")
 class DigestDue(FeatureInbound):
-    """``lines``: what the leader found for the readers of ``item``."""
+    """The event that a weekly digest is due in the thread of ``item``."""
 
     item: IssueId
     due: Instant
-    lines: tuple[Line, ...]
+    lines: tuple[BriefLine, ...]
+    """The lines that the leading replica has computed for the readers of ``item``."""
 
 
-def _silence(branch: State, fact: RuleSilenced, index: Index, now: Instant) -> None:
-    kept = [one for one in QUIET.of(branch).get(fact.item, ()) if one.rule is not fact.rule]
+def _fold_rule_silenced(branch: State, fact: RuleSilenced, index: Index, now: Instant) -> None:
+    silences = [
+        silence
+        for silence in SILENCED_RULES.of(branch).get(fact.item, ())
+        if silence.rule is not fact.rule
+    ]
     if fact.until is not None:
-        kept.append(Quiet(fact.rule, fact.until, fact.provenance.login))
-    if kept:
-        QUIET.put(branch, fact.item, tuple(kept), index)
+        silences.append(RuleSilence(fact.rule, fact.until, fact.provenance.login))
+    if silences:
+        SILENCED_RULES.put(branch, fact.item, tuple(silences), index)
     else:
-        QUIET.drop(branch, fact.item, index)
+        SILENCED_RULES.drop(branch, fact.item, index)
 
 
-def _plan(branch: State, fact: DigestPlanned, index: Index, now: Instant) -> None:
+def _fold_digest_planned(branch: State, fact: DigestPlanned, index: Index, now: Instant) -> None:
     if fact.due is None:
         DIGEST_DUE_TIMES.drop(branch, fact.item, index)
     else:
         DIGEST_DUE_TIMES.put(branch, fact.item, fact.due, index)
 
 
-def _idle(branch: State, fact: IdleObserved, index: Index, now: Instant) -> None:
+def _fold_idle_observed(branch: State, fact: IdleObserved, index: Index, now: Instant) -> None:
     IDLE_PERIODS.put(branch, fact.item, IdlePeriod(fact.since, fact.until), index)
 
 
-FOLDS = (Fold(RuleSilenced, _silence), Fold(DigestPlanned, _plan), Fold(IdleObserved, _idle))
+FOLDS = (
+    Fold(RuleSilenced, _fold_rule_silenced),
+    Fold(DigestPlanned, _fold_digest_planned),
+    Fold(IdleObserved, _fold_idle_observed),
+)

@@ -1,21 +1,21 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the commands, facts, tables, rule and worker of awareness with the core."""
 
-from bot.features.awareness.commands import MEANINGS, ROWS
-from bot.features.awareness.digest import DigestWriter, digested
+from bot.features.awareness.commands import COMMAND_HANDLERS, COMMAND_SPECS
+from bot.features.awareness.digest import DigestWriter, decide_digest
 from bot.features.awareness.facts import FOLDS
-from bot.features.awareness.signal import QUIET
-from bot.features.awareness.texts import SENTENCES, WORDINGS
+from bot.features.awareness.signal import SILENCED_RULES
+from bot.features.awareness.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.activity import IDLE_PERIODS
 from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 
 AWARENESS = Feature(
-    commands=ROWS,
-    command_handlers=MEANINGS,
+    commands=COMMAND_SPECS,
+    command_handlers=COMMAND_HANDLERS,
     folds=FOLDS,
-    tables=(QUIET, DIGEST_DUE_TIMES, IDLE_PERIODS),
-    message_renderers=WORDINGS,
-    log_descriptions=SENTENCES,
-    rules=(digested,),
+    tables=(SILENCED_RULES, DIGEST_DUE_TIMES, IDLE_PERIODS),
+    message_renderers=MESSAGE_RENDERERS,
+    log_descriptions=LOG_DESCRIPTIONS,
+    rules=(decide_digest,),
     workers=(DigestWriter,),
 )

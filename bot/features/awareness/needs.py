@@ -1,4 +1,4 @@
-"""The one list of what needs the user, for ``ecos brief``, ``ecos scan``, ``ecos up`` and the dashboard.
+"""Builds the one list of what needs the user, for ``ecos brief``, ``ecos scan``, ``ecos up`` and the dashboard.
 
 A need is something at which work stops until a person acts. The other signals are only worth a look.
 """
@@ -7,9 +7,9 @@ from collections.abc import Collection, Iterator, Sequence
 from enum import StrEnum
 
 from bot.features.awareness.open_work import OpenWork
-from bot.features.awareness.ranking import TEXTS, choose_lines, sentence, signals
-from bot.features.awareness.reviews import find_reviews
-from bot.features.awareness.signal import NEEDS, Concern, Signal
+from bot.features.awareness.ranking import TEXTS, choose_line_positions, list_signals, render_signal
+from bot.features.awareness.reviews import find_pulls_awaiting_review
+from bot.features.awareness.signal import BLOCKING_CONCERNS, Concern, Signal
 from bot.features.claims.runs.limits import budget_of
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN, Draft
@@ -37,7 +37,7 @@ from bot.work.status import is_workable
 
 
 class Wait(StrEnum):
-    """The needs that are no signals. They cannot be silenced, and are in no digest."""
+    """The kinds of needs that do not come from a signal. They cannot be silenced, and appear in no digest."""
 
     STANDS_BACK = "stands-back"
     OUT_OF_REACH = "out-of-reach"
@@ -49,36 +49,45 @@ class Wait(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """A need, or a signal that is worth a look.
-
-    ``key`` stays the same while the cause lasts. ``name``: of the paused profile, or of the proposed draft.
-    A paused profile, an installation that stands back, and repositories out of reach have no ``item`` and no ``since``.
-    """
+    """One entry of the brief: something that needs the user, or a signal that is only worth a look."""
 
     key: str
+    """The identifier of the entry, which stays the same while its cause lasts."""
     rule: Concern | Wait
     item: IssueId | None = None
+    """The item that the entry is about.
+
+    A paused profile, an installation that stands back, and repositories out of reach have none.
+    """
     since: Instant | None = None
+    """When the cause began. An entry without an ``item`` has no such time."""
     name: str = ""
+    """The name of the paused profile or of the proposed draft, and otherwise empty."""
     signal: Signal | None = None
 
 
 def list_needs(audience: Audience) -> list[Entry]:
-    """List all that needs the user, the most urgent first. Reads every item: call it off the event loop."""
-    return find_needs(signals(audience), audience)
+    """List everything that needs the user, the most urgent first.
+
+    This reads every item, so call it outside the event loop.
+    """
+    return collect_needs(list_signals(audience), audience)
 
 
-def find_needs(
-    found: Sequence[Signal], audience: Audience, within: Collection[IssueId] | None = None
+def collect_needs(
+    ranked_signals: Sequence[Signal], audience: Audience, within: Collection[IssueId] | None = None
 ) -> list[Entry]:
-    """List the needs, given the signals that were ``found``. ``within``: only at these items."""
+    """List what needs the user: those of ``ranked_signals`` that stop work, and the needs that are no signals.
+
+    If ``within`` is given, the needs that are no signals are searched only at those items.
+    """
     work = OpenWork(audience)
     state = audience.state
-    needed = [signal for signal in found if signal.rule in NEEDS]
-    entries = [_wrap_signal(signal, work) for signal in needed]
+    need_signals = [signal for signal in ranked_signals if signal.rule in BLOCKING_CONCERNS]
+    entries = [_build_signal_entry(signal, work) for signal in need_signals]
     if within is None:
-        if lost := find_unreachable_repos(state.include_unreachable_repos()):
-            key = _build_key(Wait.OUT_OF_REACH, *sorted(lost))
+        if unreachable_repositories := find_unreachable_repos(state.include_unreachable_repos()):
+            key = _build_entry_key(Wait.OUT_OF_REACH, *sorted(unreachable_repositories))
             entries.insert(0, Entry(key, Wait.OUT_OF_REACH))
         if is_standing_back(state):
             entries.insert(0, Entry(Wait.STANDS_BACK.value, Wait.STANDS_BACK))
@@ -88,59 +97,64 @@ def find_needs(
         pulls = {*within}
     for item in sorted(AGENT_RUNS.of(state)):
         if is_stopped(item, state) and (within is None or item in within):
-            entries.append(_build_stopped(item, state))
-    pulls -= {signal.item for signal in needed if signal.rule is Concern.DROPPED}
-    for pull in find_reviews(pulls, work):
+            entries.append(_build_stopped_entry(item, state))
+    pulls -= {signal.item for signal in need_signals if signal.rule is Concern.DROPPED}
+    for pull in find_pulls_awaiting_review(pulls, work):
         key = _build_review_key(pull, state)
         entries.append(Entry(key, Wait.REVIEW, pull, state.items[pull].created_at))
     for name, draft in find_proposals(audience, within):
-        key = _build_key(Wait.PROPOSAL, name)
+        key = _build_entry_key(Wait.PROPOSAL, name)
         entries.append(Entry(key, Wait.PROPOSAL, draft.item, draft.shown_at, name))
     return entries
 
 
-def list_advice(found: Sequence[Signal]) -> list[Entry]:
-    """List the signals that are only worth a look."""
+def list_advice(ranked_signals: Sequence[Signal]) -> list[Entry]:
+    """List as entries the signals that are only worth a look, since no work stops at them."""
     return [
         Entry(
-            _build_key(signal.rule, signal.item),
+            _build_entry_key(signal.rule, signal.item),
             signal.rule,
             signal.item,
             signal.since,
             signal=signal,
         )
-        for signal in found
-        if signal.rule not in NEEDS
+        for signal in ranked_signals
+        if signal.rule not in BLOCKING_CONCERNS
     ]
 
 
-def shorten(entries: Sequence[Entry]) -> list[tuple[Entry, int]]:
-    """Choose the lines of the brief, each with the number of further entries of its rule that have none."""
-    chosen = choose_lines([entry.rule for entry in entries], unlimited={*NEEDS, *Wait})
-    return [(entries[place], more) for place, more in chosen]
+def select_brief_entries(entries: Sequence[Entry]) -> list[tuple[Entry, int]]:
+    """Choose the entries that the brief shows, each with the number of omitted entries of its rule to mention."""
+    chosen = choose_line_positions(
+        [entry.rule for entry in entries], unlimited={*BLOCKING_CONCERNS, *Wait}
+    )
+    return [(entries[position], omitted_count) for position, omitted_count in chosen]
 
 
-def describe(
+def describe_entry(
     entry: Entry, audience: Audience, more: int = 0, language: Language | None = None
 ) -> str:
-    """Say in one line what waits, and what to do. ``language`` replaces the audience's."""
+    """Render ``entry`` as one line that says what waits and what to do.
+
+    ``more`` is the number of omitted entries to mention. ``language`` replaces the audience's language.
+    """
     if entry.signal:
-        return sentence(entry.signal, audience, more, language)
+        return render_signal(entry.signal, audience, more, language)
     language = language or audience.language
-    say = TEXTS[language]
+    texts = TEXTS[language]
     state = audience.state
     if entry.rule is Wait.STANDS_BACK:
-        text = say.stands_back()
+        text = texts.stands_back()
     elif entry.rule is Wait.OUT_OF_REACH:
         # The dashboard's state lacks these repositories, so it only counts them.
-        homes = (state.repositories[repo] for repo in find_unreachable_repos(state))
-        names = sorted(str(home.snapshot.name) for home in homes)
+        repositories = (state.repositories[repo] for repo in find_unreachable_repos(state))
+        names = sorted(str(unreachable.snapshot.name) for unreachable in repositories)
         count = len(find_unreachable_repos(state.include_unreachable_repos()))
-        text = say.out_of_reach(name=names[0] if names else "", count=count)
+        text = texts.out_of_reach(name=names[0] if names else "", count=count)
     elif entry.item is None:
         budget = budget_of(entry.name, state, audience.now or state.recorded_at)
         limit = None if budget.pause else budget.spent_limit
-        text = say.paused(profile=entry.name, limit=(limit or "").replace("_", "-"))
+        text = texts.paused(profile=entry.name, limit=(limit or "").replace("_", "-"))
     else:
         item = audience.render_item_link(entry.item) + audience.render_title(entry.item)
         repository = state.repositories[entry.item.repo].snapshot.name
@@ -152,36 +166,43 @@ def describe(
         elif entry.rule is Wait.PROPOSAL:
             comment = OPEN.of(state)[DraftId(entry.name)].comment
             address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
-            text = say.proposal(item=item, draft=entry.name, address=address)
+            text = texts.proposal(item=item, draft=entry.name, address=address)
         else:
-            text = say.stopped(item=item, name=str(audience.render_short_name(entry.item)))
-    return str(say.with_more(text=text, more=more))
+            text = texts.stopped(item=item, name=str(audience.render_short_name(entry.item)))
+    return str(texts.with_more(text=text, more=more))
 
 
 def _describe_review(
     pull: IssueId, address: Markdown, audience: Audience, language: Language
 ) -> Markdown:
-    """Say that ``pull`` waits for a review, or what has become of the request to merge it."""
-    say = TEXTS[language]
+    """Render the line which says that ``pull`` waits for a review, or what has become of the request to merge it."""
+    texts = TEXTS[language]
     item = audience.render_item_link(pull) + audience.render_title(pull)
     merge = find_merge_request(pull, audience.state)
     if merge is None:
         approved = bool(get_repair_state(pull, audience.state).approvers)
-        return say.review(item=item, approved=approved, address=address)
+        return texts.review(item=item, approved=approved, address=address)
     request, pinned = merge
-    words = describe_stage(pinned.stage, language)
-    return say.merge(
-        item=item, by=request.by.login, stopped=pinned.has_stopped, words=words, address=address
+    stage_text = describe_stage(pinned.stage, language)
+    return texts.merge(
+        item=item,
+        by=request.by.login,
+        stopped=pinned.has_stopped,
+        words=stage_text,
+        address=address,
     )
 
 
 def _build_review_key(pull: IssueId, state: State) -> str:
-    """Build the key, which is a new one when a merge has stopped: that needs the user again."""
+    """Build the key of the entry for reviewing ``pull``.
+
+    The key changes when a merge has stopped, since that needs the user again.
+    """
     match find_merge_request(pull, state):
         case request, pinned if pinned.has_stopped:
-            return _build_key(Wait.REVIEW, pull, request.entry)
+            return _build_entry_key(Wait.REVIEW, pull, request.entry)
         case _:
-            return _build_key(Wait.REVIEW, pull)
+            return _build_entry_key(Wait.REVIEW, pull)
 
 
 def find_proposals(
@@ -194,47 +215,55 @@ def find_proposals(
             continue
         if (audience.now or state.recorded_at) >= max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
             continue  # it is closed once ecos has caught up
-        shown = draft.comment and draft.body and audience.words(draft.body)
-        readable = all(audience.can_see_item(cited.item) for cited in draft.cites)
-        if shown and readable and not is_outdated(draft, state, audience.words):
+        is_shown = draft.comment and draft.body and audience.words(draft.body)
+        is_readable = all(audience.can_see_item(cited.item) for cited in draft.cites)
+        if is_shown and is_readable and not is_outdated(draft, state, audience.words):
             yield name, draft
 
 
 def is_stopped(item: IssueId, state: State) -> bool:
-    """Tell whether a person stopped the run of ``item``, and its agent has ended."""
+    """Return whether a person stopped the agent run of ``item``, and its agent has ended."""
     if find_intervention_reason(item, state) is not InterventionReason.STOPPED:
         return False
     return is_workable(item, state) and not AGENT_RUNS.of(state)[item].is_running
 
 
-def _build_stopped(item: IssueId, state: State) -> Entry:
+def _build_stopped_entry(item: IssueId, state: State) -> Entry:
     run = AGENT_RUNS.of(state)[item]
-    ended = run.attempts[-1].ended if run.attempts else None
-    return Entry(_build_key(Wait.STOPPED, item), Wait.STOPPED, item, ended or run.began)
+    ended_at = run.attempts[-1].ended if run.attempts else None
+    return Entry(_build_entry_key(Wait.STOPPED, item), Wait.STOPPED, item, ended_at or run.began)
 
 
 def _find_paused_profiles(work: OpenWork) -> Iterator[Entry]:
-    """Find the profiles that are paused or at a limit of the day, unless their fault has the signal ``runner``."""
+    """Yield an entry for each profile that is paused or has reached a daily limit.
+
+    A profile is left out if a ``runner`` signal already reports the fault that paused it.
+    """
     attempts = [sighting.attempt for sighting in work.runner_faults.values()]
-    reported = {attempt.profile for attempt in attempts if attempt.ending in PROFILE_FAULTS}
+    reported_profiles = {
+        attempt.profile for attempt in attempts if attempt.ending in PROFILE_FAULTS
+    }
     for name in sorted(PROFILE_ACCOUNTS.of(work.state)):
         budget = budget_of(name, work.state, work.now)
         pause = budget.pause
-        is_paused = pause and not pause.only and not (pause.cause and name in reported)
+        is_paused = pause and not pause.only and not (pause.cause and name in reported_profiles)
         if (is_paused or (budget.spent_limit and not pause)) and find_agent_by_name(
             name, work.state
         ):
-            yield Entry(_build_key(Wait.PAUSED, name), Wait.PAUSED, name=name)
+            yield Entry(_build_entry_key(Wait.PAUSED, name), Wait.PAUSED, name=name)
 
 
-def _wrap_signal(signal: Signal, work: OpenWork) -> Entry:
-    """Make the entry for ``signal``. The key of an outage names its cause, since its item and time change."""
+def _build_signal_entry(signal: Signal, work: OpenWork) -> Entry:
+    """Build the entry for ``signal``.
+
+    The key of an outage names its cause, since the outage's item and time change while it lasts.
+    """
     cause: tuple[object, ...]
     match signal.rule:
         case Concern.RUNNER:
             attempt = work.runner_faults[signal.item].attempt
-            where = attempt.profile if attempt.ending in PROFILE_FAULTS else signal.item.repo
-            cause = attempt.ending, where
+            affected = attempt.profile if attempt.ending in PROFILE_FAULTS else signal.item.repo
+            cause = attempt.ending, affected
         case Concern.CI_NOT_STARTED:
             cause = ()
         case Concern.BASE_FAILS | Concern.RERUN:
@@ -243,10 +272,10 @@ def _wrap_signal(signal: Signal, work: OpenWork) -> Entry:
             cause = signal.item, signal.since
         case _:
             cause = (signal.item,)
-    key = _build_key(signal.rule, *cause)
+    key = _build_entry_key(signal.rule, *cause)
     return Entry(key, signal.rule, signal.item, signal.since, signal=signal)
 
 
-def _build_key(*parts: object) -> str:
+def _build_entry_key(*parts: object) -> str:
     words = (f"{part.repo}#{part.number}" if isinstance(part, IssueId) else part for part in parts)
     return ":".join(map(str, words))

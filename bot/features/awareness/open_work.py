@@ -1,10 +1,13 @@
-"""Queries about open work that the awareness rules need besides the model: times, chains and usual durations."""
+"""Answers the queries about open work that the awareness rules need beyond the work model.
+
+They concern times, chains of dependencies, and how long items usually take.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from functools import cached_property
 
-from bot.features.awareness.runner_faults import Sighting, find_runner_faults
+from bot.features.awareness.runner_faults import FaultOccurrence, find_runner_faults
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
@@ -16,145 +19,189 @@ from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, RepoId
 from bot.work.endings import is_done
 from bot.work.plan import compute_progress
 
-HABIT_DAYS = 365
-HABIT_ITEMS = 10
-HABIT_SHARE = 85
-Habits = Mapping[tuple[RepoId, ItemKind], int]
-"""See :meth:`OpenWork.habit`."""
+CLOSING_HISTORY_DAYS = 365
+"""The usual time to close an item is computed from the items that were closed in this many past days."""
+MIN_CLOSED_ITEMS = 10
+"""With fewer closed items than this, a repository has no usual time to close one."""
+CLOSING_TIME_PERCENTILE = 85
+UsualClosingDays = Mapping[tuple[RepoId, ItemKind], int]
+"""The days within which most items are closed, by repository and kind of item."""
 
 
 @dataclass(frozen=True, slots=True)
 class Neighbors:
-    """The neighbours of an item. ``dependents`` and ``parts`` are open; ``ended``: its dependencies that are done.
-
-    ``parents``: what it is part of, open or not. ``parts`` includes what implements or closes it.
-    """
+    """The items that are directly related to one item, by the kind of relation."""
 
     blockers: tuple[IssueId, ...] = ()
     dependents: tuple[IssueId, ...] = ()
+    """The open items that wait for the item."""
     ended: tuple[IssueId, ...] = ()
+    """The item's dependencies that are done."""
     parts: tuple[IssueId, ...] = ()
+    """The item's open parts, including what implements or closes it."""
     closed_parts: tuple[IssueId, ...] = ()
     parents: tuple[IssueId, ...] = ()
+    """The items that the item is part of, whether they are open or not."""
 
 
 class OpenWork:
-    """``watched``: the repositories that send webhooks to ecos, and in which people can work."""
+    """A view of the open work that one audience can see, with cached queries for the awareness rules."""
 
-    def __init__(self, audience: Audience, known: Habits | None = None) -> None:
+    def __init__(
+        self, audience: Audience, usual_closing_days: UsualClosingDays | None = None
+    ) -> None:
         self.audience = audience
         self.state = audience.state
         self.model = audience.work
         self.now = audience.now or self.state.recorded_at
-        self.seen = {repo for repo in self.state.repositories if audience.can_name_repo(repo)}
-        self.watched = {
-            repo
-            for repo, known in self.state.repositories.items()
-            if repo in self.seen and known.installation is not None and not known.snapshot.archived
+        self.visible_repositories = {
+            repo for repo in self.state.repositories if audience.can_name_repo(repo)
         }
+        """The repositories that may be named to the audience."""
+        self.watched_repositories = {
+            repo
+            for repo, repository in self.state.repositories.items()
+            if repo in self.visible_repositories
+            and repository.installation is not None
+            and not repository.snapshot.archived
+        }
+        """The visible repositories that send webhooks to ecos, and in which people can work."""
         self.masters = self.model.masters
-        self._around: dict[IssueId, Neighbors] = {}
-        self._work: dict[IssueId, set[IssueId]] = {}
-        self._chains: dict[IssueId, tuple[int, int, IssueId]] = {}
-        self._numbered: dict[IssueId, int] = {}
-        self._habits = known
+        self._neighbors_cache: dict[IssueId, Neighbors] = {}
+        self._plan_items_cache: dict[IssueId, set[IssueId]] = {}
+        self._longest_chains: dict[IssueId, tuple[int, int, IssueId]] = {}
+        self._component_search_numbers: dict[IssueId, int] = {}
+        """The state of the search for cycles, which is kept so that no item is visited twice."""
+        self._usual_closing_days = usual_closing_days
 
     @cached_property
-    def runner_faults(self) -> dict[IssueId, Sighting]:
-        return find_runner_faults(self.model, self.seen & self.watched, self.now)
+    def runner_faults(self) -> dict[IssueId, FaultOccurrence]:
+        """The runners' current faults, by the item at which each is reported."""
+        return find_runner_faults(
+            self.model, self.visible_repositories & self.watched_repositories, self.now
+        )
 
-    def around(self, item: IssueId) -> Neighbors:
-        if (known := self._around.get(item)) is None:
+    def get_neighbors(self, item: IssueId) -> Neighbors:
+        if (neighbors := self._neighbors_cache.get(item)) is None:
             model = self.model
             known_items = self.state.items
             closers = [*filter(known_items.__contains__, model.get_neighbours(item).solving_items)]
-            below = (one for one in (*model.find_work_items(item), *closers) if one in known_items)
-            needed = (one.item for one in model.find_direct_dependencies(item))
-            known = self._around[item] = Neighbors(
-                blockers=tuple(one.item for one in model.find_blockers(item)),
+            all_parts = (
+                part for part in (*model.find_work_items(item), *closers) if part in known_items
+            )
+            dependencies = (dependency.item for dependency in model.find_direct_dependencies(item))
+            neighbors = self._neighbors_cache[item] = Neighbors(
+                blockers=tuple(blocker.item for blocker in model.find_blockers(item)),
                 dependents=tuple(model.list_blocked_items(item)),
-                ended=tuple(one for one in needed if is_done(one, self.state)),
+                ended=tuple(
+                    dependency for dependency in dependencies if is_done(dependency, self.state)
+                ),
                 parts=(*model.find_open_work(item), *filter(model.is_open, closers)),
-                closed_parts=tuple(one for one in below if not model.is_open(one)),
+                closed_parts=tuple(part for part in all_parts if not model.is_open(part)),
                 parents=tuple(filter(known_items.__contains__, model.find_parents(item))),
             )
-        return known
+        return neighbors
 
-    def of_master(self, master: IssueId) -> set[IssueId]:
-        """The work of ``master`` as the roll-up counts it, open or not."""
-        if master not in self._work:
-            self._work[master] = compute_progress(master, self.model).items
-        return self._work[master]
+    def get_plan_items(self, master: IssueId) -> set[IssueId]:
+        """Return the items that the roll-up counts as the work of ``master``, whether they are open or not."""
+        if master not in self._plan_items_cache:
+            self._plan_items_cache[master] = compute_progress(master, self.model).items
+        return self._plan_items_cache[master]
 
-    def awaited(self, item: IssueId) -> list[IssueId]:
-        """The open blockers and parts of ``item``, without master issues, which have signals of their own."""
-        around = self.around(item)
-        found = dict.fromkeys(filter(self.model.is_open, around.blockers + around.parts))
-        return [one for one in found if one not in self.masters]
+    def list_awaited(self, item: IssueId) -> list[IssueId]:
+        """List the open blockers and parts of ``item``, without master issues, which have signals of their own."""
+        neighbors = self.get_neighbors(item)
+        open_items = dict.fromkeys(filter(self.model.is_open, neighbors.blockers + neighbors.parts))
+        return [open_item for open_item in open_items if open_item not in self.masters]
 
-    def under(self, plans: Iterable[IssueId]) -> set[IssueId]:
-        """``plans`` and all that they wait for."""
-        found = {*plans}
-        ahead = [*found]
-        while ahead:
-            new = {*self.awaited(ahead.pop())} - found
-            found |= new
-            ahead += new
-        return found
+    def collect_with_awaited(self, plans: Iterable[IssueId]) -> set[IssueId]:
+        """Return ``plans`` together with all items that they wait for, directly or indirectly."""
+        collected = {*plans}
+        pending = [*collected]
+        while pending:
+            newly_found = {*self.list_awaited(pending.pop())} - collected
+            collected |= newly_found
+            pending += newly_found
+        return collected
 
-    def critical_path(self, master: IssueId) -> tuple[IssueId, ...]:
-        """The chain with the most dependencies, then the most items. Links within a cycle do not count."""
-        chains = self._chains
-        tops = self.awaited(master)
-        for group in find_strongly_connected_components(tops, self.awaited, self._numbered):
-            chains.update({item: self._chain(item) for item in group})
-        path = sorted(tops, key=lambda one: (chains[one][:2], one))[:1]
+    def find_critical_path(self, master: IssueId) -> tuple[IssueId, ...]:
+        """Return the longest chain of open work below ``master``, earliest item first; empty if it has no dependency.
+
+        The chain with the most dependencies wins, and then the one with the most items. Links within a cycle
+        do not count.
+        """
+        chains = self._longest_chains
+        top_items = self.list_awaited(master)
+        for group in find_strongly_connected_components(
+            top_items, self.list_awaited, self._component_search_numbers
+        ):
+            chains.update({item: self._measure_longest_chain(item) for item in group})
+        path = sorted(top_items, key=lambda top_item: (chains[top_item][:2], top_item))[:1]
         if not path or not chains[path[0]][0]:
             return ()
         while (step := chains[path[-1]][2]) != path[-1]:
             path.append(step)
         return tuple(reversed(path))
 
-    def _chain(self, item: IssueId) -> tuple[int, int, IssueId]:
-        """Dependencies and steps of the longest chain below ``item``, both negated, and its first step."""
-        chains = self._chains
-        blockers = {*self.around(item).blockers}
-        below = (one for one in self.awaited(item) if one in chains)
-        ways = ((chains[one][0] - (one in blockers), chains[one][1] - 1, one) for one in below)
-        return min(ways, default=(0, 0, item))
+    def _measure_longest_chain(self, item: IssueId) -> tuple[int, int, IssueId]:
+        """Measure the longest chain of open work below ``item``.
 
-    def since(self, item: IssueId) -> Instant:
-        """Since when ``item`` has its state, or else its last update."""
+        Return its number of dependencies and its number of steps, both negated so that the longest sorts
+        first, and its first step.
+        """
+        chains = self._longest_chains
+        blockers = {*self.get_neighbors(item).blockers}
+        next_items = (next_item for next_item in self.list_awaited(item) if next_item in chains)
+        candidates = (
+            (chains[next_item][0] - (next_item in blockers), chains[next_item][1] - 1, next_item)
+            for next_item in next_items
+        )
+        return min(candidates, default=(0, 0, item))
+
+    def get_state_since(self, item: IssueId) -> Instant:
+        """Return the time since which ``item`` has had its current state, or its last update if that is not known."""
         return self.state.since.get(item) or self.state.items[item].updated_at
 
-    def link(self, item: IssueId, awaited: IssueId) -> Link:
-        """The link because of which ``item`` waits, or waited, for ``awaited``."""
+    def find_waiting_link(self, item: IssueId, awaited: IssueId) -> Link:
+        """Return the link because of which ``item`` waits, or waited, for ``awaited``."""
         model = self.model
-        needed = (*model.find_blockers(item), *model.find_direct_dependencies(item))
-        links = {one.item: one.link for one in reversed(needed)}
-        below = {**model.get_neighbours(item).solving_items, **model.find_work_items(item)}
-        same = (below[one] for one in model.list_item_and_duplicates(awaited) if one in below)
-        return links.get(awaited) or next(same)
-
-    def linked(self, item: IssueId, awaited: IssueId) -> Instant:
-        return self.state.links[self.link(item, awaited)].began_at
-
-    def ready(self, item: IssueId) -> Instant:
-        """Since when an item without blockers can start."""
-        return max(map(self.since, (item, *self.around(item).ended)))
-
-    def moved(self, item: IssueId) -> Instant:
-        """The last update of ``item`` or of a part, or the last sign of life of its holder."""
-        around = self.around(item)
-        claim = CLAIMS.of(self.state).get(item)
-        parts = self.of_master(item) if item in self.masters else around.parts + around.closed_parts
-        updated = max(
-            get_last_activity_time(self.state.items[one], self.state) for one in (item, *parts)
+        dependencies = (*model.find_blockers(item), *model.find_direct_dependencies(item))
+        links = {dependency.item: dependency.link for dependency in reversed(dependencies)}
+        part_links = {**model.get_neighbours(item).solving_items, **model.find_work_items(item)}
+        matching_links = (
+            part_links[part]
+            for part in model.list_item_and_duplicates(awaited)
+            if part in part_links
         )
-        return max(updated, claim.seen) if claim else updated
+        return links.get(awaited) or next(matching_links)
+
+    def get_linked_since(self, item: IssueId, awaited: IssueId) -> Instant:
+        """Return the time since which the link has existed that makes ``item`` wait for ``awaited``."""
+        return self.state.links[self.find_waiting_link(item, awaited)].began_at
+
+    def get_ready_since(self, item: IssueId) -> Instant:
+        """Return the time since which ``item``, which must have no blockers, has been ready to start."""
+        return max(map(self.get_state_since, (item, *self.get_neighbors(item).ended)))
+
+    def get_last_activity(self, item: IssueId) -> Instant:
+        """Return the time of the last update of ``item`` or of a part, or of the last sign of life of its
+        claim's holder.
+        """
+        neighbors = self.get_neighbors(item)
+        claim = CLAIMS.of(self.state).get(item)
+        parts = (
+            self.get_plan_items(item)
+            if item in self.masters
+            else neighbors.parts + neighbors.closed_parts
+        )
+        last_update = max(
+            get_last_activity_time(self.state.items[member], self.state)
+            for member in (item, *parts)
+        )
+        return max(last_update, claim.seen) if claim else last_update
 
     def has_worker(self, item: IssueId) -> bool:
-        """Whether ``item`` is claimed or assigned. For a pull request, its author counts."""
+        """Return whether ``item`` is claimed or assigned. The author of an open pull request counts as its worker."""
         state = self.state
         is_pull = state.items[item].is_open_pull
         return (
@@ -163,23 +210,32 @@ class OpenWork:
             or bool(get_stored_marks(item, state).marks.assignees)
         )
 
-    def habit(self, item: IssueId) -> int | None:
-        """The days within which the repository closes most items of this kind; ``None`` if there are too few."""
-        if self._habits is None:
-            self._habits = habits(self.state, self.now)
-        return self._habits.get((item.repo, self.state.items[item].kind))
+    def get_usual_closing_days(self, item: IssueId) -> int | None:
+        """Return the days within which the repository of ``item`` closes most items of its kind.
+
+        The result is ``None`` if the repository has closed too few of them.
+        """
+        if self._usual_closing_days is None:
+            self._usual_closing_days = compute_usual_closing_days(self.state, self.now)
+        return self._usual_closing_days.get((item.repo, self.state.items[item].kind))
 
 
-def habits(state: State, now: Instant) -> Habits:
-    """It reads all items. Each figure depends on those of its own repository alone."""
-    took = defaultdict[tuple[RepoId, ItemKind], list[int]](list)
+def compute_usual_closing_days(state: State, now: Instant) -> UsualClosingDays:
+    """Compute the days within which most items are closed, for each repository and kind of item.
+
+    This reads all items. Each figure depends only on the items of its own repository.
+    """
+    days_to_close = defaultdict[tuple[RepoId, ItemKind], list[int]](list)
     since = state.since
-    start = now - HABIT_DAYS * DAY
-    for one in state.items.values():
-        if one.state is not ItemState.OPEN and (end := since.get(one.id, start)) > start:
-            took[one.id.repo, one.kind].append((end - one.created_at) // DAY + 1)
+    window_start = now - CLOSING_HISTORY_DAYS * DAY
+    for item in state.items.values():
+        if (
+            item.state is not ItemState.OPEN
+            and (closed_at := since.get(item.id, window_start)) > window_start
+        ):
+            days_to_close[item.id.repo, item.kind].append((closed_at - item.created_at) // DAY + 1)
     return {
-        key: sorted(days)[len(days) * HABIT_SHARE // 100]
-        for key, days in took.items()
-        if len(days) >= HABIT_ITEMS
+        key: sorted(days)[len(days) * CLOSING_TIME_PERCENTILE // 100]
+        for key, days in days_to_close.items()
+        if len(days) >= MIN_CLOSED_ITEMS
     }

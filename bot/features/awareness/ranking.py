@@ -1,11 +1,21 @@
-"""What needs a person: the signals of all rules, ranked, and put into words. The time is ``audience.now``."""
+"""Collects the signals of all awareness rules, ranks them, and renders them as sentences.
+
+The current time is taken from ``audience.now``.
+"""
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from bot.features.awareness import ci_outages, concerns
-from bot.features.awareness.open_work import Habits, OpenWork
-from bot.features.awareness.signal import FIGURES, QUIET, Concern, Line, Quiet, Signal
+from bot.features.awareness.open_work import OpenWork, UsualClosingDays
+from bot.features.awareness.signal import (
+    FIGURE_NAMES,
+    SILENCED_RULES,
+    BriefLine,
+    Concern,
+    RuleSilence,
+    Signal,
+)
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import HOLD_TABLES, find_open_question
@@ -15,14 +25,15 @@ from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Instant, IssueId, Language
 
 TEXTS = Texts(__file__)
-LINES = 7
-LINES_OF_A_RULE = 3
-NAMED = 3
-"""The most items of a list that a sentence names."""
+MAX_BRIEF_LINES = 7
+MAX_LINES_PER_RULE = 3
+MAX_NAMED_ITEMS = 3
+"""The largest number of items of a list that a sentence names."""
 
-_RANK = {rule: rank for rank, rule in enumerate(Concern)}
-_ASKED = {Concern.QUESTION, Concern.NOT_PLANNED}
-_WITHOUT_NAMES = {
+_RANK_BY_RULE = {rule: rank for rank, rule in enumerate(Concern)}
+_QUESTION_RULES = {Concern.QUESTION, Concern.NOT_PLANNED}
+"""The rules whose signal is an agent's question or proposal."""
+_RULES_WITHOUT_ITEM_LIST = {
     Concern.STALE,
     Concern.ORPHAN,
     Concern.CLOSABLE,
@@ -31,8 +42,9 @@ _WITHOUT_NAMES = {
     Concern.UNAPPROVED,
     Concern.UNREPAIRED,
 }
-_IDLE = {
-    *_ASKED,
+"""The rules whose sentence does not list the items of the evidence."""
+_NO_PROGRESS_RULES = {
+    *_QUESTION_RULES,
     Concern.RUNNER,
     Concern.GIVEN_BACK,
     Concern.CRITICAL_PATH,
@@ -40,141 +52,223 @@ _IDLE = {
     Concern.UNOWNED,
     Concern.STALE,
 }
-"""These rules all say that an item makes no progress, so an item gets only the first that applies."""
+"""The rules which all say that an item makes no progress. An item gets only the first of them that applies."""
 
 
-def signals(audience: Audience, habits: Habits | None = None) -> list[Signal]:
-    """All signals that are not silenced, most urgent first. Reads every item: call it off the event loop."""
-    work = OpenWork(audience, habits)
-    opened = [one for one in audience.work.all_open_items if one.id.repo in work.seen]
-    items = {one.id for one in opened}
-    planned = work.under(work.masters & items)
-    linked = {one for one in items if one in audience.state.links_of}
-    parents = {one for item in linked for one in work.around(item).parents}
+def list_signals(
+    audience: Audience, usual_closing_days: UsualClosingDays | None = None
+) -> list[Signal]:
+    """List all signals that are not silenced, the most urgent first.
+
+    This reads every item, so call it outside the event loop.
+    """
+    work = OpenWork(audience, usual_closing_days)
+    open_items = [
+        snapshot
+        for snapshot in audience.work.all_open_items
+        if snapshot.id.repo in work.visible_repositories
+    ]
+    items = {snapshot.id for snapshot in open_items}
+    planned = work.collect_with_awaited(work.masters & items)
+    linked_items = {item for item in items if item in audience.state.links_of}
+    parents = {parent for item in linked_items for parent in work.get_neighbors(item).parents}
     tables = (table.of(audience.state) for table in (*HOLD_TABLES, AGENT_RUNS))
-    held = {item for table in tables for item in table if item in items}
-    held.update(work.runner_faults)
-    found = _found(linked | held, planned, parents, work)
-    unapproved = (concerns.unapproved(item, work) for item in items - linked - held)
-    return _ranked((*found, *unapproved, *concerns.orphans(opened, planned, work)), work)
+    held_items = {item for table in tables for item in table if item in items}
+    held_items.update(work.runner_faults)
+    candidates = _run_rules(linked_items | held_items, planned, parents, work)
+    unapproved = (
+        concerns.find_unapproved_signal(item, work) for item in items - linked_items - held_items
+    )
+    return _rank_signals(
+        (*candidates, *unapproved, *concerns.find_orphan_signals(open_items, planned, work)), work
+    )
 
 
-def signals_of(master: IssueId, audience: Audience, habits: Habits | None = None) -> list[Signal]:
-    """The signals about ``master`` and its work."""
+def list_plan_signals(
+    master: IssueId, audience: Audience, usual_closing_days: UsualClosingDays | None = None
+) -> list[Signal]:
+    """List the ranked signals about the master issue ``master`` and its work."""
     if not audience.can_see_item(master) or master not in audience.state.items:
         return []
-    work = OpenWork(audience, habits)
-    items = work.under([master]) if audience.is_open(master) else set()
-    return _ranked(_found(items, items, {master, *_closed_parts(items, work)}, work), work)
+    work = OpenWork(audience, usual_closing_days)
+    items = work.collect_with_awaited([master]) if audience.is_open(master) else set()
+    return _rank_signals(
+        _run_rules(items, items, {master, *_list_closed_parts(items, work)}, work), work
+    )
 
 
-def waiting_for_people(items: Iterable[IssueId], audience: Audience) -> list[Signal]:
-    """Find the signals of the rules in ``NEEDS`` about ``items``, whichever plan they belong to."""
+def list_need_signals(items: Iterable[IssueId], audience: Audience) -> list[Signal]:
+    """List the ranked signals that stop work on ``items`` until a person acts, whichever plan the items belong to.
+
+    These are the signals of the rules in ``NEEDS``.
+    """
     work = OpenWork(audience)
-    return _ranked(_find_needs({*filter(audience.is_open, items)}, work), work)
+    return _rank_signals(_run_need_rules({*filter(audience.is_open, items)}, work), work)
 
 
-def _find_needs(items: set[IssueId], work: OpenWork) -> Iterator[Signal | None]:
-    yield from ci_outages.find_signals(items, work)
+def _run_need_rules(items: set[IssueId], work: OpenWork) -> Iterator[Signal | None]:
+    """Apply the rules whose signals stop work to ``items``. A rule that does not apply yields ``None``."""
+    yield from ci_outages.find_ci_outage_signals(items, work)
     for item in items:
-        yield from (concerns.held(item, work), concerns.runner(item, work))
-        yield from (concerns.unapproved(item, work), concerns.unrepaired(item, work))
-        yield concerns.dropped(item, work)
+        yield from (
+            concerns.find_hold_signal(item, work),
+            concerns.find_runner_fault_signal(item, work),
+        )
+        yield from (
+            concerns.find_unapproved_signal(item, work),
+            concerns.find_unrepaired_signal(item, work),
+        )
+        yield concerns.find_dropped_dependency_signal(item, work)
 
 
-def _closed_parts(items: Iterable[IssueId], work: OpenWork) -> Iterator[IssueId]:
+def _list_closed_parts(items: Iterable[IssueId], work: OpenWork) -> Iterator[IssueId]:
+    """Yield the closed parts of ``items``. For a master issue, yield all items of its plan, open or not."""
     for item in items:
-        yield from work.of_master(item) if item in work.masters else work.around(item).closed_parts
+        yield from (
+            work.get_plan_items(item)
+            if item in work.masters
+            else work.get_neighbors(item).closed_parts
+        )
 
 
-def _found(
+def _run_rules(
     items: set[IssueId], planned: set[IssueId], parents: set[IssueId], work: OpenWork
 ) -> Iterator[Signal | None]:
-    yield from concerns.circles(items, work)
-    yield from _find_needs(items, work)
-    yield from (concerns.closed_parent(one, work) for one in parents)
-    yield from (concerns.unblocked(item, work) for item in items)
+    """Apply all awareness rules except the one for orphans. A rule that does not apply yields ``None``.
+
+    The rules about plans apply only to ``planned``, and the rule about closed parents only to ``parents``.
+    """
+    yield from concerns.find_cycle_signals(items, work)
+    yield from _run_need_rules(items, work)
+    yield from (concerns.find_closed_parent_signal(parent, work) for parent in parents)
+    yield from (concerns.find_unblocked_signal(item, work) for item in items)
     for item in planned:
         if item in work.masters:
-            yield from (concerns.stalled_path(item, work), concerns.scope(item, work))
-            yield concerns.closable(item, work)
+            yield from (
+                concerns.find_stalled_path_signal(item, work),
+                concerns.find_scope_growth_signal(item, work),
+            )
+            yield concerns.find_closable_signal(item, work)
         else:
-            yield from (concerns.unowned(item, work), concerns.stale(item, work))
+            yield from (
+                concerns.find_unowned_signal(item, work),
+                concerns.find_stale_signal(item, work),
+            )
 
 
-def _ranked(found: Iterable[Signal | None], work: OpenWork) -> list[Signal]:
-    """Rank the signals. Silenced ones are dropped last, so that no other rule repeats them."""
-    due = [one for one in found if one and one.since <= work.now and one.item.repo in work.watched]
-    due.sort(key=lambda one: (_RANK[one.rule], -one.weight, -one.since, one.item, one.evidence))
-    first: dict[tuple[IssueId, Concern | None], Signal] = {}
-    for one in due:
-        first.setdefault((one.item, None if one.rule in _IDLE else one.rule), one)
-    quiet: dict[Concern, set[IssueId]] = {rule: set() for rule in Concern}
-    for item, rules in silenced(work.audience):
-        quiet[rules.rule].add(item)
-    for items in quiet.values():
-        below = work.under(items & work.masters)
-        items.update(below, {*_closed_parts(below, work)} - work.masters)
-    return [one for one in first.values() if one.item not in quiet[one.rule]]
+def _rank_signals(candidates: Iterable[Signal | None], work: OpenWork) -> list[Signal]:
+    """Return the signals that apply now, the most urgent first, without duplicates and without silenced ones.
+
+    Silenced signals are dropped last, so that no other rule repeats them.
+    """
+    due_signals = [
+        signal
+        for signal in candidates
+        if signal and signal.since <= work.now and signal.item.repo in work.watched_repositories
+    ]
+    due_signals.sort(
+        key=lambda signal: (
+            _RANK_BY_RULE[signal.rule],
+            -signal.weight,
+            -signal.since,
+            signal.item,
+            signal.evidence,
+        )
+    )
+    first_signals: dict[tuple[IssueId, Concern | None], Signal] = {}
+    for signal in due_signals:
+        first_signals.setdefault(
+            (signal.item, None if signal.rule in _NO_PROGRESS_RULES else signal.rule), signal
+        )
+    silenced_items: dict[Concern, set[IssueId]] = {rule: set() for rule in Concern}
+    for item, silence in list_silences(work.audience):
+        silenced_items[silence.rule].add(item)
+    for items in silenced_items.values():
+        covered_items = work.collect_with_awaited(items & work.masters)
+        items.update(covered_items, {*_list_closed_parts(covered_items, work)} - work.masters)
+    return [
+        signal
+        for signal in first_signals.values()
+        if signal.item not in silenced_items[signal.rule]
+    ]
 
 
-def silenced(audience: Audience) -> list[tuple[IssueId, Quiet]]:
-    table = QUIET.of(audience.state)
+def list_silences(audience: Audience) -> list[tuple[IssueId, RuleSilence]]:
+    """List the silences that are in effect now at items that the audience may read, each with its item."""
+    table = SILENCED_RULES.of(audience.state)
     now = audience.now or audience.state.recorded_at
     items = sorted(filter(audience.can_see_item, table))
-    return [(item, one) for item in items for one in table[item] if one.until > now]
+    return [(item, silence) for item in items for silence in table[item] if silence.until > now]
 
 
-def silenced_in(master: IssueId, audience: Audience) -> list[tuple[IssueId, Quiet]]:
-    """The silences that cover ``master`` or some of its work, also from another master issue."""
-    if not (found := silenced(audience)):
+def list_plan_silences(master: IssueId, audience: Audience) -> list[tuple[IssueId, RuleSilence]]:
+    """List the silences that cover ``master`` or some of its work, also those set on another master issue."""
+    if not (silences := list_silences(audience)):
         return []
     work = OpenWork(audience)
 
-    def covered(item: IssueId) -> set[IssueId]:
-        below = work.under({item} & work.masters)
-        return {item, *below} | ({*_closed_parts(below, work)} - work.masters)
+    def collect_covered_items(item: IssueId) -> set[IssueId]:
+        below = work.collect_with_awaited({item} & work.masters)
+        return {item, *below} | ({*_list_closed_parts(below, work)} - work.masters)
 
-    here = covered(master)
-    return [(item, one) for item, one in found if here & covered(item)]
-
-
-def brief(found: Sequence[Signal], since: Instant = Instant(0)) -> list[Line]:
-    """Choose at most seven lines for ranked signals."""
-    recent = [signal for signal in found if signal.since >= since]
-    chosen = choose_lines([signal.rule for signal in recent])
-    return [Line(recent[place], more) for place, more in chosen]
+    plan_items = collect_covered_items(master)
+    return [
+        (item, silence) for item, silence in silences if plan_items & collect_covered_items(item)
+    ]
 
 
-def choose_lines(rules: Sequence[str], unlimited: Collection[str] = ()) -> list[tuple[int, int]]:
-    """Choose at most seven places in ``rules``, each with how many more of its rule have none.
+def select_brief_lines(
+    ranked_signals: Sequence[Signal], since: Instant = Instant(0)
+) -> list[BriefLine]:
+    """Choose at most seven lines for the brief from those of ``ranked_signals`` that began at ``since`` or later."""
+    recent = [signal for signal in ranked_signals if signal.since >= since]
+    chosen = choose_line_positions([signal.rule for signal in recent])
+    return [BriefLine(recent[position], omitted_count) for position, omitted_count in chosen]
 
-    Each rule gets one before any gets a second. Only those in ``unlimited`` get more than three.
+
+def choose_line_positions(
+    rules: Sequence[str], unlimited: Collection[str] = ()
+) -> list[tuple[int, int]]:
+    """Choose at most seven positions in ``rules``, which has the rule of each ranked entry.
+
+    Each rule gets one position before any rule gets a second, and only the rules in ``unlimited`` get more
+    than three. Each position comes with a count: for the last position of a rule, the number of that rule's
+    entries that were not chosen, and otherwise 0.
     """
-    total = Counter[str]()
-    best = list[tuple[int, int]]()
-    for place, rule in enumerate(rules):
-        total[rule] += 1
-        if total[rule] <= LINES_OF_A_RULE or rule in unlimited:
-            best.append((total[rule], place))
-    chosen = sorted(place for _, place in sorted(best)[:LINES])
-    total.subtract(rules[place] for place in chosen)
-    last = {rules[place]: place for place in chosen}
-    return [(place, total[rules[place]] if place in last.values() else 0) for place in chosen]
+    count_by_rule = Counter[str]()
+    candidates = list[tuple[int, int]]()
+    for position, rule in enumerate(rules):
+        count_by_rule[rule] += 1
+        if count_by_rule[rule] <= MAX_LINES_PER_RULE or rule in unlimited:
+            candidates.append((count_by_rule[rule], position))
+    chosen = sorted(position for _, position in sorted(candidates)[:MAX_BRIEF_LINES])
+    count_by_rule.subtract(rules[position] for position in chosen)
+    last_position_by_rule = {rules[position]: position for position in chosen}
+    return [
+        (
+            position,
+            count_by_rule[rules[position]] if position in last_position_by_rule.values() else 0,
+        )
+        for position in chosen
+    ]
 
 
-def critical_path(master: IssueId, audience: Audience) -> tuple[IssueId, ...]:
-    """The longest dependency chain of open work, earliest item first; empty if nothing waits."""
-    return OpenWork(audience).critical_path(master) if audience.can_see_item(master) else ()
+def find_critical_path(master: IssueId, audience: Audience) -> tuple[IssueId, ...]:
+    """Return the longest dependency chain of a plan's open work, earliest item first; empty if nothing waits."""
+    return OpenWork(audience).find_critical_path(master) if audience.can_see_item(master) else ()
 
 
-def sentence(
+def render_signal(
     signal: Signal, audience: Audience, more: int = 0, language: Language | None = None
 ) -> str:
-    """Plain text, or Markdown for a thread. ``more``: as in ``Line``. ``language`` replaces the audience's."""
-    say = TEXTS[language or audience.language]
+    """Render ``signal`` as one sentence, in plain text or, for a thread, in Markdown.
+
+    ``more`` is the number of further signals of the same rule that have no line. ``language`` replaces the
+    audience's language.
+    """
+    texts = TEXTS[language or audience.language]
     evidence = signal.evidence
-    values: dict[str, object] = dict(zip(FIGURES[signal.rule], signal.figures, strict=True))
+    values: dict[str, object] = dict(zip(FIGURE_NAMES[signal.rule], signal.figures, strict=True))
     if signal.rule is Concern.CRITICAL_PATH:
         values["master"] = audience.render_item_link(evidence[0])
         evidence = evidence[1:]
@@ -185,25 +279,30 @@ def sentence(
         shown_by = evidence[0] if evidence else signal.item
         run = AGENT_RUNS.of(audience.state).get(shown_by)
         attempts = run.attempts if run else ()
-        last = next((past for past in attempts if past.ended == signal.since), None)
-        values |= {"profile": last.profile if last else "", "ending": last.ending if last else ""}
+        attempt = next((past for past in attempts if past.ended == signal.since), None)
+        values |= {
+            "profile": attempt.profile if attempt else "",
+            "ending": attempt.ending if attempt else "",
+        }
         values["name"] = str(audience.render_short_name(shown_by))
-    if signal.rule in ci_outages.RULES:
-        values |= ci_outages.describe_check(signal, audience)
-    if signal.rule in _ASKED:
+    if signal.rule in ci_outages.CI_OUTAGE_RULES:
+        values |= ci_outages.build_check_template_values(signal, audience)
+    if signal.rule in _QUESTION_RULES:
         question = find_open_question(signal.item, audience.state)
-        words = audience.words(question.text) if question else None
+        question_text = audience.words(question.text) if question else None
         values["asker"] = str(question.by) if question else ""
-        values["words"] = Markdown(quoted(words) if words else "")
-    elif signal.rule not in _WITHOUT_NAMES:
-        names = Markdown(", ").join(map(audience.render_item_link, evidence[:NAMED]))
-        rest = signal.figures[0] - NAMED if len(evidence) >= NAMED else 0
-        values["names"] = say.some(names=names, rest=rest)
+        values["words"] = Markdown(quoted(question_text) if question_text else "")
+    elif signal.rule not in _RULES_WITHOUT_ITEM_LIST:
+        names = Markdown(", ").join(map(audience.render_item_link, evidence[:MAX_NAMED_ITEMS]))
+        unnamed_count = (
+            signal.figures[0] - MAX_NAMED_ITEMS if len(evidence) >= MAX_NAMED_ITEMS else 0
+        )
+        values["names"] = texts.some(names=names, rest=unnamed_count)
     item = audience.render_item_link(signal.item) + audience.render_title(signal.item)
-    text = getattr(say, signal.rule.name.lower())(item=item, **values)
-    return str(say.with_more(text=text, more=more))
+    text = getattr(texts, signal.rule.name.lower())(item=item, **values)
+    return str(texts.with_more(text=text, more=more))
 
 
-def silencing(signal: Signal, audience: Audience) -> str:
-    """The command that silences ``signal`` for two weeks."""
+def format_silence_command(signal: Signal, audience: Audience) -> str:
+    """Return the ``/ecos`` command that silences ``signal`` for two weeks."""
     return f"/ecos silence {signal.rule} {audience.render_short_name(signal.item)} for 14d"

@@ -16,41 +16,52 @@ from bot.state.model import State
 from bot.vocabulary import IssueId
 from bot.work.reasons import Status
 
-ORDERED = 50
-"""So many are put in merge order, which is slow. The others follow by rank."""
+MAX_PULLS_IN_MERGE_ORDER = 50
+"""The maximum number of pull requests that are sorted into merge order, which is slow.
+
+The remaining ones follow in the order of their rank.
+"""
 
 
-def find_reviews(items: Iterable[IssueId], work: OpenWork) -> list[IssueId]:
-    """Find the pull requests among ``items`` that are to be reviewed, in merge order.
+def find_pulls_awaiting_review(items: Iterable[IssueId], work: OpenWork) -> list[IssueId]:
+    """Return the pull requests among ``items`` that wait for a review, in merge order.
 
-    Where that leaves a choice: those of agents, those for a plan, people's, the newest.
+    Where the merge order leaves a choice, those of agents come first, then those for a plan, then those of
+    people rather than bots, then the newest.
     """
     state = work.state
-    pulls = {item for item in items if _awaits_review(item, work)}
+    pulls = {item for item in items if _is_awaiting_review(item, work)}
     if len(pulls) < 2:
         return [*pulls]
-    planned = work.under(filter(work.audience.is_open, work.masters))
+    planned = work.collect_with_awaited(filter(work.audience.is_open, work.masters))
 
-    def rank(pull: IssueId) -> tuple[object, ...]:
-        known = state.items[pull]
-        closes = work.model.get_neighbours(pull).closes
-        unplanned = planned.isdisjoint((pull, *closes))
-        return not is_agent_pull(pull, state), unplanned, known.author.bot, -known.created_at, pull
+    def rank_pull(pull: IssueId) -> tuple[object, ...]:
+        snapshot = state.items[pull]
+        closed_issues = work.model.get_neighbours(pull).closes
+        is_unplanned = planned.isdisjoint((pull, *closed_issues))
+        return (
+            not is_agent_pull(pull, state),
+            is_unplanned,
+            snapshot.author.bot,
+            -snapshot.created_at,
+            pull,
+        )
 
-    ranked = sorted(pulls, key=rank)
-    order = compute_merge_order(ranked[:ORDERED], work.audience, rank)
+    ranked = sorted(pulls, key=rank_pull)
+    order = compute_merge_order(ranked[:MAX_PULLS_IN_MERGE_ORDER], work.audience, rank_pull)
     ordered = [step.item for step in (*order.free, *order.stopped) if step.item in pulls]
     return [*dict.fromkeys(ordered + ranked)]
 
 
-def _awaits_review(pull: IssueId, work: OpenWork) -> bool:
-    """Tell whether it is a reviewer's turn. Agents hand in their work as drafts.
+def _is_awaiting_review(pull: IssueId, work: OpenWork) -> bool:
+    """Return whether it is a reviewer's turn to look at ``pull``.
 
-    Whoever asked for a merge is to see what has become of it.
+    A draft counts if an agent or a bot made it, since agents hand in their work as drafts. A pull request
+    with a request to merge counts too, so that whoever asked for the merge sees what has become of it.
     """
     state = work.state
-    known = state.items.get(pull)
-    if known is None or not known.is_open_pull or pull.repo not in work.watched:
+    snapshot = state.items.get(pull)
+    if snapshot is None or not snapshot.is_open_pull or pull.repo not in work.watched_repositories:
         return False
     if find_merge_request(pull, state):
         return True
@@ -58,16 +69,19 @@ def _awaits_review(pull: IssueId, work: OpenWork) -> bool:
         if (
             list_repair_causes(pull, state)
             or is_repair_given_up(pull, state)
-            or _waits_for_ci(pull, state)
+            or _is_waiting_for_ci(pull, state)
         ):
             return False
-    elif known.draft and not known.author.bot:
+    elif snapshot.draft and not snapshot.author.bot:
         return False
-    sent_back = any(request.reviewer for request in list_open_repair_requests(pull, state))
-    return not sent_back and work.model.get_status(pull) is not Status.ON_HOLD
+    has_change_request = any(request.reviewer for request in list_open_repair_requests(pull, state))
+    return not has_change_request and work.model.get_status(pull) is not Status.ON_HOLD
 
 
-def _waits_for_ci(pull: IssueId, state: State) -> bool:
-    """Tell whether a check did not start, or failed because of the base. The cause has a line of its own."""
+def _is_waiting_for_ci(pull: IssueId, state: State) -> bool:
+    """Return whether a check of ``pull`` did not start, or failed because of the base.
+
+    Such a cause is reported in a line of its own in the brief.
+    """
     blames = {blame_failure(run) for run in list_failed_head_runs(pull, state)}
     return bool(blames - {Blame.WORK, Blame.DEPENDENCY_UNMERGED})

@@ -1,4 +1,7 @@
-"""Finds the faults that pause a runner's profile or hold up a repository, so that the brief has one line for each."""
+"""Finds the faults that pause a runner's profile or hold up a repository.
+
+The brief shows one line for each of these faults.
+"""
 
 from collections.abc import Collection, Iterator
 
@@ -18,54 +21,65 @@ from bot.work.order import is_in_backlog
 from bot.work.reasons import Status
 from bot.work.status import Work, is_workable
 
-Fault = tuple[str, AttemptEnding, RepoId | None]
-"""A profile, the cause, and the repository that waits; ``None`` if all do."""
+FaultKey = tuple[str, AttemptEnding, RepoId | None]
+"""Identifies a fault by the runner's profile, the cause, and the repository that has to wait.
+
+The repository is ``None`` if all repositories wait.
+"""
 
 
 @dataclass(frozen=True, slots=True)
-class Sighting:
-    """The ``attempt`` at ``item`` that showed a fault."""
+class FaultOccurrence:
+    """An attempt of a runner in which a fault showed up."""
 
     item: IssueId
+    """The issue that the attempt worked on."""
     attempt: AgentAttempt
 
 
 def find_runner_faults(
     work: Work, repos: Collection[RepoId], now: Instant
-) -> dict[IssueId, Sighting]:
-    """Find for each lasting fault an open issue in ``repos`` that waits for its end, and where it was seen last.
+) -> dict[IssueId, FaultOccurrence]:
+    """Map an open issue in ``repos`` to the latest occurrence of the fault that holds it up, for each lasting fault.
 
-    That is the issue that showed it. A failing base outlasts that issue, and then another one stands for it.
+    Normally that is the issue at which the fault occurred. A failing base branch can outlast that issue, and
+    then another waiting issue represents the fault.
     """
-    newest = _find_newest_sightings(work, repos)
-    faults = {sighting.item: sighting for sighting in newest.values()}
+    newest = _find_latest_occurrences(work, repos)
+    faults = {occurrence.item: occurrence for occurrence in newest.values()}
     for profile, cause, repo in _list_failing_bases(work.state, now):
         if repo not in repos or (profile, cause, repo) in newest:
             continue
-        sighting = _find_base_sighting(profile, repo, work.state)
-        if sighting and (waiting := _find_waiting_issue(profile, repo, work)):
-            faults.setdefault(waiting, sighting)
+        occurrence = _find_last_base_failure(profile, repo, work.state)
+        if occurrence and (waiting_issue := _find_waiting_issue(profile, repo, work)):
+            faults.setdefault(waiting_issue, occurrence)
     return faults
 
 
-def _find_newest_sightings(work: Work, repos: Collection[RepoId]) -> dict[Fault, Sighting]:
-    """Find the faults that ended the last attempt at an issue that is still to do."""
-    newest: dict[Fault, Sighting] = {}
-    for item, run in AGENT_RUNS.of(work.state).items():
-        ended = [attempt for attempt in run.attempts[-2:] if attempt.ending]
-        if not ended or ended[-1].ending not in NOT_STARTED_ENDINGS or item.repo not in repos:
+def _find_latest_occurrences(
+    work: Work, repos: Collection[RepoId]
+) -> dict[FaultKey, FaultOccurrence]:
+    """Return the latest occurrence of each fault that ended the last attempt at an issue that is still to do."""
+    newest: dict[FaultKey, FaultOccurrence] = {}
+    for item, agent_run in AGENT_RUNS.of(work.state).items():
+        ended_attempts = [attempt for attempt in agent_run.attempts[-2:] if attempt.ending]
+        if (
+            not ended_attempts
+            or ended_attempts[-1].ending not in NOT_STARTED_ENDINGS
+            or item.repo not in repos
+        ):
             continue
         if not is_workable(item, work.state) or work.get_status(item) is Status.ON_HOLD:
             continue
-        attempt = ended[-1]
-        fault = _find_fault(item, attempt, work.state)
+        attempt = ended_attempts[-1]
+        fault = _find_active_fault(item, attempt, work.state)
         if fault and (fault not in newest or newest[fault].attempt.token < attempt.token):
-            newest[fault] = Sighting(item, attempt)
+            newest[fault] = FaultOccurrence(item, attempt)
     return newest
 
 
-def _find_fault(item: IssueId, attempt: AgentAttempt, state: State) -> Fault | None:
-    """Find the fault that ended ``attempt``, unless it is over."""
+def _find_active_fault(item: IssueId, attempt: AgentAttempt, state: State) -> FaultKey | None:
+    """Return the fault that ended ``attempt``, or ``None`` if that fault is over."""
     account = get_profile_account(attempt.profile, state)
     if account.pause and account.pause.cause and account.pause.cause is attempt.ending:
         return attempt.profile, account.pause.cause, None
@@ -76,28 +90,32 @@ def _find_fault(item: IssueId, attempt: AgentAttempt, state: State) -> Fault | N
 
 
 def _list_failing_bases(state: State, now: Instant) -> Iterator[tuple[str, AttemptEnding, RepoId]]:
+    """Yield the profile, cause and repository of each active backoff that is due to a failing base branch."""
     for profile in sorted(PROFILE_ACCOUNTS.of(state)):
         for backoff in get_profile_account(profile, state).backoffs:
             if backoff.repo and backoff.cause in BASE_FAULTS and backoff.is_in_force(now):
                 yield profile, backoff.cause, backoff.repo
 
 
-def _find_base_sighting(profile: str, repo: RepoId, state: State) -> Sighting | None:
-    """Find the last attempt of ``profile`` that failed on the base of ``repo``, whatever became of its issue."""
-    sightings = (
-        Sighting(item, attempt)
-        for item, run in AGENT_RUNS.of(state).items()
+def _find_last_base_failure(profile: str, repo: RepoId, state: State) -> FaultOccurrence | None:
+    """Return the last attempt of ``profile`` that failed on the base branch of ``repo``.
+
+    It does not matter what has become of the attempt's issue.
+    """
+    occurrences = (
+        FaultOccurrence(item, attempt)
+        for item, agent_run in AGENT_RUNS.of(state).items()
         if item.repo == repo
-        for attempt in run.attempts
+        for attempt in agent_run.attempts
         if attempt.profile == profile and attempt.ending in BASE_FAULTS
     )
-    return max(sightings, key=lambda sighting: sighting.attempt.token, default=None)
+    return max(occurrences, key=lambda occurrence: occurrence.attempt.token, default=None)
 
 
 def _find_waiting_issue(profile: str, repo: RepoId, work: Work) -> IssueId | None:
     """Find the oldest issue of ``repo`` that ``profile`` could start or repair."""
     state = work.state
-    for item in sorted(known.id for known in work.all_open_items if known.id.repo == repo):
+    for item in sorted(snapshot.id for snapshot in work.all_open_items if snapshot.id.repo == repo):
         if not is_in_backlog(item, work):
             continue
         if lacks_required_label(item, state) and not is_run_requested(item, profile, state):

@@ -1,4 +1,7 @@
-"""What an awareness rule finds, and which rules people have silenced. ``features/awareness`` writes the table."""
+"""Defines the findings of the awareness rules, and the table of the rules that people have silenced.
+
+``features/awareness`` writes that table.
+"""
 
 from enum import StrEnum
 
@@ -31,7 +34,7 @@ class Concern(StrEnum):
     ORPHAN = "orphan"
 
 
-NEEDS = frozenset(
+BLOCKING_CONCERNS = frozenset(
     {
         Concern.QUESTION,
         Concern.NOT_PLANNED,
@@ -45,9 +48,12 @@ NEEDS = frozenset(
         Concern.UNAPPROVED,
     }
 )
-"""The rules whose work stops until a person acts. The others are only worth a look."""
+"""The rules that report work which stops until a person acts.
 
-FIGURES = {
+The findings of the other rules are only worth a look.
+"""
+
+FIGURE_NAMES = {
     Concern.QUESTION: (),
     Concern.NOT_PLANNED: (),
     Concern.RUNNER: (),
@@ -68,40 +74,48 @@ FIGURES = {
     Concern.STALE: ("days", "usual_days"),
     Concern.ORPHAN: ("planned", "issues"),
 }
-"""The names of each rule's figures. Where a sentence lists items, the first is their number."""
+"""For each rule, the names under which its template receives the numbers in ``Signal.figures``.
+
+Where a sentence lists items, the first figure is the number of these items.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Signal:
-    """``rule`` applies to ``item`` from ``since`` on, because of the items in ``evidence``.
-
-    ``figures``: the numbers of its sentence. ``weight``: how many open items it affects.
-    """
+    """A finding of an awareness rule: ``rule`` applies to ``item``."""
 
     rule: Concern
     item: IssueId
     since: Instant
+    """The time from which the rule applies."""
     evidence: tuple[IssueId, ...] = ()
+    """The items because of which the rule applies."""
     figures: tuple[int, ...] = ()
+    """The numbers that appear in the sentence about this finding."""
     weight: int = 1
+    """The number of open items that the finding affects."""
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
-    """A line of the brief: ``signal``, and how many ``more`` of its rule have no line."""
+class BriefLine:
+    """One line of the brief, which reports one signal."""
 
     signal: Signal
     more: int = 0
+    """The number of further signals of the same rule that have no line of their own."""
 
 
 @dataclass(frozen=True, slots=True)
-class Quiet:
-    """``by``: the login of who silenced ``rule``."""
+class RuleSilence:
+    """Records that somebody has silenced an awareness rule at an item until a given time."""
 
     rule: Concern
     until: Instant
     by: str
+    """The login of the person who silenced the rule."""
 
 
-QUIET = FeatureTable("quiet", IssueId, tuple[Quiet, ...], carried=prefer_new_item_row)
-"""The rules that are silenced at an item. Expired entries are not removed."""
+SILENCED_RULES = FeatureTable(
+    "quiet", IssueId, tuple[RuleSilence, ...], carried=prefer_new_item_row
+)
+"""The table of the rules that are silenced at each item. Expired entries are not removed."""

@@ -1,8 +1,8 @@
-"""The replies, the digest, and the sentences of `ecos why`."""
+"""Renders the awareness feature's replies, its weekly digest, and its descriptions for `ecos why`."""
 
 from bot.features.awareness.facts import DigestDue, DigestPlanned, RuleSilenced
-from bot.features.awareness.ranking import sentence, silenced, silencing
-from bot.features.awareness.signal import Concern, Line
+from bot.features.awareness.ranking import format_silence_command, list_silences, render_signal
+from bot.features.awareness.signal import BriefLine, Concern
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import (
@@ -24,31 +24,38 @@ TEXTS = Texts(__file__)
 
 @kind("silence-confirmed")
 class SilenceConfirmed(Message):
-    """``until`` None: the silence is ended; ``news`` is false if there was none."""
+    """The reply that confirms that a rule was silenced or unsilenced at ``item``."""
 
     item: IssueId
     rule: Concern
     until: Instant | None
+    """The time at which the silence ends, or ``None`` if the command has ended it."""
     news: bool = True
+    """False if the command was to end a silence, but there was none."""
 
 
 @kind("silences-shown")
 class SilencesShown(Message):
-    """The list is read when the reply is written."""
+    """The reply that lists the silenced rules. The list is read from the state when the reply is written."""
 
 
 @kind("digest-confirmed")
 class DigestConfirmed(Message):
+    """The reply that confirms that the weekly digest in ``item`` was started or stopped."""
+
     item: IssueId
     due: Instant | None
+    """The time of the next digest, or ``None`` if the digest was stopped."""
 
 
 @kind("digest-shown")
 class DigestShown(Message):
-    lines: tuple[Line, ...]
+    """The comment that contains the weekly digest."""
+
+    lines: tuple[BriefLine, ...]
 
 
-def _silence(message: SilenceConfirmed, audience: Audience) -> str:
+def _render_silence_confirmation(message: SilenceConfirmed, audience: Audience) -> str:
     say = TEXTS[audience.language]
     name = audience.render_item_link(message.item)
     if message.until is None:
@@ -62,21 +69,21 @@ def _silence(message: SilenceConfirmed, audience: Audience) -> str:
     )
 
 
-def _silences(message: SilencesShown, audience: Audience) -> str:
+def _render_silence_list(message: SilencesShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = [
         say.silence_row(
-            rule=one.rule,
+            rule=silence.rule,
             name=audience.render_item_link(item),
-            until=format_end_time(one.until),
-            by=one.by,
+            until=format_end_time(silence.until),
+            by=silence.by,
         )
-        for item, one in silenced(audience)
+        for item, silence in list_silences(audience)
     ]
     return "\n".join(truncate_list(rows, audience)) or say.no_silences()
 
 
-def _confirmed(message: DigestConfirmed, audience: Audience) -> str:
+def _render_digest_confirmation(message: DigestConfirmed, audience: Audience) -> str:
     say = TEXTS[audience.language]
     name = audience.render_item_link(message.item)
     if message.due is None:
@@ -89,49 +96,49 @@ def _confirmed(message: DigestConfirmed, audience: Audience) -> str:
     )
 
 
-def _digest(message: DigestShown, audience: Audience) -> str:
+def _render_digest(message: DigestShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = [
         say.digest_row(
-            text=Markdown(sentence(one.signal, audience, one.more)),
-            rule=one.signal.rule,
-            since=format_day(one.signal.since),
+            text=Markdown(render_signal(line.signal, audience, line.more)),
+            rule=line.signal.rule,
+            since=format_day(line.signal.since),
         )
-        for one in message.lines
+        for line in message.lines
     ]
-    return say.digest(rows=rows, example=silencing(message.lines[0].signal, audience))
+    return say.digest(rows=rows, example=format_silence_command(message.lines[0].signal, audience))
 
 
-WORDINGS = (
-    MessageRenderer(SilenceConfirmed, _silence),
-    MessageRenderer(SilencesShown, _silences),
-    MessageRenderer(DigestConfirmed, _confirmed),
-    MessageRenderer(DigestShown, _digest),
+MESSAGE_RENDERERS = (
+    MessageRenderer(SilenceConfirmed, _render_silence_confirmation),
+    MessageRenderer(SilencesShown, _render_silence_list),
+    MessageRenderer(DigestConfirmed, _render_digest_confirmation),
+    MessageRenderer(DigestShown, _render_digest),
 )
 
 
-def _silenced(fact: RuleSilenced, log: LogFormatter) -> str:
+def _describe_rule_silenced(fact: RuleSilenced, log: LogFormatter) -> str:
     verb = "unsilenced" if fact.until is None else "silenced"
     end = f" until {format_timestamp(fact.until)}" if fact.until and fact.until != FOREVER else ""
     return f"{format_provenance(fact.provenance)} {verb} the rule {fact.rule} at {log.format_item(fact.item)}{end}"
 
 
-def _planned(fact: DigestPlanned, log: LogFormatter) -> str:
-    what = (
+def _describe_digest_planned(fact: DigestPlanned, log: LogFormatter) -> str:
+    schedule = (
         "no more digests"
         if fact.due is None
         else f"its next digest at {format_timestamp(fact.due)}"
     )
-    return f"{log.format_item(fact.item)} gets {what}"
+    return f"{log.format_item(fact.item)} gets {schedule}"
 
 
-SENTENCES = (
+LOG_DESCRIPTIONS = (
     LogDescription(
         IdleObserved,
-        lambda one, log: f"a bot's update of {log.format_item(one.item)} is no progress",
+        lambda fact, log: f"a bot's update of {log.format_item(fact.item)} is no progress",
     ),
-    LogDescription(RuleSilenced, _silenced),
-    LogDescription(DigestPlanned, _planned),
+    LogDescription(RuleSilenced, _describe_rule_silenced),
+    LogDescription(DigestPlanned, _describe_digest_planned),
     LogDescription(
         DigestDue, lambda due, log: f"the weekly digest in {log.format_item(due.item)} is due"
     ),

@@ -1,13 +1,14 @@
-"""Closes the issues that a merge settles and that GitHub leaves open.
+"""Closes the issues that a merge resolves but that GitHub leaves open.
 
-These are issues that the description names in words which GitHub does not know, where ``close_issues`` is on; and
-issues whose holder named the pull request in ``done``, or that have joined it.
+One kind are issues that the description closes with words which GitHub does not recognise, in repositories
+where ``close_issues`` is on. The other kind are issues whose holder named the pull request in ``done``, or
+that have joined the pull request.
 """
 
 from collections.abc import Iterator
 from dataclasses import replace
 
-from bot.features.branches.tracking import carried_by
+from bot.features.branches.tracking import list_pulls_carried_by_merge
 from bot.github import reader
 from bot.github.writes.planned import closing_call, send_again, send_planned, unplanned
 from bot.github.writes.task import Task
@@ -48,70 +49,89 @@ from bot.work.grounds import find_status_inputs
 from bot.work.status import build_work_for_readers, is_workable
 
 TEXTS = Texts(__file__)
-MOST = 50
-"""The most issues that one description closes."""
+MAX_ISSUES_CLOSED_PER_PULL = 50
+"""The maximum number of issues that the description of one pull request can close."""
 
 
 @kind("closable-seen")
 class ClosableSeen(Detail):
-    """The issues that the description closed at the merge, in repositories where the merger has triage rights."""
+    """The issues that a pull request's description closed at the time of its merge.
+
+    It has only issues of repositories in which the person who merged has triage rights.
+    """
 
     issues: tuple[IssueId, ...]
 
 
 @kind("close-merged")
 class CloseMerged(Action):
-    """Close ``item`` for a merge ``at`` this time."""
+    """The action that closes the issue ``item`` because a pull request was merged."""
 
     item: IssueId
     at: Instant
+    """The time of the merge."""
 
 
 @kind("closed-by-merge")
 class ClosedByMerge(Message):
-    """``pull`` is ``None`` if the readers may not know of it."""
+    """The comment that says that ecos closed the issue because a pull request was merged."""
 
     pull: IssueId | None
+    """The merged pull request, or ``None`` if the issue's readers may not know of it."""
 
 
-def due(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
+def close_issues_after_merge(
+    inbound: Inbound, situation: Situation, changes: DecisionChanges
+) -> Iterator[Action]:
+    """Yield the actions that close the issues which a merge has resolved, each with a comment where one is wanted."""
     if is_imported(inbound):
         return
     state = changes.after
-    pulls = dict(_promised(changes)) | dict(_list_joined(changes))
-    pulls |= dict(_stated_closings(inbound, situation, state))
-    for issue, pull in pulls.items():
-        at = state.since.get(pull, situation.now)
-        if not _is_unchanged(issue, at, state) or not adoption.is_adopted(issue.repo, state):
+    pull_by_issue = dict(_list_closings_from_done(changes)) | dict(
+        _list_closings_from_joint_runs(changes)
+    )
+    pull_by_issue |= dict(_list_closings_from_description(inbound, situation, state))
+    for issue, pull in pull_by_issue.items():
+        merged_at = state.since.get(pull, situation.now)
+        if not _is_open_since_merge(issue, merged_at, state) or not adoption.is_adopted(
+            issue.repo, state
+        ):
             continue
-        yield CloseMerged(issue, at)
-        speaks = get_silence_end(issue, state) <= situation.now and not _by_github(
-            pull, issue, state
-        )
-        if speaks and reply_limit.has_room_for_reply(issue, situation):
-            named = pull if may_readers_know(state, pull.repo, issue.repo) else None
-            yield Reply(issue, (ClosedByMerge(named),))
+        yield CloseMerged(issue, merged_at)
+        should_comment = get_silence_end(
+            issue, state
+        ) <= situation.now and not _is_closed_by_github(pull, issue, state)
+        if should_comment and reply_limit.has_room_for_reply(issue, situation):
+            visible_pull = pull if may_readers_know(state, pull.repo, issue.repo) else None
+            yield Reply(issue, (ClosedByMerge(visible_pull),))
 
 
-def _stated_closings(
+def _list_closings_from_description(
     inbound: Inbound, situation: Situation, state: State
 ) -> Iterator[tuple[IssueId, IssueId]]:
-    seen = situation.observed.details.get(ClosableSeen)
-    if seen is not None and isinstance(inbound, ItemWritten):
+    """Yield each issue that ecos is to close because of the merged pull request's description, with that pull
+    request.
+    """
+    closable = situation.observed.details.get(ClosableSeen)
+    if closable is not None and isinstance(inbound, ItemWritten):
         work = build_work_for_readers(state, None)
-        for issue in seen.issues:
+        for issue in closable.issues:
             record = state.links.get(Link(inbound.item.id, Relation.CLOSES, issue))
-            unlinked = record is not None and not record.is_in_effect
+            is_link_removed = record is not None and not record.is_in_effect
             if (
                 issue in state.items
-                and not unlinked
+                and not is_link_removed
                 and determine_closer_without_keyword(issue, work).closes_issue
             ):
                 yield issue, inbound.item.id
 
 
-def _promised(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
-    """The pull requests named in ``done`` that are newly named or newly on the default branch, with their issues."""
+def _list_closings_from_done(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
+    """Yield each issue whose holder named a pull request in ``done`` that is now on the default branch.
+
+    Each issue comes with that pull request. Only new cases count: the pull request was just named, or has
+    just reached the default branch.
+    """
     before = changes.before
     after = changes.after
     links = {*table.find_changed_keys(before.links, after.links)}
@@ -120,18 +140,21 @@ def _promised(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
             Link(pull, Relation.CLOSES, issue) for issue in list_issues_closed_by(pull, after)
         )
 
-    def holds(link: Link, state: State) -> bool:
+    def is_promise_fulfilled(link: Link, state: State) -> bool:
         pull = state.items.get(link.source)
-        merged = pull is not None and pull.state is ItemState.MERGED
-        return merged and is_declared_by_done(link, state) and is_done(link.source, state)
+        is_merged = pull is not None and pull.state is ItemState.MERGED
+        return is_merged and is_declared_by_done(link, state) and is_done(link.source, state)
 
-    for link in sorted(one for one in links if one.relation is Relation.CLOSES):
-        if holds(link, after) and not holds(link, before):
+    for link in sorted(link for link in links if link.relation is Relation.CLOSES):
+        if is_promise_fulfilled(link, after) and not is_promise_fulfilled(link, before):
             yield link.target, link.source
 
 
-def _list_joined(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
-    """List the issues whose commit is newly on the default branch, if their pull request's description lacks them."""
+def _list_closings_from_joint_runs(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
+    """Yield each issue of a joint run whose commit has just reached the default branch, with its pull request.
+
+    An issue is left out if the pull request's description makes GitHub close it.
+    """
     before = changes.before
     after = changes.after
     members = (
@@ -142,100 +165,118 @@ def _list_joined(changes: DecisionChanges) -> Iterator[tuple[IssueId, IssueId]]:
     for pull in sorted({*changes.faces, *BRANCHES.find_changed_keys(before, after), *newly_joined}):
         landed_before = _list_landed_members(pull, before)
         for issue in _list_landed_members(pull, after):
-            if issue not in landed_before and not _by_github(pull, issue, after):
+            if issue not in landed_before and not _is_closed_by_github(pull, issue, after):
                 yield issue, pull
 
 
 def _list_landed_members(pull: IssueId, state: State) -> list[IssueId]:
+    """Return the issues that joined ``pull``, or none if its change is not on the default branch yet."""
     has_landed = has_state(pull, ItemState.MERGED, state) and is_done(pull, state)
     return list(list_pull_members(pull, state)) if has_landed else []
 
 
-def _by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
-    """Whether GitHub closes ``issue`` too, and says so itself."""
+def _is_closed_by_github(pull: IssueId, issue: IssueId, state: State) -> bool:
+    """Return whether GitHub itself closes ``issue`` at the merge of ``pull``, and says so in the issue's thread."""
     statement = state.statements.get(Origin(pull))
     evidence = statement.evidence if statement else ()
-    return any(one.keyword and one.link.target == issue for one in evidence)
+    return any(piece.keyword and piece.link.target == issue for piece in evidence)
 
 
-def _is_unchanged(issue: IssueId, at: Instant, state: State) -> bool:
-    """Whether ``issue`` is open, and nobody has reopened it since the merge."""
-    return is_workable(issue, state) and state.since.get(issue, 0) <= at
+def _is_open_since_merge(issue: IssueId, merged_at: Instant, state: State) -> bool:
+    """Return whether ``issue`` is open, and nobody has reopened it since the merge."""
+    return is_workable(issue, state) and state.since.get(issue, 0) <= merged_at
 
 
-def _keys(inbound: Inbound, state: State) -> Iterator[str]:
-    for pull in carried_by(inbound, state):
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    """Yield the state keys of the issues of those pull requests whose changes this merge carries onward."""
+    for pull in list_pulls_carried_by_merge(inbound, state):
         yield from map(
             make_item_key, (*list_issues_closed_by(pull, state), *list_pull_members(pull, state))
         )
 
 
-async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
-    merge = asked.inbound
-    state = asked.state
+async def _fetch_closable_issues(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+    """For the webhook of a merge into the default branch, find the issues that ecos is to close by the description.
+
+    GitHub is asked whether the person who merged has triage rights in the repository of each issue.
+    """
+    merge = request.inbound
+    state = request.state
     if not isinstance(merge, ItemWritten) or merge.change is not ItemChange.CLOSED:
         return (), ()
     if merge.branches is None or merge.branches.base or not merge.branches.merged_at:
         return (), ()
-    homes = {
-        repo: (one.installation, one.snapshot.name)
-        for repo, one in state.repositories.items()
-        if one.installation is not None and should_close_issues(state, one.snapshot)
+    closing_repos = {
+        repo: (repository.installation, repository.snapshot.name)
+        for repo, repository in state.repositories.items()
+        if repository.installation is not None and should_close_issues(state, repository.snapshot)
     }
-    named = await _left_by_github(merge, asked, asking) if homes else []
-    issues = [one for one in named if one.repo in homes][:MOST]
-    by = merge.merged_by or merge.source.sender
-    repos = sorted({one.repo for one in issues})
-    calls = tuple(reader.permission_call(*homes[repo], by.login) for repo in repos)
-    outcomes = await needs.ask_github(asking, calls, asked.own)
+    named_issues = (
+        await _find_issues_github_leaves_open(merge, request, fetcher) if closing_repos else []
+    )
+    issues = [issue for issue in named_issues if issue.repo in closing_repos][
+        :MAX_ISSUES_CLOSED_PER_PULL
+    ]
+    merger = merge.merged_by or merge.source.sender
+    repos = sorted({issue.repo for issue in issues})
+    calls = tuple(reader.permission_call(*closing_repos[repo], merger.login) for repo in repos)
+    outcomes = await needs.ask_github(fetcher, calls, request.own)
     rights = {
-        repo: reader.read_permission(one, by.id) for repo, one in zip(repos, outcomes, strict=True)
+        repo: reader.read_permission(outcome, merger.id)
+        for repo, outcome in zip(repos, outcomes, strict=True)
     }
-    issues = [one for one in issues if rights[one.repo].is_at_least(Permission.TRIAGE)]
-    asked.wanted.update(
-        make_item_key(one) for issue in issues for one in find_status_inputs(issue, state)
+    issues = [issue for issue in issues if rights[issue.repo].is_at_least(Permission.TRIAGE)]
+    request.wanted.update(
+        make_item_key(input_item)
+        for issue in issues
+        for input_item in find_status_inputs(issue, state)
     )
     return ((ClosableSeen(tuple(issues)),) if issues else ()), ()
 
 
-async def _left_by_github(
-    merge: ItemWritten, asked: GatherRequest, asking: GatherSources
+async def _find_issues_github_leaves_open(
+    merge: ItemWritten, request: GatherRequest, fetcher: GatherSources
 ) -> list[IssueId]:
-    """The items that the description closes only in words which GitHub does not know.
+    """Return the items that the description closes only with words which GitHub does not recognise.
 
-    It is the description of the merge's own webhook: the state may know a later one already.
+    The description is taken from the merge's own webhook, since the state may already have a later one.
     """
-    state = asked.state
+    state = request.state
     body = merge.item.body
-    where = merge.source.repository
+    repository = merge.source.repository
     if body is None:
         return []
-    grammar = name_lookup.get_thread_grammar(state, asked.app, where)
+    grammar = name_lookup.get_thread_grammar(state, request.app, repository)
     mute = (body,) if is_unregistered_bot(merge.item.author, merge.item.id.repo, state) else ()
-    look = TextRequest((body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,))
-    reading = (await asking.read_texts(look)).readings.get(body, EMPTY_PARSED_TEXT)
-    named = set[IssueId]()
-    known = set[IssueId]()
+    text_request = TextRequest(
+        (body,), ((body, None),), grammar, mute=mute, bodies=(body,), pulls=(body,)
+    )
+    reading = (await fetcher.read_texts(text_request)).readings.get(body, EMPTY_PARSED_TEXT)
+    closed_by_other_words = set[IssueId]()
+    closed_by_github = set[IssueId]()
     for claim in in_pull_request(reading.claims):
-        if claim.closes and (found := name_lookup.look_up_mention(claim.mention, where, state)):
-            (known if claim.known_to_github else named).add(found[1])
-    return sorted(named - known)
+        if claim.closes and (
+            resolved := name_lookup.look_up_mention(claim.mention, repository, state)
+        ):
+            (closed_by_github if claim.known_to_github else closed_by_other_words).add(resolved[1])
+    return sorted(closed_by_other_words - closed_by_github)
 
 
-def _worded(task: Task, action: CloseMerged, audience: Audience) -> Task:
-    if not _is_unchanged(action.item, action.at, audience.state):
+def _attach_close_call(task: Task, action: CloseMerged, audience: Audience) -> Task:
+    """Return ``task`` with the call that closes the issue, unless that was closed or reopened since the merge."""
+    if not _is_open_since_merge(action.item, action.at, audience.state):
         return task
     return replace(task, plan=closing_call(task))
 
 
-WORDING = MessageRenderer(
+MESSAGE_RENDERER = MessageRenderer(
     ClosedByMerge,
     lambda message, audience: TEXTS[audience.language].closed(
         name=audience.render_item_link(message.pull) if message.pull else ""
     ),
 )
-NEEDS = DecisionNeeds(_keys, ask=_ask)
-WRITE = WriteKind(
+NEEDS = DecisionNeeds(_list_read_keys, ask=_fetch_closable_issues)
+WRITE_KIND = WriteKind(
     action=CloseMerged,
     target=make_item_target("state"),
     urgency=Urgency.GATE,
@@ -243,6 +284,6 @@ WRITE = WriteKind(
     perform=send_planned,
     settle=send_again,
     describe=lambda action, log: f"close {log.format_item(action.item)}",
-    worded=_worded,
+    worded=_attach_close_call,
     idle=lambda task, _: unplanned(task),
 )

@@ -1,4 +1,4 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the tracking of branches and merges with the core."""
 
 from bot.features.branches import closing, inference, tracking
 from bot.orchestrator.feature import Feature
@@ -8,11 +8,11 @@ from bot.state.feature_tables.branches import BRANCHES
 MERGES = Feature(
     folds=(tracking.FOLD, inference.FOLD),
     tables=(BRANCHES,),
-    message_renderers=(closing.WORDING,),
-    log_descriptions=(tracking.SENTENCE, inference.SENTENCE),
-    write_kinds=(closing.WRITE,),
-    rules=(tracking.observed, inference.infer_links),
+    message_renderers=(closing.MESSAGE_RENDERER,),
+    log_descriptions=(tracking.LOG_DESCRIPTION, inference.LOG_DESCRIPTION),
+    write_kinds=(closing.WRITE_KIND,),
+    rules=(tracking.record_branches, inference.infer_links),
     decision_inputs=(tracking.NEEDS, closing.NEEDS),
-    final_rules=(closing.due,),
-    follow_ups=(FollowUp(tracking.unknown),),
+    final_rules=(closing.close_issues_after_merge,),
+    follow_ups=(FollowUp(tracking.request_lookup_of_unknown_base),),
 )

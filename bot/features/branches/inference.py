@@ -21,40 +21,51 @@ from bot.vocabulary import IssueId, ItemKind, Permission, Relation
 
 
 def infer_links(inbound: Inbound, situation: Situation) -> Decision:
-    """Record the inferred links of each pull request for which they changed."""
-    facts = tuple(filter(None, (_infer_for_pull(clues, situation) for clues in situation.pulls)))
+    """Record the inferred links of each pull request whose inferred links have changed."""
+    facts = tuple(
+        filter(None, (_infer_links_of_pull(clues, situation) for clues in situation.pulls))
+    )
     return Decision(facts) if facts else EMPTY_DECISION
 
 
-def _infer_for_pull(clues: PullClues, situation: Situation) -> LinksInferred | None:
+def _infer_links_of_pull(clues: PullClues, situation: Situation) -> LinksInferred | None:
+    """Return the fact with the links inferred for one pull request, or ``None`` if there is nothing new to record."""
     state = situation.known
     pull = state.items.get(clues.pull.id)
     if pull is None or pull.title not in clues.titles:
         return None  # The title was erased, or a newer one is about to arrive.
-    earlier = [*graph.find_inferred_proofs(state, pull.id)]
-    earlier_rights = {proof.provenance.right for _, proof in earlier}
+    earlier_proofs = [*graph.find_inferred_proofs(state, pull.id)]
+    earlier_rights = {proof.provenance.right for _, proof in earlier_proofs}
     current_right = situation.get_permission(pull.author.id, pull.id.repo)
     right = max((current_right, *earlier_rights), key=attrgetter("value"))
     inferences: tuple[Inference, ...] = ()
     if right.is_at_least(Permission.TRIAGE) or right is Permission.UNKNOWN:
-        found = (*_infer_from_title(pull, clues, state), *_infer_from_branch(clues, state))
-        inferences = tuple(inference for inference in found if _may_infer(inference.link, state))
-    old = {(link, proof.words, proof.provenance.right) for link, proof in earlier}
-    if old == {(inference.link, inference.words, right) for inference in inferences}:
+        candidates = (*_infer_from_title(pull, clues, state), *_infer_from_branch(clues, state))
+        inferences = tuple(
+            inference for inference in candidates if _may_infer_link(inference.link, state)
+        )
+    earlier_inferences = {
+        (link, proof.words, proof.provenance.right) for link, proof in earlier_proofs
+    }
+    if earlier_inferences == {(inference.link, inference.words, right) for inference in inferences}:
         return None
     provenance = Provenance(pull.author.id, pull.author.login, right)
     return LinksInferred(pull.id, provenance, pull.updated_at, inferences)
 
 
 def _infer_from_title(pull: ItemSnapshot, clues: PullClues, state: State) -> Iterator[Inference]:
-    home = state.repositories[pull.id.repo].snapshot
+    """Yield an "implements" link to each item that the pull request's title mentions."""
+    repository = state.repositories[pull.id.repo].snapshot
     for mention in clues.titles[pull.title]:
-        if found := name_lookup.look_up_mention(mention, home, state):
-            link = Link(pull.id, Relation.IMPLEMENTS, found[1])
+        if resolved := name_lookup.look_up_mention(mention, repository, state):
+            link = Link(pull.id, Relation.IMPLEMENTS, resolved[1])
             yield Inference(link, Span(pull.title, mention.start, mention.end), Clue.TITLE)
 
 
 def _infer_from_branch(clues: PullClues, state: State) -> Iterator[Inference]:
+    """Yield an "implements" link to the issue whose number is in the branch name, if the description mentions
+    it too.
+    """
     pull = clues.pull.id
     branches = BRANCHES.of(state).get(pull)  # This decision may have fetched them.
     issue = IssueId(pull.repo, clues.branch_number or (branches.number if branches else 0))
@@ -66,8 +77,11 @@ def _infer_from_branch(clues: PullClues, state: State) -> Iterator[Inference]:
             yield Inference(Link(pull, Relation.IMPLEMENTS, issue), proof.words, Clue.BRANCH)
 
 
-def _may_infer(link: Link, state: State) -> bool:
-    """Whether the target is an issue of the ecosystem to which the description states no relation."""
+def _may_infer_link(link: Link, state: State) -> bool:
+    """Return whether the link's target is an issue of the ecosystem to which the description states no relation.
+
+    A plain mention does not count as a relation.
+    """
     target = state.items.get(link.target)
     if target is None or target.kind is not ItemKind.ISSUE or is_upstream(target.id, state):
         return False
@@ -79,7 +93,7 @@ def _may_infer(link: Link, state: State) -> bool:
     )
 
 
-def _describe(fact: LinksInferred, log: LogFormatter) -> str:
+def _describe_links_inferred(fact: LinksInferred, log: LogFormatter) -> str:
     if not fact.inferences:
         return f"the title and the branch of {log.format_item(fact.pull)} no longer imply a link"
     links = "; ".join(
@@ -93,4 +107,4 @@ FOLD = Fold(
     LinksInferred,
     lambda branch, fact, index, now: graph.replace_inferred_links(branch, fact, index),
 )
-SENTENCE = LogDescription(LinksInferred, _describe)
+LOG_DESCRIPTION = LogDescription(LinksInferred, _describe_links_inferred)

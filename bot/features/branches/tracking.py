@@ -1,6 +1,6 @@
-"""Keeps the branches of open pull requests, and follows the change of a merged one to the default branch.
+"""Records the branches of open pull requests, and follows the change of a merged one to the default branch.
 
-No commits are compared, so a squash counts as any other merge does.
+No commits are compared, so a squash counts like any other merge.
 """
 
 from collections.abc import Iterator
@@ -36,34 +36,49 @@ from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Index, Instant, IssueId, IssueRef, ItemKind, ItemState
 
-MOST_ASKED = 50
-"""The most pull requests whose branches one decision fetches."""
+MAX_PULLS_FETCHED_PER_DECISION = 50
+"""The maximum number of pull requests whose branches one decision fetches from GitHub."""
 
 
 @kind("branches-seen")
 class BranchesSeen(Detail):
+    """The branches of the pull request ``item``, as they were fetched from GitHub for a decision."""
+
     item: IssueId
     branches: Branches
 
 
-def observed(inbound: Inbound, situation: Situation) -> Decision:
+def record_branches(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the branches of pull requests that a webhook, an import or a request shows, where they have changed."""
     state = situation.known
-    seen = {one.item: one.branches for one in situation.observed.details.get_all(BranchesSeen)}
+    observed = {
+        detail.item: detail.branches for detail in situation.observed.details.get_all(BranchesSeen)
+    }
     if isinstance(inbound, ItemWritten) and inbound.item.kind is ItemKind.PULL_REQUEST:
-        fetched = seen if _is_contradicted(inbound, state) else {}
-        seen = seen | dict(_shown(inbound, state)) | fetched
+        fetched = observed if _has_same_second_conflict(inbound, state) else {}
+        observed = observed | dict(_list_branches_from_webhook(inbound, state)) | fetched
     if isinstance(inbound, PageListed):
         listed = {pull.item: pull.branches for pull in inbound.pulls if pull.branches}
-        seen |= {pull: branches for pull, branches in listed.items() if branches.merged_at}
-    kept = {item: _kept(item, one, state) for item, one in seen.items() if item in state.items}
-    rows = BRANCHES.of(state)
+        observed |= {pull: branches for pull, branches in listed.items() if branches.merged_at}
+    to_store = {
+        item: _choose_branches_to_store(item, branches, state)
+        for item, branches in observed.items()
+        if item in state.items
+    }
+    stored = BRANCHES.of(state)
     facts = tuple(
-        BranchesObserved(item, one) for item, one in kept.items() if one != rows.get(item)
+        BranchesObserved(item, branches)
+        for item, branches in to_store.items()
+        if branches != stored.get(item)
     )
     return Decision(facts) if facts else EMPTY_DECISION
 
 
-def _kept(item: IssueId, branches: Branches, state: State) -> Branches | None:
+def _choose_branches_to_store(item: IssueId, branches: Branches, state: State) -> Branches | None:
+    """Return the branches to store for the pull request ``item``, or ``None`` if it needs no entry any more.
+
+    An entry is needed while the pull request is open, or while its change is only on a side branch.
+    """
     is_open = get_item_state(state, item) is ItemState.OPEN
     if branches.merged_at:
         return branches if branches.base or is_open else None
@@ -74,49 +89,66 @@ def _kept(item: IssueId, branches: Branches, state: State) -> Branches | None:
     return BRANCHES.of(state).get(item) if is_merged else None
 
 
-def _shown(written: ItemWritten, state: State) -> Iterator[tuple[IssueId, Branches]]:
+def _list_branches_from_webhook(
+    written: ItemWritten, state: State
+) -> Iterator[tuple[IssueId, Branches]]:
+    """Yield each pull request whose branches this webhook shows or changes, with its new branches."""
     item = written.item
-    known = state.items.get(written.item.id)
-    if (merge := _merge(written, state)) is not None:
+    stored_item = state.items.get(written.item.id)
+    if (merge := _find_merged_branches(written, state)) is not None:
         yield item.id, merge
-        yield from _carried(item.id, merge, state)
+        yield from _list_carried_branches(item.id, merge, state)
         return
-    current = known is not None and known.updated_at <= item.updated_at
+    is_current = stored_item is not None and stored_item.updated_at <= item.updated_at
     branches = written.branches or BRANCHES.of(state).get(item.id)
-    if branches and current and item.state is not ItemState.MERGED:
+    if branches and is_current and item.state is not ItemState.MERGED:
         yield item.id, branches
 
 
-def _is_contradicted(written: ItemWritten, state: State) -> bool:
-    """Whether another commit or base is known from the same second, so that the order is unknown."""
+def _has_same_second_conflict(written: ItemWritten, state: State) -> bool:
+    """Return whether the state has another head commit or base for the same second as this webhook.
+
+    The order of the two versions is unknown in that case.
+    """
     item = written.item.id
-    at = written.item.updated_at
-    known = state.items.get(item)
+    updated_at = written.item.updated_at
+    stored_item = state.items.get(item)
     branches = BRANCHES.of(state).get(item)
-    if known is None or not (known.is_open_pull and written.item.is_open_pull):
+    if stored_item is None or not (stored_item.is_open_pull and written.item.is_open_pull):
         return False
-    if state.headed.get(item) == at and written.head not in (None, state.heads.get(item)):
+    if state.headed.get(item) == updated_at and written.head not in (None, state.heads.get(item)):
         return True
     return (
-        known.updated_at == at and branches is not None and written.branches not in (None, branches)
+        stored_item.updated_at == updated_at
+        and branches is not None
+        and written.branches not in (None, branches)
     )
 
 
-def _merge(written: ItemWritten, state: State) -> Branches | None:
-    """The branches, if this webhook reports the merge. Later ones show the original base, not the change's place."""
+def _find_merged_branches(written: ItemWritten, state: State) -> Branches | None:
+    """Return the pull request's branches if this webhook is the one that reports its merge, else ``None``.
+
+    Later webhooks are ignored: they show the original base, and not the branch that the change has reached
+    since.
+    """
     item = written.item
-    known = BRANCHES.of(state).get(written.item.id)
+    stored = BRANCHES.of(state).get(written.item.id)
     if item.state is not ItemState.MERGED:
         return None
     if written.branches is not None and written.change is ItemChange.CLOSED:
         return written.branches
-    if known is None or known.merged_at:
+    if stored is None or stored.merged_at:
         return None
-    return written.branches or replace(known, merged_at=written.since or item.updated_at)
+    return written.branches or replace(stored, merged_at=written.since or item.updated_at)
 
 
-def _carried(pull: IssueId, merge: Branches, state: State) -> Iterator[tuple[IssueId, Branches]]:
-    """The pull requests whose changes were on the branch of ``pull`` when that was merged, and where they are now."""
+def _list_carried_branches(
+    pull: IssueId, merge: Branches, state: State
+) -> Iterator[tuple[IssueId, Branches]]:
+    """Yield the pull requests whose changes were on the branch of ``pull`` when ``pull`` was merged.
+
+    Each comes with updated branches that say where its change is now.
+    """
     if not merge.head:
         return  # The merged branch is in a fork.
     for other, branches in BRANCHES.of(state).items():
@@ -128,76 +160,91 @@ def _carried(pull: IssueId, merge: Branches, state: State) -> Iterator[tuple[Iss
             yield other, carried
 
 
-def carried_by(inbound: Inbound, state: State) -> list[IssueId]:
-    merge = _merge(inbound, state) if isinstance(inbound, ItemWritten) else None
+def list_pulls_carried_by_merge(inbound: Inbound, state: State) -> list[IssueId]:
+    """Return the earlier merged pull requests whose changes the merge in ``inbound`` carries to another branch."""
+    merge = _find_merged_branches(inbound, state) if isinstance(inbound, ItemWritten) else None
     if merge is None or not isinstance(inbound, ItemWritten):
         return []
-    return [one for one, _ in _carried(inbound.item.id, merge, state)]
+    return [pull for pull, _ in _list_carried_branches(inbound.item.id, merge, state)]
 
 
-def unknown(item: IssueId, audience: Audience) -> LookDue | None:
-    """A lookup for an open pull request that closes issues, if its base is still unknown."""
+def request_lookup_of_unknown_base(item: IssueId, audience: Audience) -> LookDue | None:
+    """Return a request to fetch an open pull request that closes issues, if its base branch is still unknown."""
     state = audience.state
-    lacks = state.items[item].is_open_pull and item not in BRANCHES.of(state)
-    needed = lacks and item.repo not in state.imports and list_issues_closed_by(item, state)
-    return LookDue(item) if needed else None
+    lacks_branches = state.items[item].is_open_pull and item not in BRANCHES.of(state)
+    needs_lookup = (
+        lacks_branches and item.repo not in state.imports and list_issues_closed_by(item, state)
+    )
+    return LookDue(item) if needs_lookup else None
 
 
-async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
-    """A list of issues does not say into which branch a pull request was merged."""
+async def _fetch_branches(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+    """Fetch the branches of the pull requests for which the inbound does not show them reliably.
+
+    For example, GitHub's list of issues does not say into which branch a pull request was merged.
+    """
 
     async def send(call: Call) -> Outcome:
-        return (await ask_github(asking, (call,), asked.own))[0]
+        return (await ask_github(fetcher, (call,), request.own))[0]
 
-    due = asked.inbound.item if isinstance(asked.inbound, LookDue) else None
+    looked_up_item = request.inbound.item if isinstance(request.inbound, LookDue) else None
     pulls = [
-        one
-        for one in asked.awaited
-        if one.item.state is ItemState.MERGED or (one.item.id == due and one.item.is_open_pull)
+        awaited
+        for awaited in request.awaited
+        if awaited.item.state is ItemState.MERGED
+        or (awaited.item.id == looked_up_item and awaited.item.is_open_pull)
     ]
-    found: list[Detail] = []
-    written = asked.inbound
-    if isinstance(written, ItemWritten) and _is_contradicted(written, asked.state):
-        found += await _as_it_is(written, asked, send)
-    for one in pulls[:MOST_ASKED]:
-        ref = IssueRef(one.repository, one.item.id.number)
-        if (branches := await branches_of(send, one.installation, ref)) is not None:
-            found.append(BranchesSeen(one.item.id, branches))
-            asked.wanted.update(map(make_item_key, list_issues_closed_by(one.item.id, asked.state)))
-    return tuple(found), ()
+    details: list[Detail] = []
+    written = request.inbound
+    if isinstance(written, ItemWritten) and _has_same_second_conflict(written, request.state):
+        details += await _fetch_current_head_and_branches(written, request, send)
+    for awaited in pulls[:MAX_PULLS_FETCHED_PER_DECISION]:
+        ref = IssueRef(awaited.repository, awaited.item.id.number)
+        if (branches := await branches_of(send, awaited.installation, ref)) is not None:
+            details.append(BranchesSeen(awaited.item.id, branches))
+            request.wanted.update(
+                map(make_item_key, list_issues_closed_by(awaited.item.id, request.state))
+            )
+    return tuple(details), ()
 
 
-async def _as_it_is(written: ItemWritten, asked: GatherRequest, send: Send) -> list[Detail]:
-    home = written.source.repository
+async def _fetch_current_head_and_branches(
+    written: ItemWritten, request: GatherRequest, send: Send
+) -> list[Detail]:
+    """Fetch the pull request's current head commit and branches, to settle a conflict between two webhooks."""
+    repository = written.source.repository
     item = written.item.id
-    if home is None or asked.own is None:
+    if repository is None or request.own is None:
         return []
-    call = pull_call(asked.own, IssueRef(home.name, item.number))
+    call = pull_call(request.own, IssueRef(repository.name, item.number))
     pull = if_present(await send(call), Pull, "a pull request")
     if pull is None or pull.merged_at:
         return []  # If it was merged, the webhook of the merge reports its branches.
     head = [HeadSeen(pull.head.sha)] if pull.head and pull.head.sha else []
-    return [*head, *([BranchesSeen(item, one)] if (one := pull.branches()) else ())]
+    return [*head, *([BranchesSeen(item, branches)] if (branches := pull.branches()) else ())]
 
 
-def _fold(branch: State, fact: BranchesObserved, index: Index, now: Instant) -> None:
+def _fold_branches_observed(
+    state: State, fact: BranchesObserved, index: Index, now: Instant
+) -> None:
     if fact.branches is None:
-        BRANCHES.drop(branch, fact.item, index)
+        BRANCHES.drop(state, fact.item, index)
     else:
-        BRANCHES.put(branch, fact.item, fact.branches, index)
+        BRANCHES.put(state, fact.item, fact.branches, index)
 
 
-def _sentence(fact: BranchesObserved, log: LogFormatter) -> str:
+def _describe_branches_observed(fact: BranchesObserved, log: LogFormatter) -> str:
     name = log.format_item(fact.item)
     branches = fact.branches
     if branches is None:
         return f"{name} waits on no branch any more"
-    where = "a side branch" if branches.base else "the default branch"
-    return f"{name} is {'merged' if branches.merged_at else 'to be merged'} into {where}"
+    target = "a side branch" if branches.base else "the default branch"
+    return f"{name} is {'merged' if branches.merged_at else 'to be merged'} into {target}"
 
 
-FOLD = Fold(BranchesObserved, _fold)
-SENTENCE = LogDescription(BranchesObserved, _sentence)
+FOLD = Fold(BranchesObserved, _fold_branches_observed)
+LOG_DESCRIPTION = LogDescription(BranchesObserved, _describe_branches_observed)
 NEEDS = DecisionNeeds(
-    lambda inbound, state: map(make_item_key, carried_by(inbound, state)), ask=_ask
+    lambda inbound, state: map(make_item_key, list_pulls_carried_by_merge(inbound, state)),
+    ask=_fetch_branches,
 )

@@ -1,4 +1,4 @@
-"""Keeps the results of CI, finds out why a check failed, and runs checks again.
+"""Records the results of CI, finds out why a check failed, and re-runs checks.
 
-``state/feature_tables/runs.py`` says what follows from that.
+``state/feature_tables/runs.py`` draws the conclusions from these results.
 """

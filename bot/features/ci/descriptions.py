@@ -1,11 +1,11 @@
-"""How `ecos why` describes the results of CI."""
+"""Defines how `ecos why` describes the results of CI."""
 
 from bot.features.ci.rerun import RerunDue
 from bot.features.ci.results import ResultsDue, RunsOutdated
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.state.feature_tables.runs import Blame, RunObserved, blame_failure
 
-_FAILURES = {
+_FAILURE_PHRASES = {
     Blame.WORK: "failed",
     Blame.NOT_STARTED: "never started",
     Blame.BASE_FAILS: "failed as on the base",
@@ -18,15 +18,15 @@ _FAILURES = {
 
 def _describe_run(fact: RunObserved, log: LogFormatter) -> str:
     run = fact.run
-    where = (
+    location = (
         log.format_item(fact.item) if fact.item.number else log.format_repository(fact.item.repo)
     )
     name = f" {log.quote_text(run.name)}" if run.name else ""
-    end = _FAILURES[blame_failure(run)] if run.failed else "passed"
-    return f"{run.kind}{name} {end} on {run.commit[:7]}, its newest run for {where}"
+    outcome = _FAILURE_PHRASES[blame_failure(run)] if run.failed else "passed"
+    return f"{run.kind}{name} {outcome} on {run.commit[:7]}, its newest run for {location}"
 
 
-DESCRIPTIONS = (
+LOG_DESCRIPTIONS = (
     LogDescription(RunObserved, _describe_run),
     LogDescription(
         RunsOutdated,

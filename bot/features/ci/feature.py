@@ -1,7 +1,10 @@
-"""What this feature adds to the tables of the core. Its rules run after that of branches, which they read."""
+"""Registers the tracking of CI results with the core.
+
+Its rules run after the rule that records branches, since they read the branches.
+"""
 
 from bot.features.ci import rerun, results
-from bot.features.ci.descriptions import DESCRIPTIONS
+from bot.features.ci.descriptions import LOG_DESCRIPTIONS
 from bot.features.ci.worker import ResultWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.runs import CI_RUNS
@@ -9,8 +12,8 @@ from bot.state.feature_tables.runs import CI_RUNS
 CI = Feature(
     folds=results.FOLDS,
     tables=(CI_RUNS,),
-    log_descriptions=DESCRIPTIONS,
-    write_kinds=(rerun.WRITE,),
+    log_descriptions=LOG_DESCRIPTIONS,
+    write_kinds=(rerun.WRITE_KIND,),
     receipt_handlers=(rerun.RECEIPT,),
     rules=(results.record_results, rerun.decide_rerun),
     decision_inputs=(results.NEEDS,),

@@ -1,4 +1,7 @@
-"""Runs the workflow of an agent's pull request again, if it never started, or its base or dependency is there now.
+"""Re-runs a failed workflow of an agent's pull request when the pull request was not to blame for the failure.
+
+That is the case if the run never started, if the base has passed since, or if a dependency has been merged
+since.
 
 https://docs.github.com/rest/actions/workflow-runs#re-run-failed-jobs-from-a-workflow-run
 """
@@ -27,22 +30,27 @@ from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.vocabulary import Index, Instant, IssueId
 
-AFTER_MERGE = 3_000
-"""Milliseconds. GitHub's times are whole seconds, and the new attempt must be seen to begin after the merge."""
+RERUN_DELAY_AFTER_MERGE_MS = 3_000
+"""How long to wait after the merge of a dependency before a workflow is run again.
+
+GitHub's times are whole seconds, and the new attempt must be seen to begin after the merge.
+"""
 
 
 @kind("rerun-due")
 class RerunDue(FeatureInbound):
-    """It is time to follow this ``attempt`` of the workflow ``run`` of the pull request ``item`` with another."""
+    """The inbound that says that it is time to re-run a failed workflow run of the pull request ``item``."""
 
     item: IssueId
     run: int
+    """GitHub's id of the workflow run."""
     attempt: int
+    """The number of the failed attempt, which another is to follow."""
 
 
 @kind("rerun")
 class Rerun(Action):
-    """The fields are those of :class:`RerunDue`."""
+    """The action that re-runs the failed jobs of a workflow run. Its fields are those of :class:`RerunDue`."""
 
     item: IssueId
     run: int
@@ -50,7 +58,7 @@ class Rerun(Action):
 
 
 def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
-    """Return the runs of ``pull`` to start again, each with its time."""
+    """Return the workflow runs of ``pull`` that should be re-run, each with the time at which that is due."""
     planned: dict[RerunDue, Instant] = {}
     if not is_agent_pull(pull, state) or not is_adopted(pull.repo, state):
         return planned
@@ -59,22 +67,28 @@ def plan_reruns(pull: IssueId, state: State) -> dict[RerunDue, Instant]:
             continue
         blame = blame_failure(run)
         if blame is Blame.DEPENDENCY_MERGED:
-            planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.basis + AFTER_MERGE)
+            planned[RerunDue(pull, run.id, run.attempt)] = Instant(
+                run.basis + RERUN_DELAY_AFTER_MERGE_MS
+            )
         elif blame in (Blame.NOT_STARTED, Blame.BASE_PASSED):
             # This backoff spreads the 50 attempts that GitHub allows over the 30 days in which it allows them.
-            wait = run.attempt**2 * MINUTE
-            planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.at + wait)
+            backoff = run.attempt**2 * MINUTE
+            planned[RerunDue(pull, run.id, run.attempt)] = Instant(run.at + backoff)
     return planned
 
 
 def decide_rerun(inbound: Inbound, situation: Situation) -> Decision:
+    """Request the re-run that a ``RerunDue`` names, if it is still planned."""
     if isinstance(inbound, RerunDue) and inbound in plan_reruns(inbound.item, situation.known):
         return Decision((), (Rerun(inbound.item, inbound.run, inbound.attempt),))
     return EMPTY_DECISION
 
 
-def _skip_outdated(task: Task, state: State) -> Performed | None:
-    """Return a receipt if the run is not wanted any more. On an old commit it could cancel the run of the new one."""
+def _skip_outdated_rerun(task: Task, state: State) -> Performed | None:
+    """Return a receipt if the re-run is no longer wanted, and ``None`` if it is to be sent.
+
+    A re-run on an old commit could cancel the run of the new commit.
+    """
     action = task.action
     assert isinstance(action, Rerun), "no other action is written here"
     if RerunDue(action.item, action.run, action.attempt) in plan_reruns(action.item, state):
@@ -83,48 +97,50 @@ def _skip_outdated(task: Task, state: State) -> Performed | None:
 
 
 async def _send_rerun(task: Task) -> Result:
+    """Ask GitHub to re-run the failed jobs, unless a later attempt has already begun."""
     assert isinstance(task.action, Rerun), "no other action is written here"
     path = f"{repository_path(task.repo)}/actions/runs/{task.action.run}"
-    meaning = await ask(task, Call(task.installation, "GET", path), _read_attempt)
-    if isinstance(meaning, Success):
-        if meaning.body > task.action.attempt:
-            return Performed(meaning.status, already=True)
+    response = await ask(task, Call(task.installation, "GET", path), _parse_run_attempt)
+    if isinstance(response, Success):
+        if response.body > task.action.attempt:
+            return Performed(response.status, already=True)
         call = Call(task.installation, "POST", f"{path}/rerun-failed-jobs", body={})
-        meaning = await ask(task, call)
-    if isinstance(meaning, Success):
-        return Performed(meaning.status, request_id=meaning.request_id)
-    if isinstance(meaning, Denied):  # ecos asks for no right to do this, so a refusal is no fault.
-        return Performed(meaning.status, already=True)
-    return failure(task, meaning)
+        response = await ask(task, call)
+    if isinstance(response, Success):
+        return Performed(response.status, request_id=response.request_id)
+    if isinstance(response, Denied):  # ecos asks for no right to do this, so a refusal is no fault.
+        return Performed(response.status, already=True)
+    return failure(task, response)
 
 
-def _read_attempt(body: object) -> int:
+def _parse_run_attempt(body: object) -> int:
     return parse(body, WorkflowRun, "a workflow run").run_attempt
 
 
-def _note_answer(
+def _record_rerun_response(
     branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
 ) -> None:
+    """Record in the stored workflow run whether GitHub refused to re-run it."""
     action = pending.action
     assert isinstance(action, Rerun), "the receipt is for no other action"
     if runs := CI_RUNS.of(branch).get(action.item):
-        noted = (
+        updated_runs = (
             replace(run, rerun_refused=done.status >= 400)
             if (run.id, run.attempt) == (action.run, action.attempt)
             else run
             for run in runs
         )
-        CI_RUNS.put(branch, action.item, tuple(noted), index)
+        CI_RUNS.put(branch, action.item, tuple(updated_runs), index)
 
 
-RECEIPT = ReceiptHandler(Rerun, _note_answer)
-WRITE = WriteKind(
+RECEIPT = ReceiptHandler(Rerun, _record_rerun_response)
+WRITE_KIND = WriteKind(
     action=Rerun,
     target=make_item_target("rerun"),
     urgency=Urgency.KEPT,
     late_duplicate=LateWriteHarm.NONE,
     perform=_send_rerun,
-    idle=_skip_outdated,
+    idle=_skip_outdated_rerun,
     describe=lambda action, log: (
         f"start the workflow run {action.run} of {log.format_item(action.item)} again"
     ),

@@ -1,12 +1,13 @@
-"""The newest workflow runs, checks and statuses: on the default branch, and on the newest commit of each pull request.
+"""Records the newest workflow runs, checks and statuses of the default branch and of each pull request's head.
 
-Runs may arrive in any order, so passed runs are kept too: they override an older failed run that arrives later.
+Runs may arrive in any order, so passed runs are kept too: they override an older failed run that arrives
+later.
 """
 
 from collections.abc import Iterable, Iterator
 
 from bot.features.ci.base import compare_with_base, has_side_base, list_base_runs, rank_run
-from bot.features.ci.examination import RunExamined, examine_failure
+from bot.features.ci.examination import RunExamined, examine_failed_run
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
@@ -35,74 +36,102 @@ from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, ItemKind, ItemState, RepoId
 
-UNUSED = Duration(35 * DAY)
-"""A workflow that has not run on the default branch for this long, while others have, counts as removed."""
-EARLY = 100
-"""The most runs on commits of no known pull request that are kept per repository."""
+UNUSED_WORKFLOW_AGE = Duration(35 * DAY)
+"""A workflow counts as removed if it has not run on the default branch for this long, while others have."""
+MAX_UNMATCHED_RUNS_PER_REPO = 100
+"""The maximum number of runs that a repository keeps for commits which belong to no known pull request."""
 
 
 @kind("runs-outdated")
 class RunsOutdated(Fact):
-    """The pull request ``item`` has a newer commit, or is closed."""
+    """The fact that the stored CI runs of the pull request ``item`` no longer count.
+
+    The pull request has a newer commit, or is closed.
+    """
 
     item: IssueId
 
 
 @kind("results-due")
 class ResultsDue(FeatureInbound):
-    """The pull request ``item`` lacks results that are known elsewhere: of its commit, or of its base."""
+    """The inbound that says that the pull request ``item`` lacks CI results which are stored elsewhere.
+
+    They are results for its commit, or for its base.
+    """
 
     item: IssueId
 
 
 def _store_run(branch: State, fact: RunObserved, index: Index | None, now: Instant) -> None:
+    """Store a CI run in place of the older one of its workflow, and drop the runs that no longer count."""
     item = fact.item
     run = fact.run
-    known = CI_RUNS.of(branch).get(item, ())
-    newest = [run, *(other for other in known if _line(other) != _line(run))]
+    stored_runs = CI_RUNS.of(branch).get(item, ())
+    newest = [
+        run,
+        *(other for other in stored_runs if _build_workflow_key(other) != _build_workflow_key(run)),
+    ]
     if item.number:
         newest = [other for other in newest if other.commit == run.commit]
     else:
         on_default = [other for other in newest if other.on_default]
-        last = max((other.at for other in on_default), default=0)
-        early = sorted((other for other in newest if not other.on_default), key=lambda run: run.at)
-        newest = [*(other for other in on_default if other.at > last - UNUSED), *early[-EARLY:]]
-    CI_RUNS.put(branch, item, tuple(sorted(newest, key=_line)), index)
+        last_run_at = max((other.at for other in on_default), default=0)
+        unmatched = sorted(
+            (other for other in newest if not other.on_default), key=lambda run: run.at
+        )
+        newest = [
+            *(other for other in on_default if other.at > last_run_at - UNUSED_WORKFLOW_AGE),
+            *unmatched[-MAX_UNMATCHED_RUNS_PER_REPO:],
+        ]
+    CI_RUNS.put(branch, item, tuple(sorted(newest, key=_build_workflow_key)), index)
 
 
-def _drop_runs(branch: State, fact: RunsOutdated, index: Index, now: Instant) -> None:
-    """Move the runs to the repository: the pull request may be reopened, or get that commit back."""
+def _move_runs_to_repository(branch: State, fact: RunsOutdated, index: Index, now: Instant) -> None:
+    """Move the outdated runs of a pull request to the entry of its repository.
+
+    They are kept since the pull request may be reopened, or get that commit back.
+    """
     for run in CI_RUNS.of(branch).get(fact.item, ()):
         if not run.on_default:
             _store_run(branch, RunObserved(make_repository_item_id(fact.item.repo), run), None, now)
     CI_RUNS.drop(branch, fact.item, index)
 
 
-FOLDS = (Fold(RunObserved, _store_run), Fold(RunsOutdated, _drop_runs))
+FOLDS = (Fold(RunObserved, _store_run), Fold(RunsOutdated, _move_runs_to_repository))
 
 
 def record_results(inbound: Inbound, situation: Situation) -> Decision:
-    """Note a run that is the newest of its workflow. At a new commit, drop the runs on the one before."""
+    """Record a CI run that is the newest of its workflow, and keep the stored runs of a pull request up to date.
+
+    When a pull request gets a new commit, the runs on the previous one are dropped.
+    """
     if isinstance(inbound, WorkflowRan):
         examined = situation.observed.details.get(RunExamined)
         run = examined.run if examined else inbound.run
-        return Decision(tuple(_place_run(run, inbound, situation.known))) if run else EMPTY_DECISION
+        return (
+            Decision(tuple(_build_run_facts(run, inbound, situation.known)))
+            if run
+            else EMPTY_DECISION
+        )
     if isinstance(inbound, CommentWritten) and inbound.item.kind is ItemKind.ISSUE:
         return EMPTY_DECISION
     item = get_ordering_item(inbound)
-    facts = () if item is None else update_results(item, situation.known)
+    facts = () if item is None else build_result_update_facts(item, situation.known)
     return Decision(facts) if facts else EMPTY_DECISION
 
 
-def _place_run(run: RunSnapshot, ran: WorkflowRan, state: State) -> Iterator[Fact]:
-    for item in _find_places(ran, state):
+def _build_run_facts(run: RunSnapshot, event: WorkflowRan, state: State) -> Iterator[Fact]:
+    """Yield the facts that store ``run`` at each pull request or repository that it belongs to, if it is newer."""
+    for item in _find_run_owners(event, state):
         if item in state.items and item not in state.heads:
             yield HeadObserved(item, run.commit)
-        if _is_newer(run, CI_RUNS.of(state).get(item, ())):
-            yield RunObserved(item, _adapt_to_pull(run, item, state) if item.number else run)
+        if _is_newest_of_workflow(run, CI_RUNS.of(state).get(item, ())):
+            yield RunObserved(
+                item, _compare_with_base_of_pull(run, item, state) if item.number else run
+            )
 
 
-def update_results(pull: IssueId, state: State) -> tuple[Fact, ...]:
+def build_result_update_facts(pull: IssueId, state: State) -> tuple[Fact, ...]:
     """Return the facts that bring the results of ``pull`` up to date with its newest commit and its base."""
     table = CI_RUNS.of(state)
     head = state.heads.get(pull)
@@ -113,79 +142,97 @@ def update_results(pull: IssueId, state: State) -> tuple[Fact, ...]:
         stored = ()
     if head is None:
         return tuple(facts)
-    runs = {_line(run): run for run in stored}
-    for holder in (make_repository_item_id(pull.repo), *_find_pulls(pull.repo, head, state)):
-        for run in table.get(holder, ()):
-            if run.commit == head and _is_newer(run, runs.values()):
-                runs[_line(run)] = _adapt_to_pull(run, pull, state)
+    runs = {_build_workflow_key(run): run for run in stored}
+    for owner in (
+        make_repository_item_id(pull.repo),
+        *_find_pulls_with_head(pull.repo, head, state),
+    ):
+        for run in table.get(owner, ()):
+            if run.commit == head and _is_newest_of_workflow(run, runs.values()):
+                runs[_build_workflow_key(run)] = _compare_with_base_of_pull(run, pull, state)
     base_runs = list_base_runs(pull, state)
     compared = (
-        compare_with_base(_note_basis(run, pull, state), base_runs) for run in runs.values()
+        compare_with_base(_add_dependency_merge_time(run, pull, state), base_runs)
+        for run in runs.values()
     )
     return (*facts, *(RunObserved(pull, run) for run in compared if run not in stored))
 
 
-def _adapt_to_pull(run: RunSnapshot, pull: IssueId, state: State) -> RunSnapshot:
-    """Compare a run that is new for ``pull`` with its base. So far it was compared with the default branch."""
+def _compare_with_base_of_pull(run: RunSnapshot, pull: IssueId, state: State) -> RunSnapshot:
+    """Return ``run``, which is new for ``pull``, compared with the base branch of ``pull``.
+
+    Until now it has only been compared with the default branch.
+    """
     if has_side_base(pull, state):
         run = replace(run, base_failure=None, base_fix=None)
-    return compare_with_base(_note_basis(run, pull, state), list_base_runs(pull, state))
+    return compare_with_base(
+        _add_dependency_merge_time(run, pull, state), list_base_runs(pull, state)
+    )
 
 
-def _note_basis(run: RunSnapshot, pull: IssueId, state: State) -> RunSnapshot:
-    """Note in a failure when the pull requests were merged that ``pull`` was built on."""
+def _add_dependency_merge_time(run: RunSnapshot, pull: IssueId, state: State) -> RunSnapshot:
+    """Return a failed ``run`` with the time at which the last pull request that ``pull`` builds on was merged."""
     return replace(run, basis=find_last_dependency_merge_time(pull, state)) if run.failed else run
 
 
-def _is_newer(run: RunSnapshot, known: Iterable[RunSnapshot]) -> bool:
-    return all(rank_run(other) < rank_run(run) for other in known if _line(other) == _line(run))
+def _is_newest_of_workflow(run: RunSnapshot, stored_runs: Iterable[RunSnapshot]) -> bool:
+    return all(
+        rank_run(other) < rank_run(run)
+        for other in stored_runs
+        if _build_workflow_key(other) == _build_workflow_key(run)
+    )
 
 
-def _find_pulls(repo: RepoId, commit: str, state: State) -> list[IssueId]:
-    """Find the open pull requests with this newest commit."""
+def _find_pulls_with_head(repo: RepoId, commit: str, state: State) -> list[IssueId]:
+    """Return the open pull requests of ``repo`` whose newest commit is ``commit``."""
     heads = state.heads.items()
     return sorted(pull for pull, head in heads if head == commit and pull.repo == repo)
 
 
-def _find_places(ran: WorkflowRan, state: State) -> list[IssueId]:
-    """The pull requests with this newest commit; the repository, if there are none or it is the default branch.
+def _find_run_owners(event: WorkflowRan, state: State) -> list[IssueId]:
+    """Return the keys under which a CI run is stored: the pull requests whose newest commit it ran on.
 
-    Those from forks are found by commit alone. GitHub names the others, whose newest commit may be unknown.
+    The repository's own key is added if there are none, or if the run is on the default branch. Pull requests
+    from forks are found by their commit alone. GitHub names the others, whose newest commit may be unknown.
     """
-    if ran.source.repository is None:
+    if event.source.repository is None:
         return []
-    repo = ran.source.repository.id
-    pulls = _find_pulls(repo, ran.run.commit, state)
-    for pull in (IssueId(repo, number) for number in ran.pulls):
+    repo = event.source.repository.id
+    pulls = _find_pulls_with_head(repo, event.run.commit, state)
+    for pull in (IssueId(repo, number) for number in event.pulls):
         item = state.items.get(pull)
         if pull not in state.heads and item is not None and item.state is ItemState.OPEN:
             pulls.append(pull)
-    return pulls if pulls and not ran.run.on_default else [*pulls, make_repository_item_id(repo)]
+    return pulls if pulls and not event.run.on_default else [*pulls, make_repository_item_id(repo)]
 
 
-def _line(run: RunSnapshot) -> tuple[int, bool, str]:
-    """The key under which only the newest run counts. One commit may have runs for the push and the pull request."""
+def _build_workflow_key(run: RunSnapshot) -> tuple[int, bool, str]:
+    """Return the key that groups CI runs, such that only the newest run of each group counts.
+
+    One commit may have separate runs for the push and for the pull request.
+    """
     return run.workflow, run.of_pull, "" if run.on_default else run.commit
 
 
-def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
-    read: list[IssueId] = []
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    """Return the state keys that a decision about CI results reads."""
+    items: list[IssueId] = []
     match inbound:
         case WorkflowRan():
-            for place in _find_places(inbound, state):
-                read += place, make_repository_item_id(place.repo), *list_base_pulls(place, state)
+            for owner in _find_run_owners(inbound, state):
+                items += owner, make_repository_item_id(owner.repo), *list_base_pulls(owner, state)
         case ItemWritten(item=item, head=str(head)) if state.heads.get(item.id) != head:
-            read.append(make_repository_item_id(item.id.repo))
+            items.append(make_repository_item_id(item.id.repo))
         case ResultsDue(pull):
-            twins = _find_pulls(pull.repo, state.heads.get(pull, ""), state)
-            read += make_repository_item_id(pull.repo), *twins, *list_base_pulls(pull, state)
+            same_head = _find_pulls_with_head(pull.repo, state.heads.get(pull, ""), state)
+            items += make_repository_item_id(pull.repo), *same_head, *list_base_pulls(pull, state)
         case _:
             pass
     if JOINT_RUN_MEMBERS.of(state):  # Only pull requests of joint runs build on others.
-        for pull in filter(None, (get_ordering_item(inbound), *read)):
-            if needed := list_needed_pulls(pull, state):
-                read += *needed, *list_issues_closed_by(pull, state)
-    return map(keys.make_item_key, read)
+        for pull in filter(None, (get_ordering_item(inbound), *items)):
+            if needed_pulls := list_needed_pulls(pull, state):
+                items += *needed_pulls, *list_issues_closed_by(pull, state)
+    return map(keys.make_item_key, items)
 
 
-NEEDS = DecisionNeeds(_list_keys, ask=examine_failure)
+NEEDS = DecisionNeeds(_list_read_keys, ask=examine_failed_run)

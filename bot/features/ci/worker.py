@@ -1,9 +1,9 @@
-"""Watches the results of CI in the state, so that it does not matter in which order they and the pushes came."""
+"""Watches the CI results in the state, so that it does not matter in which order results and pushes arrived."""
 
 from collections import Counter
 
 from bot.features.ci.rerun import RerunDue, plan_reruns
-from bot.features.ci.results import ResultsDue, update_results
+from bot.features.ci.results import ResultsDue, build_result_update_facts
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -14,23 +14,26 @@ from bot.state.feature_tables.runs import CI_RUNS, list_failed_head_runs
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, IssueId
 
-PAUSE = Duration(1_000)
-"""The least time between two looks at all pull requests."""
+MIN_SCAN_INTERVAL = Duration(1_000)
+"""The minimum time between two scans of all pull requests."""
 
 
 class ResultWatcher(FeatureWorker):
-    """Brings results to the pull requests that lack them, and asks for re-runs."""
+    """Proposes to copy CI results to the pull requests that lack them, and proposes the re-runs that are due."""
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._asked: set[RerunDue] = set()
-        """Each re-run is asked for once after a start, at which the token may be another."""
-        self._tried: dict[IssueId, object] = {}
-        """The update that was last asked for each pull request. A parked one is not repeated."""
+        self._proposed_reruns: set[RerunDue] = set()
+        """The re-runs that this worker has proposed.
+
+        Each is proposed once after every start of ecos, since the token may be a different one then.
+        """
+        self._last_proposed_updates: dict[IssueId, object] = {}
+        """The update that was last proposed for each pull request, so that a parked one is not repeated."""
 
     @property
     def busy(self) -> bool:
-        return bool(self._find_updates())
+        return bool(self._find_pending_updates())
 
     async def run(self) -> None:
         context = self._context
@@ -41,53 +44,59 @@ class ResultWatcher(FeatureWorker):
         context.watch_state(lambda _: context.is_upgrading, changed)
         while True:
             began = context.now
-            await self._update_results()
-            next_rerun = await self._ask_for_reruns()
+            await self._propose_result_updates()
+            next_rerun = await self._propose_due_reruns()
             await changed.wait(next_rerun)
-            await context.scheduler.sleep_until(Instant(began + PAUSE))
+            await context.scheduler.sleep_until(Instant(began + MIN_SCAN_INTERVAL))
 
-    def _find_updates(self) -> dict[IssueId, object]:
+    def _find_pending_updates(self) -> dict[IssueId, object]:
+        """Return the facts that each outdated pull request needs, unless the same update was proposed already."""
         context = self._context
-        pulls = () if context.is_upgrading else _find_candidates(context.state)
-        updates = {pull: update_results(pull, context.state) for pull in pulls}
-        self._tried = {pull: facts for pull, facts in self._tried.items() if updates.get(pull)}
+        pulls = () if context.is_upgrading else _find_pulls_to_recheck(context.state)
+        updates = {pull: build_result_update_facts(pull, context.state) for pull in pulls}
+        self._last_proposed_updates = {
+            pull: facts for pull, facts in self._last_proposed_updates.items() if updates.get(pull)
+        }
         return {
             pull: facts
             for pull, facts in updates.items()
-            if facts not in ((), self._tried.get(pull))
+            if facts not in ((), self._last_proposed_updates.get(pull))
         }
 
-    async def _update_results(self) -> None:
+    async def _propose_result_updates(self) -> None:
         context = self._context
-        for pull, facts in self._find_updates().items():
+        for pull, facts in self._find_pending_updates().items():
             cause = f"results:{pull.repo}/{pull.number}@{context.state.applied}"
             await context.propose(Received(ResultsDue(pull)), cause)
-            self._tried[pull] = facts
+            self._last_proposed_updates[pull] = facts
 
-    async def _ask_for_reruns(self) -> Instant | None:
-        """Ask for the re-runs that are due. Return the time of the next one."""
+    async def _propose_due_reruns(self) -> Instant | None:
+        """Propose the re-runs that are due, and return the time of the next one, if any."""
         context = self._context
         planned: dict[RerunDue, Instant] = {}
         if not context.is_upgrading:
             for pull in sorted(REPAIRS.of(context.state)):
                 planned |= plan_reruns(pull, context.state)
-        self._asked.intersection_update(planned)
-        for due, at in planned.items():
-            if at <= context.now and due not in self._asked:
-                self._asked.add(due)
-                await context.propose(Received(due), f"rerun:{due.run}@{context.state.applied}")
-        return min((at for due, at in planned.items() if due not in self._asked), default=None)
+        self._proposed_reruns.intersection_update(planned)
+        for rerun, due_at in planned.items():
+            if due_at <= context.now and rerun not in self._proposed_reruns:
+                self._proposed_reruns.add(rerun)
+                await context.propose(Received(rerun), f"rerun:{rerun.run}@{context.state.applied}")
+        return min(
+            (due_at for rerun, due_at in planned.items() if rerun not in self._proposed_reruns),
+            default=None,
+        )
 
 
-def _find_candidates(state: State) -> list[IssueId]:
-    """Find the pull requests that fail, or whose newest commit has results elsewhere."""
-    holders = Counter[tuple[int, str]]()
+def _find_pulls_to_recheck(state: State) -> list[IssueId]:
+    """Return the pull requests that have a failed run, or whose newest commit has results stored elsewhere."""
+    owner_counts = Counter[tuple[int, str]]()
     for item, runs in CI_RUNS.of(state).items():
-        holders.update({(item.repo, run.commit) for run in runs})
+        owner_counts.update({(item.repo, run.commit) for run in runs})
     candidates = []
     for pull, head in state.heads.items():
         own_runs = CI_RUNS.of(state).get(pull, ())
-        own = int(any(run.commit == head for run in own_runs))
-        if holders[pull.repo, head] > own or list_failed_head_runs(pull, state):
+        own_count = int(any(run.commit == head for run in own_runs))
+        if owner_counts[pull.repo, head] > own_count or list_failed_head_runs(pull, state):
             candidates.append(pull)
     return sorted(candidates)

@@ -1,6 +1,7 @@
-"""The check ``ecos / configuration`` on pull requests that change a configuration file.
+"""Writes the check ``ecos / configuration`` on pull requests that change a configuration file.
 
-Only GitHub knows which files a pull request changes, so they are read when the check is due: once for each commit.
+Only GitHub knows which files a pull request changes. So the files are read when the check is due, once for
+each commit.
 """
 
 from collections.abc import Iterator
@@ -38,81 +39,95 @@ from bot.state.repo_settings import list_overriding_aliases
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import Language
 
-CHECK = Aspect("configuration-check")
-NAME = "ecos / configuration"
+CONFIG_CHECK = Aspect("configuration-check")
+CHECK_NAME = "ecos / configuration"
 TEXTS = Texts(__file__)
-_NOT_SHOWN = (403, 404, 410, 451)
-"""The file does not exist, or ecos may not read it; ``ecos doctor`` reports the latter."""
+_UNAVAILABLE_FILE_STATUSES = (403, 404, 410, 451)
+"""The HTTP statuses that mean that a file does not exist, or that ecos may not read it.
+
+``ecos doctor`` reports the latter.
+"""
 
 
 @dataclass(frozen=True, slots=True)
-class ToRead:
-    """The head commit, and for each possible file the aliases that take precedence over its own.
-
-    ``files``: the address of the commit's files, if the check is a commit status.
-    """
+class ConfigCheckPlan:
+    """What is needed to read and check the configuration files of a pull request."""
 
     commit: str
+    """The head commit of the pull request."""
     language: Language
     taken: dict[FileKind, tuple[Alias, ...]]
+    """For each kind of file that the repository can have, the aliases that take precedence over those in that file."""
     known: CheckKept | None
+    """What ecos has stored about the check that it wrote before, if any."""
     files: str | None
+    """The URL of the commit's files if the check is written as a commit status, or else None."""
 
 
-def due(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
-    """Refresh each pull request with a new commit, or whose checks somebody re-runs.
+def list_due_config_checks(
+    inbound: Inbound, before: Situation, changes: DecisionChanges
+) -> Iterator[Action]:
+    """Yield an action to refresh the check of each pull request that has a new commit, or whose checks
+    somebody re-runs.
 
-    Imported pull requests wait for their next commit: an account may have thousands.
+    Imported pull requests wait for their next commit, because an account may have thousands of them.
     """
     heads = changes.after.heads
-    known = changes.before.heads
+    previous_heads = changes.before.heads
     items = {
         item
-        for item in table.find_changed_keys(known, heads)
-        if item in known or not is_imported(inbound)
+        for item in table.find_changed_keys(previous_heads, heads)
+        if item in previous_heads or not is_imported(inbound)
     }
     if isinstance(inbound, CheckAsked):
         items |= {item for item, head in heads.items() if head == inbound.commit}
     for item in sorted(items):
         if item in heads and adoption.is_adopted(item.repo, changes.after):
-            yield Refresh(item, CHECK)
+            yield Refresh(item, CONFIG_CHECK)
 
 
-def worded(task: Task, action: Refresh, audience: Audience) -> Task:
-    """``task`` with what to read, if the pull request is still open."""
+def attach_check_plan(task: Task, action: Refresh, audience: Audience) -> Task:
+    """Return ``task`` with the plan of which files to read and check, if the pull request is still open."""
     state = audience.state
-    where = audience.where
+    repository = audience.where
     commit = state.heads.get(action.item)
-    if commit is None or where is None or not adoption.is_adopted(action.item.repo, state):
+    if commit is None or repository is None or not adoption.is_adopted(action.item.repo, state):
         return task
-    own = state.own.get((action.item, CHECK))
+    own_check = state.own.get((action.item, CONFIG_CHECK))
     kinds = [FileKind.REPOSITORY]
-    if where.name.name.casefold() == OWNER_CONFIG_REPOSITORY:
+    if repository.name.name.casefold() == OWNER_CONFIG_REPOSITORY:
         kinds.append(FileKind.OWNER)
-    taken = {
+    overriding_aliases = {
         kind: tuple(
-            row
-            for row in list_overriding_aliases(state, where, kind)
-            if (home := state.resolve_repository_name(row.repo))
-            and audience.can_name_repo(home.snapshot.id)
+            alias
+            for alias in list_overriding_aliases(state, repository, kind)
+            if (aliased_repository := state.resolve_repository_name(alias.repo))
+            and audience.can_name_repo(aliased_repository.snapshot.id)
         )
         for kind in kinds
     }
-    known = own.details.get(CheckKept) if own else None
-    files = (
-        f"{audience.pages}/{where.name}/blob/{commit}" if audience.uses_commit_statuses else None
+    previous_check = own_check.details.get(CheckKept) if own_check else None
+    files_url = (
+        f"{audience.pages}/{repository.name}/blob/{commit}"
+        if audience.uses_commit_statuses
+        else None
     )
-    return replace(task, plan=ToRead(commit, audience.language, taken, known, files))
+    return replace(
+        task,
+        plan=ConfigCheckPlan(
+            commit, audience.language, overriding_aliases, previous_check, files_url
+        ),
+    )
 
 
-def idle(task: Task, state: State) -> Performed | None:
-    """The receipt if there is no commit to check."""
+def skip_if_nothing_to_check(task: Task, state: State) -> Performed | None:
+    """Return a receipt that needs no request if there is no commit to check, or None if there is one."""
     return None if task.plan else Performed(0, as_of=task.as_of, already=True)
 
 
-async def check(task: Task) -> Result:
-    """Write the check, if the pull request changes a configuration file."""
-    run = await _run(task)
+async def write_config_check(task: Task) -> Result:
+    """Write the check on GitHub, if the pull request changes a configuration file."""
+    run = await _fetch_and_check_files(task)
     match run:
         case CheckRun():
             return await check_run(replace(task, plan=run))
@@ -122,9 +137,9 @@ async def check(task: Task) -> Result:
             return failure(task, run)
 
 
-async def settle(task: Task) -> Settlement:
+async def settle_config_check(task: Task) -> Settlement:
     """Write the check again if an older write took effect after it."""
-    run = await _run(task) if task.plan else None
+    run = await _fetch_and_check_files(task) if task.plan else None
     match run:
         case CheckRun():
             return await settle_check_run(replace(task, plan=run))
@@ -134,68 +149,90 @@ async def settle(task: Task) -> Settlement:
             return failure(task, run)
 
 
-async def _run(task: Task) -> CheckRun | Denied | Later | None:
-    """The check as it should be; ``None`` if the pull request changes none of the files."""
+async def _fetch_and_check_files(task: Task) -> CheckRun | Denied | Later | None:
+    """Read the configuration files of the pull request, and return the check run that it should show.
+
+    The result is None if the pull request changes none of these files, and the failure if a request to GitHub
+    fails.
+    """
     plan = task.plan
-    assert isinstance(plan, ToRead), "without a commit nothing is checked"
-    found: dict[str, FileRead] = {}
-    for kind, taken in plan.taken.items():
+    assert isinstance(plan, ConfigCheckPlan), "without a commit nothing is checked"
+    files_by_path: dict[str, FileRead] = {}
+    for kind, overriding_aliases in plan.taken.items():
         call = contents_call(task.installation, task.repo, CONFIG_FILE_PATHS[kind], plan.commit)
-        seen = await ask(task, call, read_body)
-        if isinstance(seen, Denied) and seen.status in _NOT_SHOWN:
+        response = await ask(task, call, read_body)
+        if isinstance(response, Denied) and response.status in _UNAVAILABLE_FILE_STATUSES:
             continue
-        if not isinstance(seen, Success):
-            return seen
-        if seen.body is not None:
-            found[CONFIG_FILE_PATHS[kind]] = read_file(seen.body, kind, task.repo, taken)
-    if not found:
+        if not isinstance(response, Success):
+            return response
+        if response.body is not None:
+            files_by_path[CONFIG_FILE_PATHS[kind]] = read_file(
+                response.body, kind, task.repo, overriding_aliases
+            )
+    if not files_by_path:
         return None
     path = f"{repository_path(task)}/pulls/{task.action.item.number}/files"
-    changed = await ask_all(
-        task, Call(task.installation, "GET", path, (("per_page", "100"),)), _names
+    changed_files = await ask_all(
+        task, Call(task.installation, "GET", path, (("per_page", "100"),)), _parse_file_names
     )
-    if not isinstance(changed, Success):
-        return changed
-    return _report({path: one for path, one in found.items() if path in changed.body}, plan)
+    if not isinstance(changed_files, Success):
+        return changed_files
+    return _build_check_run(
+        {
+            path: parsed_file
+            for path, parsed_file in files_by_path.items()
+            if path in changed_files.body
+        },
+        plan,
+    )
 
 
-class _File(Shape):
+class _ChangedFile(Shape):
     filename: str
 
 
-def _names(body: Any) -> list[str]:
-    return [file.filename for file in parse(body, list[_File], "files")]
+def _parse_file_names(body: Any) -> list[str]:
+    return [file.filename for file in parse(body, list[_ChangedFile], "files")]
 
 
-def _report(found: dict[str, FileRead], plan: ToRead) -> CheckRun | None:
-    if not found:
+def _build_check_run(files_by_path: dict[str, FileRead], plan: ConfigCheckPlan) -> CheckRun | None:
+    """Return the check run that reports the mistakes and doubts in these files, or None if there are no files."""
+    if not files_by_path:
         return None
-    say = TEXTS[plan.language]
-    notes = [
-        Annotation(path, one.line, str(title), one.words, level)
-        for path, read in found.items()
-        for one, title, level in (
-            *((one, say.mistake(), "failure") for one in read.mistakes),
-            *((one, say.doubt(), "warning") for one in read.doubts),
+    texts = TEXTS[plan.language]
+    annotations = [
+        Annotation(path, finding.line, str(title), finding.words, level)
+        for path, parsed_file in files_by_path.items()
+        for finding, title, level in (
+            *((finding, texts.mistake(), "failure") for finding in parsed_file.mistakes),
+            *((finding, texts.doubt(), "warning") for finding in parsed_file.doubts),
         )
     ]
-    wrong = sum(len(read.mistakes) for read in found.values())
-    paths = Markdown(", ").join(Markdown(f"`{path}`") for path in found)
+    mistake_count = sum(len(parsed_file.mistakes) for parsed_file in files_by_path.values())
+    paths = Markdown(", ").join(Markdown(f"`{path}`") for path in files_by_path)
     run = CheckRun(
-        name=NAME,
+        name=CHECK_NAME,
         commit=plan.commit,
-        conclusion=Conclusion.FAILURE if wrong else Conclusion.SUCCESS,
-        title=str(say.wrong(count=wrong) if wrong else say.right()),
-        summary=str(say.summary(paths=paths, wrong=wrong, most=MOST_ANNOTATIONS)),
-        annotations=tuple(notes[:MOST_ANNOTATIONS]),  # one request, whatever the file contains
+        conclusion=Conclusion.FAILURE if mistake_count else Conclusion.SUCCESS,
+        title=str(texts.wrong(count=mistake_count) if mistake_count else texts.right()),
+        summary=str(texts.summary(paths=paths, wrong=mistake_count, most=MOST_ANNOTATIONS)),
+        annotations=tuple(
+            annotations[:MOST_ANNOTATIONS]
+        ),  # one request, whatever the file contains
         known=plan.known,
     )
     if plan.files is None:
         return run
-    first = min(notes, key=lambda note: note.level != "failure", default=None)
-    if first is None:
-        return run.as_status(run.title, f"{plan.files}/{next(iter(found))}")
-    description = say.status(
-        title=Markdown(run.title), line=first.line, why=Markdown(first.message)
+    first_annotation = min(
+        annotations, key=lambda annotation: annotation.level != "failure", default=None
     )
-    return run.as_status(str(description), f"{plan.files}/{first.path}#L{first.line}")
+    if first_annotation is None:
+        return run.as_status(run.title, f"{plan.files}/{next(iter(files_by_path))}")
+    description = texts.status(
+        title=Markdown(run.title),
+        line=first_annotation.line,
+        why=Markdown(first_annotation.message),
+    )
+    return run.as_status(
+        str(description), f"{plan.files}/{first_annotation.path}#L{first_annotation.line}"
+    )

@@ -1,30 +1,37 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the watcher of configuration files, and their check on pull requests, with the core."""
 
-from bot.features.config_files.check import CHECK, check, due, idle, settle, worded
-from bot.features.config_files.watcher import FileWatcher
+from bot.features.config_files.check import (
+    CONFIG_CHECK,
+    attach_check_plan,
+    list_due_config_checks,
+    settle_config_check,
+    skip_if_nothing_to_check,
+    write_config_check,
+)
+from bot.features.config_files.watcher import ConfigFileWatcher
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
 from bot.record.action import Refresh
 from bot.state.kept import MaintainedAspect
 
 CONFIG_FILES = Feature(
-    workers=(FileWatcher,),
+    workers=(ConfigFileWatcher,),
     write_kinds=(
         WriteKind(
             action=Refresh,
-            aspect=CHECK,
-            target=make_item_target(CHECK),
+            aspect=CONFIG_CHECK,
+            target=make_item_target(CONFIG_CHECK),
             urgency=Urgency.KEPT,
             late_duplicate=LateWriteHarm.STALE,
-            perform=check,
-            settle=settle,
+            perform=write_config_check,
+            settle=settle_config_check,
             describe=lambda action, log: (
                 f"check the configuration files of {log.format_item(action.item)}"
             ),
-            worded=worded,
-            idle=idle,
+            worded=attach_check_plan,
+            idle=skip_if_nothing_to_check,
         ),
     ),
-    maintained_aspects=(MaintainedAspect(CHECK, lambda done: done.text is not None),),
-    final_rules=(due,),
+    maintained_aspects=(MaintainedAspect(CONFIG_CHECK, lambda done: done.text is not None),),
+    final_rules=(list_due_config_checks,),
 )

@@ -1,4 +1,7 @@
-"""Reads the files at the start of a term, when one may have changed, and regularly. Changes enter the log."""
+"""Reads the configuration files of repositories from GitHub, and writes their changes to the log.
+
+The files are read at the start of a leader's term, whenever one may have changed, and at regular intervals.
+"""
 
 from collections.abc import Iterable, Iterator
 
@@ -19,146 +22,175 @@ from bot.record.payload import FilesRead
 from bot.record.policy import OWNER_CONFIG_REPOSITORY, ConfigFile, FileKind, FilePlace
 from bot.vocabulary import DAY, FOREVER, HOUR, InstallationId, Instant, RepoName
 
-KEY = "configuration files"
-"""This worker's name in the log and among the delays."""
-Found = tuple[FilePlace, ConfigFile | None]
+WORKER_NAME = "configuration files"
+"""The name of this worker in the log and in the list of delayed work."""
+FileChange = tuple[FilePlace, ConfigFile | None]
+"""The place of a configuration file, and its new contents, or None if the file is gone."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Home:
-    """The repository of a file, and how to ask for it."""
+class _RepositoryAddress:
+    """The name of a file's repository, and the installation through which ecos reads it."""
 
     installation: InstallationId
     name: RepoName
 
 
-class FileWatcher(FeatureWorker):
-    """``_looks``: where each file was read in this term, and when to read it again. ``_failed``: when reading it last
-    failed; such files are tried last, so that they delay no others. ``_refused``: the files that ecos lacks the
-    permission to read.
-    """
+class ConfigFileWatcher(FeatureWorker):
+    """The background worker that reads configuration files when they are due, and logs those that have changed."""
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._looks: dict[FilePlace, tuple[_Home, Instant]] = {}
-        self._failed: dict[FilePlace, Instant] = {}
-        self._refused: set[FilePlace] = set()
-        self._due = Signal(context.scheduler)
+        self._schedule: dict[FilePlace, tuple[_RepositoryAddress, Instant]] = {}
+        """For each file that was read in this term: where it was read, and when to read it again."""
+        self._last_failure_times: dict[FilePlace, Instant] = {}
+        """When reading each file last failed. Such files are tried last, so that they delay no others."""
+        self._forbidden_places: set[FilePlace] = set()
+        """The files that ecos lacks the permission to read."""
+        self._wake_signal = Signal(context.scheduler)
 
     async def run(self) -> None:
         context = self._context
         failures = 0
-        context.watch_state(lambda state: state.repositories, self._due)
-        context.watch_state(lambda state: state.installations, self._due)
+        context.watch_state(lambda state: state.repositories, self._wake_signal)
+        context.watch_state(lambda state: state.installations, self._wake_signal)
         while True:
-            found, outage = await self._read_all()
-            for some in _entries(found):
-                await context.propose(FilesRead(some), KEY)
+            changes, outage = await self._read_due_files()
+            for batch in _batch_changes(changes):
+                await context.propose(FilesRead(batch), WORKER_NAME)
             if outage is not None:
-                again = context.postpone_work(KEY, str(outage), failures)
+                next_read_at = context.postpone_work(WORKER_NAME, str(outage), failures)
                 failures += 1
-                await context.contact.wait_or_reconnect(self._due, again)
+                await context.contact.wait_or_reconnect(self._wake_signal, next_read_at)
                 continue
             failures = 0
-            times = (again for _, again in self._looks.values())
+            read_times = (next_read_at for _, next_read_at in self._schedule.values())
             # A file that is due but was not read is out of reach. The signal is set when it returns.
-            await self._due.wait(
-                min((at for at in times if context.now < at < FOREVER), default=None)
+            await self._wake_signal.wait(
+                min(
+                    (read_time for read_time in read_times if context.now < read_time < FOREVER),
+                    default=None,
+                )
             )
 
     def on_inbound(self, inbound: Inbound) -> None:
-        """A push may change a file; a change of an installation may grant the permission to read files."""
+        """Make files due at once if an inbound event may affect them.
+
+        A push may change a file, and a change of an installation may grant the permission to read files.
+        """
         match inbound:
             case Pushed(Source(repository=RepositorySnapshot(id=repo)), files) if files:
-                self._again({FilePlace(repo, kind) for kind in FileKind})
+                self._schedule_immediate_read({FilePlace(repo, kind) for kind in FileKind})
             case InstallationChanged():
-                self._again(self._refused)
+                self._schedule_immediate_read(self._forbidden_places)
             case _:
                 pass
 
-    def _again(self, places: set[FilePlace]) -> None:
-        """Read the files at ``places`` now."""
-        self._looks = {place: look for place, look in self._looks.items() if place not in places}
-        self._due.set()
+    def _schedule_immediate_read(self, places: set[FilePlace]) -> None:
+        """Make the files at ``places`` due now, and wake the worker."""
+        self._schedule = {
+            place: entry for place, entry in self._schedule.items() if place not in places
+        }
+        self._wake_signal.set()
 
-    async def _read_all(self) -> tuple[list[Found], Outage | None]:
-        """Read the due files. Returns those that changed, and the outage that ended the reading, if any."""
-        found: list[Found] = []
-        for place in [*self._looks]:
+    async def _read_due_files(self) -> tuple[list[FileChange], Outage | None]:
+        """Read the files that are due. Return those that have changed, and the outage that ended the reading,
+        if any.
+        """
+        changes: list[FileChange] = []
+        for place in [*self._schedule]:
             if self._context.state.is_out_of_reach(place.repo):
-                del self._looks[place]  # it is due when the repository returns
-        for place, home in sorted(self._places(), key=lambda due: self._failed.get(due[0], 0)):
-            known = self._context.state.files.get(place)
+                del self._schedule[place]  # it is due when the repository returns
+        for place, address in sorted(
+            self._list_due_places(), key=lambda due: self._last_failure_times.get(due[0], 0)
+        ):
+            stored_file = self._context.state.files.get(place)
             # Schedule the next read before the call, so that a push during the call makes the file due again.
-            self._looks[place] = home, self._again_at(place)
+            self._schedule[place] = address, self._compute_next_read_time(place)
             try:
-                file = await self._read(place, home, known)
+                file = await self._read_file(place, address, stored_file)
             except NotOffered as refusal:
-                self._refused.add(place)
-                self._context.notices.note(f"{KEY} of {home.name.owner}", str(refusal))
+                self._forbidden_places.add(place)
+                self._context.notices.note(f"{WORKER_NAME} of {address.name.owner}", str(refusal))
                 continue
             except Outage as outage:
-                self._looks.pop(place, None)
-                self._failed[place] = self._context.now
-                return found, outage
-            self._failed.pop(place, None)
-            if place in self._refused:
-                self._refused.remove(place)
-                self._context.notices.note(f"{KEY} of {home.name.owner}", None)
-            if file != known:
-                found.append((place, file))
-        return found, None
+                self._schedule.pop(place, None)
+                self._last_failure_times[place] = self._context.now
+                return changes, outage
+            self._last_failure_times.pop(place, None)
+            if place in self._forbidden_places:
+                self._forbidden_places.remove(place)
+                self._context.notices.note(f"{WORKER_NAME} of {address.name.owner}", None)
+            if file != stored_file:
+                changes.append((place, file))
+        return changes, None
 
-    def _again_at(self, place: FilePlace) -> Instant:
-        """The webhook of a push may be lost. Polling misses none."""
+    def _compute_next_read_time(self, place: FilePlace) -> Instant:
+        """Return when to read the file again even if no push is reported.
+
+        The webhook of a push may be lost. Polling misses no push, so without webhooks the result is
+        ``FOREVER``.
+        """
         context = self._context
         if not context.limits.has_webhooks:
             return FOREVER
-        often = place in context.state.files or place.kind is FileKind.OWNER
-        return Instant(context.now + (HOUR if often else DAY))
+        is_read_hourly = place in context.state.files or place.kind is FileKind.OWNER
+        return Instant(context.now + (HOUR if is_read_hourly else DAY))
 
-    async def _read(
-        self, place: FilePlace, home: _Home, known: ConfigFile | None
+    async def _read_file(
+        self, place: FilePlace, address: _RepositoryAddress, stored_file: ConfigFile | None
     ) -> ConfigFile | None:
-        call = contents_call(home.installation, home.name, place.path)
+        """Fetch and parse a file, or return None if it does not exist.
+
+        If the repository may only be out of reach, ``stored_file`` is returned instead of None.
+        """
+        call = contents_call(address.installation, address.name, place.path)
         data = read_contents(
             await self._context.send(call, background=place.kind is not FileKind.OWNER)
         )
         if data is not None:
-            return config_file(data, place.kind, home.name, known)
-        if known and await may_be_out_of_reach(self._context.send, home.installation, home.name):
-            return known
+            return config_file(data, place.kind, address.name, stored_file)
+        if stored_file and await may_be_out_of_reach(
+            self._context.send, address.installation, address.name
+        ):
+            return stored_file
         return None
 
-    def _places(self) -> Iterator[tuple[FilePlace, _Home]]:
-        """The files that are due, those of owners first, since they say how texts everywhere are read."""
+    def _list_due_places(self) -> Iterator[tuple[FilePlace, _RepositoryAddress]]:
+        """Yield the place of each file that is due, with the address of its repository.
+
+        The files of owners come first, since they say how texts in all repositories are read.
+        """
         state = self._context.state
         now = self._context.now
         for kind in (FileKind.OWNER, FileKind.REPOSITORY):
-            for repo, known in sorted(state.repositories.items()):
-                name = known.snapshot.name
+            for repo, repository in sorted(state.repositories.items()):
+                name = repository.snapshot.name
                 place = FilePlace(repo, kind)
-                if known.installation is None or state.is_inaccessible(known):
+                if repository.installation is None or state.is_inaccessible(repository):
                     continue
                 if kind is FileKind.OWNER and name.name.casefold() != OWNER_CONFIG_REPOSITORY:
                     continue
-                home = _Home(known.installation, name)
-                before, again = self._looks.get(place, (None, now))
-                if before != home or again <= now:
-                    yield place, home
+                address = _RepositoryAddress(repository.installation, name)
+                previous_address, next_read_at = self._schedule.get(place, (None, now))
+                if previous_address != address or next_read_at <= now:
+                    yield place, address
 
 
-def _entries(found: Iterable[Found]) -> Iterator[tuple[Found, ...]]:
-    """Pack ``found`` into as few entries as possible: each triggers a sweep of all that ecos keeps on GitHub."""
-    some: list[Found] = []
-    size = 0
-    for one in found:
-        more = len(codec.dump(one))
-        if some and size + more > MAX_ENTRY_BYTES // 2:
-            yield tuple(some)
-            some = []
-            size = 0
-        some.append(one)
-        size += more
-    if some:
-        yield tuple(some)
+def _batch_changes(changes: Iterable[FileChange]) -> Iterator[tuple[FileChange, ...]]:
+    """Group the changed files into as few log entries as their size allows.
+
+    Each entry triggers a sweep of everything that ecos keeps up to date on GitHub.
+    """
+    batch: list[FileChange] = []
+    batch_size = 0
+    for change in changes:
+        change_size = len(codec.dump(change))
+        if batch and batch_size + change_size > MAX_ENTRY_BYTES // 2:
+            yield tuple(batch)
+            batch = []
+            batch_size = 0
+        batch.append(change)
+        batch_size += change_size
+    if batch:
+        yield tuple(batch)

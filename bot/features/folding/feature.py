@@ -1,23 +1,23 @@
-"""What this feature adds to the tables of the core."""
+"""Declares the feature that collapses outdated replies."""
 
 from bot.features.folding.replies import (
-    ANSWERED,
+    ANSWERING_REPLIES,
     FOLD,
-    OUTDATED,
+    LOG_DESCRIPTIONS,
+    OUTDATED_REPLIES,
     RECEIPT,
-    SENTENCES,
     OutdatedWatcher,
-    outdated,
+    decide_outdated_reply,
 )
 from bot.features.folding.write import WRITE
 from bot.orchestrator.feature import Feature
 
 FOLDING = Feature(
     folds=(FOLD,),
-    tables=(ANSWERED, OUTDATED),
+    tables=(ANSWERING_REPLIES, OUTDATED_REPLIES),
     receipt_handlers=(RECEIPT,),
-    log_descriptions=SENTENCES,
-    rules=(outdated,),
+    log_descriptions=LOG_DESCRIPTIONS,
+    rules=(decide_outdated_reply,),
     workers=(OutdatedWatcher,),
     write_kinds=(WRITE,),
 )

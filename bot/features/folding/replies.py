@@ -1,4 +1,7 @@
-"""Finds outdated replies. It uses the newer reply's receipt, so that none is folded before its successor exists."""
+"""Finds the replies that newer replies have made outdated.
+
+It uses the receipt of the newer reply, so that no reply is collapsed before its successor is on GitHub.
+"""
 
 from bot.features.folding.write import Minimize
 from bot.frozen import dataclass
@@ -19,57 +22,73 @@ from bot.state.pending import PendingAction
 from bot.state.tables import FeatureTable
 from bot.vocabulary import CommentId, Index, Instant, IssueId
 
-MOST = 20
-"""Replies of one thread that are remembered; older ones stay as they are."""
+MAX_REPLIES_PER_THREAD = 20
+"""The most replies that are remembered for one thread. Older ones are never collapsed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Answered:
-    """A reply that only answers questions. ``questions``: those that no newer reply answers."""
+    """A reply of ecos that only answers questions, and so can become outdated."""
 
     comment: CommentId
     questions: tuple[str, ...]
+    """The questions of this reply that no newer reply answers."""
 
 
-ANSWERED = FeatureTable("answered", IssueId, tuple[Answered, ...])
-OUTDATED = FeatureTable("outdated-replies", CommentId, IssueId, item=lambda _, item: item)
-"""The outdated replies, until the decision to fold them."""
+ANSWERING_REPLIES = FeatureTable("answered", IssueId, tuple[Answered, ...])
+"""For each thread, the replies that can still become outdated."""
+OUTDATED_REPLIES = FeatureTable("outdated-replies", CommentId, IssueId, item=lambda _, item: item)
+"""The outdated replies, each with its thread, until ecos decides to collapse them."""
 
 
 @kind("reply-outdated")
 class ReplyOutdated(FeatureInbound):
+    """Reports that newer replies have answered all questions of the reply ``comment`` again."""
+
     item: IssueId
     comment: CommentId
 
 
 @kind("reply-retired")
 class ReplyRetired(Fact):
+    """Records the decision to collapse the outdated reply ``comment``."""
+
     item: IssueId
     comment: CommentId
 
 
-def _replied(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+def _record_posted_reply(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
+    """Remember the questions that a posted reply answers, and mark the earlier replies that it replaces as outdated."""
     reply = pending.action
     assert isinstance(reply, Reply)
-    questions = {one.question_key for one in reply.messages}
+    questions = {message.question_key for message in reply.messages}
     if done.comment is None or not any(questions) or reply.item not in branch.items:
         return
-    kept = []
-    for one in ANSWERED.of(branch).get(reply.item, ()):
-        if left := tuple(question for question in one.questions if question not in questions):
-            kept.append(Answered(one.comment, left))
+    current_replies = []
+    for earlier in ANSWERING_REPLIES.of(branch).get(reply.item, ()):
+        if remaining_questions := tuple(
+            question for question in earlier.questions if question not in questions
+        ):
+            current_replies.append(Answered(earlier.comment, remaining_questions))
         elif reply.folds:
-            OUTDATED.put(branch, one.comment, reply.item, None)
+            OUTDATED_REPLIES.put(branch, earlier.comment, reply.item, None)
     if all(questions):
-        kept.append(Answered(done.comment, tuple(sorted(questions))))
-    if kept:
-        ANSWERED.put(branch, reply.item, tuple(kept[-MOST:]), None)
+        current_replies.append(Answered(done.comment, tuple(sorted(questions))))
+    if current_replies:
+        ANSWERING_REPLIES.put(
+            branch, reply.item, tuple(current_replies[-MAX_REPLIES_PER_THREAD:]), None
+        )
     else:
-        ANSWERED.discard(branch, reply.item)
+        ANSWERING_REPLIES.discard(branch, reply.item)
 
 
 class OutdatedWatcher(FeatureWorker):
-    """Each reply has one cause, so proposing it is idempotent across leaders."""
+    """The worker that reports each outdated reply to the log, so that it gets collapsed.
+
+    Each reply has one cause, so reporting it is idempotent across leaders.
+    """
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
@@ -77,47 +96,48 @@ class OutdatedWatcher(FeatureWorker):
 
     @property
     def busy(self) -> bool:
-        return bool(self._due())
+        return bool(self._list_unreported_replies())
 
-    def _due(self) -> list[CommentId]:
-        waiting = () if self._context.is_upgrading else OUTDATED.of(self._context.state)
+    def _list_unreported_replies(self) -> list[CommentId]:
+        waiting = () if self._context.is_upgrading else OUTDATED_REPLIES.of(self._context.state)
         return sorted({*waiting} - self._proposed)
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(OUTDATED.of)
+        changed = context.watch_state(OUTDATED_REPLIES.of)
         context.watch_state(lambda _: context.is_upgrading, changed)
         while True:
-            waiting = OUTDATED.of(context.state)
+            waiting = OUTDATED_REPLIES.of(context.state)
             self._proposed.intersection_update(waiting)
-            for comment in self._due():
-                found = ReplyOutdated(waiting[comment], comment)
-                await context.propose(Received(found), f"outdated:{comment}")
+            for comment in self._list_unreported_replies():
+                inbound = ReplyOutdated(waiting[comment], comment)
+                await context.propose(Received(inbound), f"outdated:{comment}")
                 self._proposed.add(comment)
             await changed.wait()
 
 
-def outdated(inbound: Inbound, situation: Situation) -> Decision:
+def decide_outdated_reply(inbound: Inbound, situation: Situation) -> Decision:
+    """Decide to collapse a reply that was reported as outdated."""
     if not isinstance(inbound, ReplyOutdated):
         return EMPTY_DECISION
     item = inbound.item
     comment = inbound.comment
-    if comment not in OUTDATED.of(situation.known):  # its issue is gone
+    if comment not in OUTDATED_REPLIES.of(situation.known):  # its issue is gone
         return EMPTY_DECISION
     return Decision((ReplyRetired(item, comment),), (Minimize(item, comment),))
 
 
-RECEIPT = ReceiptHandler(Reply, _replied)
-FOLD = Fold(ReplyRetired, lambda branch, fact, *_: OUTDATED.discard(branch, fact.comment))
-SENTENCES = (
+RECEIPT = ReceiptHandler(Reply, _record_posted_reply)
+FOLD = Fold(ReplyRetired, lambda branch, fact, *_: OUTDATED_REPLIES.discard(branch, fact.comment))
+LOG_DESCRIPTIONS = (
     LogDescription(
         ReplyOutdated,
-        lambda one, log: (
-            f"a newer reply in {log.format_item(one.item)} repeats comment {one.comment}"
+        lambda inbound, log: (
+            f"a newer reply in {log.format_item(inbound.item)} repeats comment {inbound.comment}"
         ),
     ),
     LogDescription(
         ReplyRetired,
-        lambda one, log: f"comment {one.comment} of {log.format_item(one.item)} is outdated",
+        lambda fact, log: f"comment {fact.comment} of {log.format_item(fact.item)} is outdated",
     ),
 )

@@ -17,7 +17,7 @@ from bot.record.action import Action
 from bot.record.kind import kind
 from bot.vocabulary import CommentId, IssueId, UserId
 
-MUTATION = (
+MINIMIZE_MUTATION = (
     "mutation($id: ID!) {"
     " minimizeComment(input: {subjectId: $id, classifier: OUTDATED}) { clientMutationId } }"
 )
@@ -25,31 +25,38 @@ MUTATION = (
 
 @kind("minimize")
 class Minimize(Action):
+    """The action that hides a comment of ecos as outdated."""
+
     item: IssueId
     comment: CommentId
 
 
-async def minimize(task: Task) -> Result:
+async def minimize_comment(task: Task) -> Result:
+    """Hide a comment of ecos on GitHub as outdated, unless it is gone, pinned or hidden already."""
     assert isinstance(task.action, Minimize), "no other action is written here"
     call = Call(task.installation, "GET", comment_path(task, task.action.comment))
-    meaning = await ask(task, call, partial(_node, task.me))
-    if isinstance(meaning, Success):
-        if meaning.body is None:
-            return Performed(meaning.status, already=True)
-        meaning = await mutate(task, MUTATION, id=meaning.body)
-    match meaning:
+    response = await ask(task, call, partial(_parse_hideable_node_id, task.me))
+    if isinstance(response, Success):
+        if response.body is None:
+            return Performed(response.status, already=True)
+        response = await mutate(task, MINIMIZE_MUTATION, id=response.body)
+    match response:
         case Success():
-            return Performed(meaning.status, request_id=meaning.request_id)
+            return Performed(response.status, request_id=response.request_id)
         case Denied(status=404 | 410):
-            return Performed(meaning.status, already=True)
+            return Performed(response.status, already=True)
         case _:
-            return failure(task, meaning)
+            return failure(task, response)
 
 
-def _node(me: UserId, body: Any) -> str | None:
-    """The id of the comment in GraphQL; ``None`` if it is somebody else's, pinned, or hidden already."""
+def _parse_hideable_node_id(own_user: UserId, body: Any) -> str | None:
+    """Return the comment's GraphQL id, or ``None`` if the comment is somebody else's, pinned, or hidden already."""
     comment = parse(body, ThreadComment, "a comment")
-    if actor(comment.user).id != me or comment.pin is not None or comment.minimized is not None:
+    if (
+        actor(comment.user).id != own_user
+        or comment.pin is not None
+        or comment.minimized is not None
+    ):
         return None
     if comment.node_id is None:
         raise unexpected("a comment", "it has no node_id")
@@ -61,7 +68,7 @@ WRITE = WriteKind(
     target=make_item_target("outdated"),
     urgency=Urgency.KEPT,
     late_duplicate=LateWriteHarm.NONE,
-    perform=minimize,
+    perform=minimize_comment,
     settle=send_again,
     describe=lambda action, log: (
         f"fold our comment {action.comment} of {log.format_item(action.item)}"

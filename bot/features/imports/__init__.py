@@ -1,1 +1,4 @@
-"""The progress of imports and scans. ``orchestrator/sync/import_pages.py`` reads the lists, ``cli/scan/`` scans."""
+"""Records the progress of imports and scans.
+
+``orchestrator/sync/import_pages.py`` reads the lists from GitHub, and ``cli/scan/`` runs the scans.
+"""

@@ -1,4 +1,4 @@
-"""What a scan adds to the log besides its import, and the rule that records the progress of both.
+"""The log entries of a scan besides its import, and the rule that records the progress of scans and imports.
 
 The ``item`` of a scan's inbounds has the number 0: it stands for the repository.
 """
@@ -21,19 +21,23 @@ from bot.vocabulary import Index, Instant, IssueId, RepoId
 
 @kind("rescan-asked")
 class RescanAsked(FeatureInbound):
+    """Requests that a repository is read again, from the time ``changed`` on."""
+
     item: IssueId
     changed: Instant
 
 
 @kind("scan-ended")
 class ScanEnded(FeatureInbound):
+    """Reports that the scan of a repository has ended."""
+
     item: IssueId
     scan: Scan
 
 
 @kind("repository-named")
 class RepositoryNamed(FeatureInbound):
-    """A scanned text may name ``repository``, which is not scanned."""
+    """Reports a ``repository`` that is not scanned itself, but that a scanned text may name."""
 
     item: IssueId
     repository: RepositorySnapshot
@@ -41,16 +45,19 @@ class RepositoryNamed(FeatureInbound):
 
 @kind("scanned")
 class Scanned(Fact):
+    """Records the result of a repository's scan."""
+
     repo: RepoId
     scan: Scan
 
 
-def noted(inbound: Inbound, situation: Situation) -> Decision:
-    fact = _fact(inbound, situation.known)
+def decide_import_progress(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the progress of an import or a scan that ``inbound`` reports, if any."""
+    fact = _derive_progress_fact(inbound, situation.known)
     return EMPTY_DECISION if fact is None else Decision((fact,))
 
 
-def _fact(inbound: Inbound, known: State) -> Fact | None:
+def _derive_progress_fact(inbound: Inbound, state: State) -> Fact | None:
     match inbound:
         case PageListed(source, since, step=step) if step and source.repository:
             return ImportAdvanced(source.repository.id, since, step)
@@ -60,40 +67,44 @@ def _fact(inbound: Inbound, known: State) -> Fact | None:
             return ImportBegun(item.repo, changed)
         case ScanEnded(item, scan):
             return Scanned(item.repo, scan)
-        case RepositoryNamed(item, repository) if item.repo not in known.repositories:
+        case RepositoryNamed(item, repository) if item.repo not in state.repositories:
             return RepositoryObserved(repository, None)
         case _:
             return None
 
 
-def _keep(branch: State, fact: Scanned, index: Index, now: Instant) -> None:
+def _store_scan(branch: State, fact: Scanned, index: Index, now: Instant) -> None:
     SCANS.put(branch, fact.repo, fact.scan, None)
 
 
-def _advanced(fact: ImportAdvanced, say: LogFormatter) -> str:
+def _describe_imported_page(fact: ImportAdvanced, log: LogFormatter) -> str:
     page = "the last page" if fact.step.onward is None else "a page"
-    return f"{page} of {fact.step.what} of {say.format_repository(fact.repo)} is read"
+    return f"{page} of {fact.step.what} of {log.format_repository(fact.repo)} is read"
 
 
 FOLDS: tuple[Fold[Any], ...] = (
     Fold(ImportAdvanced, imports.record_import_step),
     Fold(ImportBegun, imports.begin_reimport),
-    Fold(Scanned, _keep),
+    Fold(Scanned, _store_scan),
 )
-SENTENCES: tuple[LogDescription[Any], ...] = (
-    LogDescription(ImportAdvanced, _advanced),
+LOG_DESCRIPTIONS: tuple[LogDescription[Any], ...] = (
+    LogDescription(ImportAdvanced, _describe_imported_page),
     LogDescription(
         ImportBegun,
-        lambda fact, say: (
-            f"{say.format_repository(fact.repo)} is read again from {format_timestamp(fact.changed)}"
+        lambda fact, log: (
+            f"{log.format_repository(fact.repo)} is read again from {format_timestamp(fact.changed)}"
         ),
     ),
-    LogDescription(Scanned, lambda fact, say: f"{say.format_repository(fact.repo)} is scanned"),
+    LogDescription(Scanned, lambda fact, log: f"{log.format_repository(fact.repo)} is scanned"),
     LogDescription(
-        RescanAsked, lambda one, say: f"a scan of {say.format_repository(one.item.repo)} began"
+        RescanAsked,
+        lambda inbound, log: f"a scan of {log.format_repository(inbound.item.repo)} began",
     ),
     LogDescription(
-        ScanEnded, lambda one, say: f"a scan of {say.format_repository(one.item.repo)} ended"
+        ScanEnded,
+        lambda inbound, log: f"a scan of {log.format_repository(inbound.item.repo)} ended",
     ),
-    LogDescription(RepositoryNamed, lambda one, _: f"a text may name {one.repository.name}"),
+    LogDescription(
+        RepositoryNamed, lambda inbound, _: f"a text may name {inbound.repository.name}"
+    ),
 )

@@ -1,9 +1,12 @@
-"""What this feature adds to the tables of the core."""
+"""Declares the feature that records the progress of imports and scans."""
 
-from bot.features.imports.facts import FOLDS, SENTENCES, noted
+from bot.features.imports.facts import FOLDS, LOG_DESCRIPTIONS, decide_import_progress
 from bot.orchestrator.feature import Feature
 from bot.state.imports import IMPORT_PROGRESS, SCANS
 
 IMPORTS = Feature(
-    folds=FOLDS, tables=(IMPORT_PROGRESS, SCANS), log_descriptions=SENTENCES, rules=(noted,)
+    folds=FOLDS,
+    tables=(IMPORT_PROGRESS, SCANS),
+    log_descriptions=LOG_DESCRIPTIONS,
+    rules=(decide_import_progress,),
 )

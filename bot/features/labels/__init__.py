@@ -1,1 +1,1 @@
-"""The "blocked" label on every item that something blocks, if the policy names a label."""
+"""Keeps the "blocked" label on every item that something blocks, if the policy names such a label."""

@@ -1,8 +1,15 @@
-"""What this feature adds to the tables of the core."""
+"""Declares the feature that keeps the "blocked" label up to date."""
 
 from bot.features.labels import owner
-from bot.features.labels.undo import FOLDS, REVERSAL, SENTENCES, WORDINGS
-from bot.features.labels.wanted import RECEIPT, due, outdated, preview, shown, worded
+from bot.features.labels.undo import FOLDS, LOG_DESCRIPTIONS, MESSAGE_RENDERERS, REVERSAL
+from bot.features.labels.wanted import (
+    RECEIPT,
+    attach_label,
+    describe_label_write,
+    list_label_refreshes,
+    render_label_preview,
+    request_sweep_if_outdated,
+)
 from bot.github.writes.label import settle_label, stands, write_label
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
@@ -12,8 +19,8 @@ from bot.state.kept import MaintainedAspect
 
 LABELS = Feature(
     folds=(*FOLDS, owner.FOLD),
-    message_renderers=WORDINGS,
-    log_descriptions=(*SENTENCES, owner.SENTENCE),
+    message_renderers=MESSAGE_RENDERERS,
+    log_descriptions=(*LOG_DESCRIPTIONS, owner.LOG_DESCRIPTION),
     undo_handlers=(REVERSAL,),
     write_kinds=(
         WriteKind(
@@ -27,14 +34,14 @@ LABELS = Feature(
             describe=lambda action, log: (
                 f"update the blocked label of {log.format_item(action.item)}"
             ),
-            worded=worded,
-            shown=shown,
+            worded=attach_label,
+            shown=describe_label_write,
         ),
     ),
     maintained_aspects=(MaintainedAspect(BLOCKED_LABEL, stands),),
     receipt_handlers=(RECEIPT,),
-    follow_ups=(FollowUp(outdated, BLOCKED_LABEL),),
-    rules=(owner.taken_over,),
-    final_rules=(due,),
-    adoption_previews=(preview,),
+    follow_ups=(FollowUp(request_sweep_if_outdated, BLOCKED_LABEL),),
+    rules=(owner.decide_label_takeover,),
+    final_rules=(list_label_refreshes,),
+    adoption_previews=(render_label_preview,),
 )

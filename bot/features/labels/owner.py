@@ -1,4 +1,7 @@
-"""The label belongs to whoever added it last: ecos does not remove one that somebody else added again."""
+"""Tracks who owns the "blocked" label of an item: whoever added it last.
+
+ecos does not remove a label that somebody else added again.
+"""
 
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -13,7 +16,7 @@ from bot.state.model import State
 from bot.text.skills import name_digest
 from bot.vocabulary import Duration, Index, Instant, IssueId
 
-RESOLUTION = Duration(1_000)
+GITHUB_TIME_RESOLUTION = Duration(1_000)
 """GitHub's times are whole seconds."""
 
 
@@ -24,27 +27,37 @@ class LabelTakenOver(Fact):
     item: IssueId
 
 
-def taken_over(inbound: Inbound, situation: Situation) -> Decision:
-    """A late webhook about a label that was added before ecos added its own changes nothing."""
+def decide_label_takeover(inbound: Inbound, situation: Situation) -> Decision:
+    """Record that somebody else has added the "blocked" label that ecos had added to the item before.
+
+    A late webhook about a label that was added before ecos added its own changes nothing.
+    """
     if not isinstance(inbound, ItemWritten) or inbound.label is None:
         return EMPTY_DECISION
     item = inbound.item
-    own = situation.known.own.get((item.id, BLOCKED_LABEL))
-    if own is None or own.text is None or inbound.source.sender.id == situation.own_user:
+    own_label = situation.known.own.get((item.id, BLOCKED_LABEL))
+    if (
+        own_label is None
+        or own_label.text is None
+        or inbound.source.sender.id == situation.own_user
+    ):
         return EMPTY_DECISION
-    if inbound.label != name_digest(own.text) or item.updated_at + RESOLUTION <= own.at:
+    if (
+        inbound.label != name_digest(own_label.text)
+        or item.updated_at + GITHUB_TIME_RESOLUTION <= own_label.at
+    ):
         return EMPTY_DECISION
     return Decision((LabelTakenOver(item.id),))
 
 
-def _disown(branch: State, fact: LabelTakenOver, index: Index, now: Instant) -> None:
+def _forget_own_label(branch: State, fact: LabelTakenOver, index: Index, now: Instant) -> None:
     if (fact.item, BLOCKED_LABEL) in branch.own:
         branch.own = branch.own.delete((fact.item, BLOCKED_LABEL))
     graph.bump_item_version(branch, fact.item, index)
 
 
-FOLD = Fold(LabelTakenOver, _disown)
-SENTENCE = LogDescription(
+FOLD = Fold(LabelTakenOver, _forget_own_label)
+LOG_DESCRIPTION = LogDescription(
     LabelTakenOver,
     lambda fact, log: (
         f"somebody else added the label of {log.format_item(fact.item)} again: ecos leaves it"

@@ -1,4 +1,4 @@
-"""Undoes the label: ecos removes it until another text or a command states that the item waits."""
+"""Lets ``/ecos undo`` remove the "blocked" label, until another text or a command states that the item waits."""
 
 from collections.abc import Iterator
 
@@ -33,15 +33,15 @@ class LabelDeclined(Fact):
 
 @kind("label-removed")
 class LabelRemoved(Message):
-    """ecos removes ``label`` from ``item``."""
+    """The reply that says that ecos removes ``label`` from ``item``."""
 
     item: IssueId
     label: str
 
 
-def _blockers(item: IssueId, state: State) -> list[Link]:
-    """The links that may have led to the label of ``item``, oldest first."""
-    found = (
+def _list_labelling_links(item: IssueId, state: State) -> list[Link]:
+    """List the dependency links that may have led to the "blocked" label of ``item``, oldest first."""
+    links = (
         link
         for link in state.list_links_in_effect(item)
         if link.source == item
@@ -49,20 +49,21 @@ def _blockers(item: IssueId, state: State) -> list[Link]:
         and state.links[link].may_cause_blocked_label
         and may_readers_know(state, link.target.repo, item.repo)
     )
-    return sorted(found, key=lambda link: state.links[link].began_at)
+    return sorted(links, key=lambda link: state.links[link].began_at)
 
 
-def _added(item: IssueId, known: State) -> Iterator[UndoableAct]:
-    own = known.own.get((item, BLOCKED_LABEL))
-    blockers = _blockers(item, known)
-    if own is None or own.text is None or not blockers:
+def _list_undoable_labels(item: IssueId, state: State) -> Iterator[UndoableAct]:
+    """Yield the act of labelling ``item`` as blocked, if ecos did that and it can be undone."""
+    own_label = state.own.get((item, BLOCKED_LABEL))
+    blockers = _list_labelling_links(item, state)
+    if own_label is None or own_label.text is None or not blockers:
         return
     # An unresolved reference would keep the label; only a correction of its text ends that.
-    if not build_work_for_readers(known, item.repo).list_unresolved_references(item):
-        yield UndoableAct(item, "label", own.at, blockers[-1])
+    if not build_work_for_readers(state, item.repo).list_unresolved_references(item):
+        yield UndoableAct(item, "label", own_label.at, blockers[-1])
 
 
-def _take_back(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _undo_label(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     label = situation.known.own[act.item, BLOCKED_LABEL].text
     assert label is not None, "only a label that ecos added is taken back"
     return CommandAnswer(
@@ -70,21 +71,21 @@ def _take_back(act: UndoableAct, speaker: Speaker, situation: Situation) -> Comm
     )
 
 
-def _decline(branch: State, fact: LabelDeclined, index: Index, now: Instant) -> None:
+def _fold_label_declined(branch: State, fact: LabelDeclined, index: Index, now: Instant) -> None:
     for link in branch.links_of.get(fact.item, ()):
         if link.source == fact.item and link.relation is Relation.DEPENDS_ON:
             graph.record_label_undone(branch, link, index)
 
 
-def _removed(message: LabelRemoved, audience: Audience) -> str:
+def _render_label_removed(message: LabelRemoved, audience: Audience) -> str:
     name = audience.render_item_link(message.item)
     return TEXTS[audience.language].removed(label=message.label, name=name)
 
 
-REVERSAL = UndoHandler(_added, _take_back)
-FOLDS = (Fold(LabelDeclined, _decline),)
-WORDINGS = (MessageRenderer(LabelRemoved, _removed),)
-SENTENCES = (
+REVERSAL = UndoHandler(_list_undoable_labels, _undo_label)
+FOLDS = (Fold(LabelDeclined, _fold_label_declined),)
+MESSAGE_RENDERERS = (MessageRenderer(LabelRemoved, _render_label_removed),)
+LOG_DESCRIPTIONS = (
     LogDescription(
         LabelDeclined,
         lambda fact, log: (

@@ -1,4 +1,4 @@
-"""Which items should have the label, and when to check that again."""
+"""Decides which items should have the "blocked" label, and when to check that again."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -29,70 +29,83 @@ from bot.work.references import find_items_with_references
 TEXTS = Texts(__file__)
 
 
-def worded(task: Task, action: Refresh, audience: Audience) -> Task:
-    """``task`` with the label, and whether it should be there."""
-    wanted = get_blocked_label(audience.state, action.item.repo)
-    own = audience.state.own.get((action.item, action.aspect))
-    former = own.text if own is not None and own.text != wanted else None
-    adopted = adoption.is_adopted(action.item.repo, audience.state)
-    present = wanted is not None and adopted and _labelled(action.item, audience)
-    return replace(task, plan=Label(wanted, former), present=present)
-
-
-def shown(action: Refresh, audience: Audience) -> str:
-    """The wanted label as text, for a preview."""
+def attach_label(task: Task, action: Refresh, audience: Audience) -> Task:
+    """Return ``task`` with the name of the "blocked" label, and with whether the item should have it."""
     label = get_blocked_label(audience.state, action.item.repo)
-    shown = label is not None and _labelled(action.item, audience)
-    return f"(label {label} {'on' if shown else 'off'})" if label else "(no label)"
+    own_label = audience.state.own.get((action.item, action.aspect))
+    former_label = own_label.text if own_label is not None and own_label.text != label else None
+    adopted = adoption.is_adopted(action.item.repo, audience.state)
+    present = label is not None and adopted and _needs_label(action.item, audience)
+    return replace(task, plan=Label(label, former_label), present=present)
 
 
-def _labelled(item: IssueId, audience: Audience) -> bool:
-    """Whether ``item`` has a blocker, other than those for which a person undid the label."""
+def describe_label_write(action: Refresh, audience: Audience) -> str:
+    """Return a short text for a preview, which says whether the item's label should be on or off."""
+    label = get_blocked_label(audience.state, action.item.repo)
+    is_on = label is not None and _needs_label(action.item, audience)
+    return f"(label {label} {'on' if is_on else 'off'})" if label else "(no label)"
+
+
+def _needs_label(item: IssueId, audience: Audience) -> bool:
+    """Return whether ``item`` has a blocker, other than those for which a person undid the label."""
     work = audience.work
     links = audience.state.include_unreachable_repos().links
     blockers = (*work.find_blockers(item), *work.list_unreachable_blockers(item))
-    return any(links[one.link].may_cause_blocked_label for one in blockers) or bool(
+    return any(links[blocker.link].may_cause_blocked_label for blocker in blockers) or bool(
         work.list_unresolved_references(item)
     )
 
 
-def outdated(item: IssueId, audience: Audience) -> SweepDue | None:
-    """A sweep if the label of ``item`` is out of date. A label that a person set never is."""
+def request_sweep_if_outdated(item: IssueId, audience: Audience) -> SweepDue | None:
+    """Return a request to sweep ``item`` if its "blocked" label is out of date.
+
+    A label that a person set never counts as out of date.
+    """
     state = audience.state
     label = get_blocked_label(audience.state, item.repo)
     if label is None or not adoption.is_adopted(item.repo, state):
         return None
-    ours = (item, BLOCKED_LABEL) in state.own
-    wanted = _labelled(item, audience)
-    shown = ours or (wanted and label_digest(label) in get_stored_marks(item, state).marks.labels)
-    return None if shown is wanted else SweepDue((item,))
+    is_own_label = (item, BLOCKED_LABEL) in state.own
+    needs_label = _needs_label(item, audience)
+    has_label = is_own_label or (
+        needs_label and label_digest(label) in get_stored_marks(item, state).marks.labels
+    )
+    return None if has_label is needs_label else SweepDue((item,))
 
 
-def _written(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Drop a label that ecos removed from the marks now, or it would count as a hold until its webhook arrives."""
+def _record_label_removal(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
+    """Remove a label that ecos has just taken off an item from the item's stored marks.
+
+    Otherwise the label would count as a hold until its webhook arrives.
+    """
     action = pending.action
     if action == Refresh(action.item, BLOCKED_LABEL) and stands(done) is False:
-        known = get_stored_marks(action.item, branch)
-        gone = label_digest(get_blocked_label(branch, action.item.repo) or "")
-        if gone in known.marks.labels:
+        item_marks = get_stored_marks(action.item, branch)
+        removed_digest = label_digest(get_blocked_label(branch, action.item.repo) or "")
+        if removed_digest in item_marks.marks.labels:
             marks = replace(
-                known.marks, labels=tuple(one for one in known.marks.labels if one != gone)
+                item_marks.marks,
+                labels=tuple(
+                    digest for digest in item_marks.marks.labels if digest != removed_digest
+                ),
             )
-            MARKS.put(branch, action.item, replace(known, marks=marks), index)
+            MARKS.put(branch, action.item, replace(item_marks, marks=marks), index)
 
 
-RECEIPT = ReceiptHandler(Refresh, _written)
+RECEIPT = ReceiptHandler(Refresh, _record_label_removal)
 
 
-def preview(reach: AdoptionScope) -> Markdown | None:
-    """The number of items that would get the label."""
+def render_label_preview(reach: AdoptionScope) -> Markdown | None:
+    """Render the line that says how many items would get the "blocked" label if ecos were adopted."""
     audience = reach.audience
     label = resolve_settings(audience.state, audience.where).blocked_label
     blocked = {
         item
         for item in {*audience.state.links_of, *find_items_with_references(audience.state)}
         if audience.can_see_item(item) and get_blocked_label(audience.state, item.repo) == label
-        if any(reach.shows(item, one.link) for one in audience.work.find_blockers(item))
+        if any(reach.shows(item, blocker.link) for blocker in audience.work.find_blockers(item))
         or (reach.covers(item) and audience.work.list_unresolved_references(item))
     }
     if label is None:
@@ -100,43 +113,52 @@ def preview(reach: AdoptionScope) -> Markdown | None:
     return TEXTS[audience.language].preview(count=len(blocked), label=label)
 
 
-def due(inbound: Inbound, before: Situation, changes: DecisionChanges) -> Iterator[Action]:
-    """Every item whose blockers may have changed."""
+def list_label_refreshes(
+    inbound: Inbound, before: Situation, changes: DecisionChanges
+) -> Iterator[Action]:
+    """Yield an action that refreshes the label of each item whose blockers a decision may have changed."""
     after = changes.after
     for item in changes.again:
-        named = get_blocked_label(after, item.repo) is not None
-        if (named and _may_be_blocked(item, after)) or (item, BLOCKED_LABEL) in after.own:
+        has_label_setting = get_blocked_label(after, item.repo) is not None
+        if (has_label_setting and _may_be_blocked(item, after)) or (
+            item,
+            BLOCKED_LABEL,
+        ) in after.own:
             yield Refresh(item, BLOCKED_LABEL)
-    for item in sorted({*_dependants(changes)}):
+    for item in sorted({*_list_affected_dependants(changes)}):
         if get_blocked_label(after, item.repo) is not None:
             yield Refresh(item, BLOCKED_LABEL)
 
 
 def _may_be_blocked(item: IssueId, state: State) -> bool:
-    """Whether ``item`` states a blocker, or has a link that its readers see: any such link may pass one on."""
+    """Return whether ``item`` states a blocker, or has any link that its readers see, since that may pass a
+    blocker on.
+    """
     if any(state.statements[origin].blockers for origin in state.origins_of.get(item, ())):
         return True
     others = (get_other_end(link, item) for link in state.list_links_in_effect(item))
-    return any(may_readers_know_if_reachable(state, one.repo, item.repo) for one in others)
+    return any(may_readers_know_if_reachable(state, other.repo, item.repo) for other in others)
 
 
-def _dependants(changed: DecisionChanges) -> Iterator[IssueId]:
-    """The items that wait, or waited, for what changed. A new link affects only its waiting end."""
-    for link in table.find_changed_keys(changed.before.links, changed.after.links):
-        records = (state.links.get(link) for state in (changed.before, changed.after))
-        was, now = (record is not None and record.may_cause_blocked_label for record in records)
+def _list_affected_dependants(changes: DecisionChanges) -> Iterator[IssueId]:
+    """Yield the items that wait, or waited, for something that changed. A new link affects only its waiting end."""
+    for link in table.find_changed_keys(changes.before.links, changes.after.links):
+        records = (state.links.get(link) for state in (changes.before, changes.after))
+        was_labelled, is_labelled = (
+            record is not None and record.may_cause_blocked_label for record in records
+        )
         if (
-            was is not now
+            was_labelled is not is_labelled
             and link.relation is Relation.DEPENDS_ON
-            and changed.readers.can_see_all(get_link_repos(link), link.source.repo)
+            and changes.readers.can_see_all(get_link_repos(link), link.source.repo)
         ):
             yield link.source
-    for moved in changed.moved:
+    for moved in changes.moved:
         sources = {moved.item} if moved.waits else set()
         if moved.face:
-            for link in changed.list_dependency_links(moved.item):
-                if changed.readers.can_see_all(get_link_repos(link), link.source.repo):
+            for link in changes.list_dependency_links(moved.item):
+                if changes.readers.can_see_all(get_link_repos(link), link.source.repo):
                     sources.add(link.source)
         for source in sources:
-            if changed.is_visible_at(moved, source) and source.repo in changed.after.repositories:
+            if changes.is_visible_at(moved, source) and source.repo in changes.after.repositories:
                 yield source

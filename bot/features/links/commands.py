@@ -1,4 +1,4 @@
-"""How ``/ecos link``, ``/ecos unlink`` and ``/ecos confirm`` are written."""
+"""The syntax of ``/ecos link``, ``/ecos unlink`` and ``/ecos confirm``."""
 
 from typing import TypeVar
 
@@ -18,30 +18,34 @@ from bot.vocabulary import Permission, Relation
 
 @dataclass(frozen=True, slots=True)
 class Link(Command):
-    """``source`` (None: the thread's item) has ``relation`` to ``target``; the other way round if ``inverse``."""
+    """The command ``/ecos link``, which states that ``source`` has ``relation`` to ``target``."""
 
     target: Mention
     relation: Relation = Relation.RELATES
     inverse: bool = False
+    """Whether the relation goes the other way, from ``target`` to ``source``."""
     source: Mention | None = None
+    """``None`` means the item in whose thread the command is."""
 
 
 @dataclass(frozen=True, slots=True)
 class Unlink(Command):
-    """Remove what :class:`Link` with the same words states; ``relation`` None: all relations."""
+    """The command ``/ecos unlink``, which removes what :class:`Link` with the same arguments states."""
 
     target: Mention
     relation: Relation | None = None
+    """``None`` means all relations."""
     inverse: bool = False
     source: Mention | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Confirm(Command):
-    """Confirm a mention by others; ``relation`` None: all relations, and ``inverse`` is ignored."""
+    """The command ``/ecos confirm``, which turns somebody else's mention into a confirmed link."""
 
     target: Mention
     relation: Relation | None = None
+    """``None`` means all relations, and then ``inverse`` is ignored."""
     inverse: bool = False
     source: Mention | None = None
 
@@ -49,38 +53,38 @@ class Confirm(Command):
 Among = TypeVar("Among", Unlink, Confirm)
 
 
-def _link(filled: Arguments) -> Link:
-    relation = filled.relation
+def _build_link_command(arguments: Arguments) -> Link:
+    relation = arguments.relation
     return Link(
-        _target(filled),
+        _require_target(arguments),
         relation.relation if relation else Relation.RELATES,
         bool(relation and relation.inverse),
-        filled.source,
+        arguments.source,
     )
 
 
-def _among(value: type[Among], filled: Arguments) -> Among:
-    """A command about existing links: all relations, unless one is named."""
-    relation = filled.relation
-    return value(
-        _target(filled),
+def _build_existing_link_command(command_class: type[Among], arguments: Arguments) -> Among:
+    """Build an ``Unlink`` or ``Confirm`` command. It applies to all relations, unless one is named."""
+    relation = arguments.relation
+    return command_class(
+        _require_target(arguments),
         relation.relation if relation else None,
         bool(relation and relation.inverse),
-        filled.source,
+        arguments.source,
     )
 
 
-def _words(command: Link | Unlink | Confirm) -> CanonicalWords:
+def _format_arguments(command: Link | Unlink | Confirm) -> CanonicalWords:
     relation = format_relation_argument(command.relation, command.inverse)
     return (format_reference(command.target), *relation, *format_source_argument(command.source))
 
 
-def _target(filled: Arguments) -> Mention:
-    assert filled.target is not None, "TARGET is among the needs"
-    return filled.target
+def _require_target(arguments: Arguments) -> Mention:
+    assert arguments.target is not None, "TARGET is among the needs"
+    return arguments.target
 
 
-ROWS = (
+COMMAND_SPECS = (
     CommandSpec(
         value=Link,
         common=True,
@@ -89,8 +93,8 @@ ROWS = (
         acting=True,
         slots=(ArgumentSlot.TARGET, ArgumentSlot.RELATION, ArgumentSlot.SOURCE),
         needs=(ArgumentSlot.TARGET,),
-        build=_link,
-        words=_words,
+        build=_build_link_command,
+        words=_format_arguments,
         usage="/ecos link <item> [as <relation>] [from <item>]",
         examples=(
             "/ecos link FLUENCE#20 as depends-on",
@@ -112,8 +116,8 @@ ROWS = (
         acting=True,
         slots=(ArgumentSlot.TARGET, ArgumentSlot.RELATION, ArgumentSlot.SOURCE),
         needs=(ArgumentSlot.TARGET,),
-        build=lambda filled: _among(Unlink, filled),
-        words=_words,
+        build=lambda arguments: _build_existing_link_command(Unlink, arguments),
+        words=_format_arguments,
         usage="/ecos unlink <item> [as <relation>] [from <item>]",
         has_more=True,
         examples=(
@@ -130,8 +134,8 @@ ROWS = (
         acting=True,
         slots=(ArgumentSlot.TARGET, ArgumentSlot.RELATION, ArgumentSlot.SOURCE),
         needs=(ArgumentSlot.TARGET,),
-        build=lambda filled: _among(Confirm, filled),
-        words=_words,
+        build=lambda arguments: _build_existing_link_command(Confirm, arguments),
+        words=_format_arguments,
         usage="/ecos confirm <item> [as <relation>] [from <item>]",
         examples=("/ecos confirm #31", "/ecos confirm FLUENCE#20 as depends-on from WAZAA#29"),
     ),

@@ -1,4 +1,4 @@
-"""The events about links: one begins or ends, and an item gets its first blocker or loses its last."""
+"""Publishes the events about links: a link begins or ends, and an item gets its first blocker or loses its last."""
 
 from collections.abc import Iterator
 
@@ -6,19 +6,24 @@ from bot.state.events import Change, EventSource, Transition, is_link_confirmed
 from bot.work.events import compute_work_transition
 
 
-def _linked(step: Transition) -> Iterator[Change]:
-    for link in step.links:
-        stands = is_link_confirmed(step.after, link)
-        if stands is not is_link_confirmed(step.before, link):
+def _list_link_events(transition: Transition) -> Iterator[Change]:
+    """Yield a "linked" or "unlinked" event for each link that became confirmed or stopped being so."""
+    for link in transition.links:
+        is_confirmed = is_link_confirmed(transition.after, link)
+        if is_confirmed is not is_link_confirmed(transition.before, link):
             data = {"relation": link.relation.value}
-            yield Change("linked" if stands else "unlinked", link.source, link.target, data)
+            yield Change("linked" if is_confirmed else "unlinked", link.source, link.target, data)
 
 
-def _blocked(step: Transition) -> Iterator[Change]:
-    for path in compute_work_transition(step).find_blocking_changes():
+def _list_blocking_events(transition: Transition) -> Iterator[Change]:
+    """Yield a "blocked" or "free" event when an item gets its first blocker or loses its last."""
+    for path in compute_work_transition(transition).find_blocking_changes():
         if (unless := path.compute_excluding_groups()) is not None:
             kind = "blocked" if path.begins else "free"
             yield Change(kind, path.item, path.blocker, also=path.repos, unless_all=unless)
 
 
-EVENTS = (EventSource(("linked", "unlinked"), _linked), EventSource(("blocked", "free"), _blocked))
+EVENTS = (
+    EventSource(("linked", "unlinked"), _list_link_events),
+    EventSource(("blocked", "free"), _list_blocking_events),
+)

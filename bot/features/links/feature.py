@@ -1,25 +1,30 @@
-"""What this feature adds to the tables of the core."""
+"""Declares the feature that links items by command."""
 
 from bot.features.links import order
-from bot.features.links.commands import ROWS
+from bot.features.links.commands import COMMAND_SPECS
 from bot.features.links.events import EVENTS
-from bot.features.links.handlers import CALLED, MEANINGS, NEEDS, called
+from bot.features.links.handlers import (
+    COMMAND_HANDLERS,
+    LINK_CALL_DESCRIPTION,
+    NEEDS,
+    decide_link_call,
+)
 from bot.features.links.rereading import NamedEarly
-from bot.features.links.texts import WORDINGS
-from bot.features.links.undo import FOLDS, REVERSALS, SENTENCES, UNLINKED
+from bot.features.links.texts import MESSAGE_RENDERERS
+from bot.features.links.undo import FOLDS, LAST_UNLINKS, LOG_DESCRIPTIONS, REVERSALS
 from bot.features.links.upstream_watcher import Watcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.plans import OVERRULED_PREDECESSORS
 
 LINKS = Feature(
-    commands=ROWS,
-    command_handlers=MEANINGS,
+    commands=COMMAND_SPECS,
+    command_handlers=COMMAND_HANDLERS,
     folds=(*FOLDS, order.FOLD),
-    tables=(UNLINKED, OVERRULED_PREDECESSORS),
-    message_renderers=(*WORDINGS, order.RENDERER),
-    log_descriptions=(*SENTENCES, CALLED, order.DESCRIPTION),
+    tables=(LAST_UNLINKS, OVERRULED_PREDECESSORS),
+    message_renderers=(*MESSAGE_RENDERERS, order.RENDERER),
+    log_descriptions=(*LOG_DESCRIPTIONS, LINK_CALL_DESCRIPTION, order.DESCRIPTION),
     undo_handlers=REVERSALS,
-    rules=(called,),
+    rules=(decide_link_call,),
     decision_inputs=(NEEDS,),
     workers=(NamedEarly, Watcher),
     event_sources=EVENTS,

@@ -1,4 +1,4 @@
-"""What ``/ecos link``, ``/ecos unlink`` and ``/ecos confirm`` do, and the tool ``link``."""
+"""Carries out ``/ecos link``, ``/ecos unlink`` and ``/ecos confirm``, and the calls of the tool ``link``."""
 
 from collections.abc import Container, Iterator
 
@@ -8,7 +8,7 @@ from bot.features.links import commands as syntax
 from bot.features.links.order import (
     OrderOverruled,
     OverrulingConfirmed,
-    is_only_ordered,
+    is_implied_only_by_order,
     list_order_keys,
 )
 from bot.features.links.texts import (
@@ -17,7 +17,7 @@ from bot.features.links.texts import (
     ParentRefused,
     UnlinkConfirmed,
 )
-from bot.features.links.undo import LinksRemoved, declined
+from bot.features.links.undo import LinksRemoved, build_decline_facts
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -50,40 +50,46 @@ from bot.work.pulls import has_pull_as_parent
 
 @kind("link-called")
 class LinkCalled(FeatureInbound):
-    """A call by somebody who may work on ``item``, an end of ``link``. It counts as a command in that thread."""
+    """A call of the tool ``link`` by somebody who may work on ``item``, which is one end of the link.
+
+    The call counts as a command in that item's thread.
+    """
 
     item: IssueId
     link: Link
     provenance: Provenance
 
 
-def called(inbound: Inbound, situation: Situation) -> Decision:
+def decide_link_call(inbound: Inbound, situation: Situation) -> Decision:
+    """Declare the link that a call of the tool ``link`` asks for, or answer that there is no such item."""
     if not isinstance(inbound, LinkCalled):
         return EMPTY_DECISION
-    if thread_for(inbound.link, {inbound.item.repo}, situation.known) is None:
+    if find_thread_for_link(inbound.link, {inbound.item.repo}, situation.known) is None:
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     origin = Origin(inbound.item)  # without a thread, `closes` would count as the holder's `done`
     declared = LinkDeclared(inbound.link, origin, inbound.provenance, situation.now)
-    return Decision((*_declare(declared, situation.known).facts, OperatorAnswered(())))
+    return Decision((*_declare_link(declared, situation.known).facts, OperatorAnswered(())))
 
 
-def thread_for(link: Link, repos: Container[RepoId], state: State) -> IssueId | None:
-    """The end in whose thread somebody with triage rights in ``repos`` could state ``link``."""
+def find_thread_for_link(link: Link, repos: Container[RepoId], state: State) -> IssueId | None:
+    """Return the end of ``link`` in whose thread somebody with triage rights in ``repos`` could state it, if any."""
     awaited = link.target if link.relation is Relation.DEPENDS_ON else None
-    for here, there in ((link.source, link.target), (link.target, link.source)):
-        linkable = there == awaited or not is_upstream(there, state)
-        if linkable and here.repo in repos and may_link_items(state, here, there):
-            return here
+    for thread, other in ((link.source, link.target), (link.target, link.source)):
+        linkable = other == awaited or not is_upstream(other, state)
+        if linkable and thread.repo in repos and may_link_items(state, thread, other):
+            return thread
     return None
 
 
-def _link(command: syntax.Link, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    ends = _ends(command, speaker, situation)
+def _handle_link_command(
+    command: syntax.Link, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    ends = _resolve_link_ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return CommandAnswer(ends)
     source, target = reversed(ends) if command.inverse else ends
     link = Link(source, command.relation, target)
-    for mention in {command.target, command.source} - {*_awaited(command)}:
+    for mention in {command.target, command.source} - {*_list_added_dependencies(command)}:
         if mention and name_lookup.find_foreign_ref(mention, speaker.repository, situation.known):
             words = Span(speaker.text, mention.start, mention.end)
             return CommandAnswer(MistakeNoted(MistakeKind.NO_SUCH_ITEM, words))
@@ -95,109 +101,128 @@ def _link(command: syntax.Link, speaker: Speaker, situation: Situation) -> Comma
     ):
         return CommandAnswer(NotRun(Hindrance.OVERRULED, "link"))
     declared = LinkDeclared(link, speaker.origin, speaker.provenance, speaker.at)
-    return _declare(declared, situation.known)
+    return _declare_link(declared, situation.known)
 
 
-def _declare(declared: LinkDeclared, state: State) -> CommandAnswer:
+def _declare_link(declared: LinkDeclared, state: State) -> CommandAnswer:
+    """Return the reply and the facts for declaring a link, which may exist already or be refused."""
     link = declared.link
     record = state.links.get(declared.link)
     if has_pull_as_parent(link, state):
         return CommandAnswer(ParentRefused(link))
     if record is not None and record.declaration is not None and not record.was_undone_on_github:
         # if GitHub does not show the link yet, repeating the command makes ecos try again
-        again = (declared,) if record.native.mirror_failure else ()
-        return CommandAnswer(LinkConfirmed(link, news=False), again)
+        retry_facts = (declared,) if record.native.mirror_failure else ()
+        return CommandAnswer(LinkConfirmed(link, news=False), retry_facts)
     return CommandAnswer(LinkConfirmed(link), (declared,))
 
 
-def _awaited(command: syntax.Link) -> tuple[Mention, ...]:
-    """The dependency that ``command`` adds. An item outside the ecosystem can only be linked as a dependency."""
+def _list_added_dependencies(command: syntax.Link) -> tuple[Mention, ...]:
+    """Return the mention of the dependency that ``command`` adds, if it adds one.
+
+    An item outside the ecosystem can only be linked as a dependency.
+    """
     waits = command.relation is Relation.DEPENDS_ON and not command.inverse
     return (command.target,) if waits else ()
 
 
-def _name_regrouped(command: syntax.Link | syntax.Confirm) -> tuple[Mention | None, ...]:
-    """Name both ends, unless the relation cannot take a blocker away."""
+def _list_ends_that_may_lose_blockers(
+    command: syntax.Link | syntax.Confirm,
+) -> tuple[Mention | None, ...]:
+    """Return the mentions of both ends of the link, or nothing if its relation cannot take a blocker away."""
     is_harmless = command.relation in (Relation.DEPENDS_ON, Relation.USES)
     return () if is_harmless else (command.source, command.target)
 
 
-def _unlink(command: syntax.Unlink, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    ends = _ends(command, speaker, situation)
+def _handle_unlink_command(
+    command: syntax.Unlink, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    ends = _resolve_link_ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return CommandAnswer(ends)
     records = situation.known.links
-    between = _between(ends, situation)
+    existing_links = _list_links_between(ends, situation)
     source, target = reversed(ends) if command.inverse else ends
-    ordered = Link(source, Relation.DEPENDS_ON, target)
+    order_link = Link(source, Relation.DEPENDS_ON, target)
     # An unlink that failed at its time says nothing about an order that the plan may have got since.
     has_failed = speaker.late is not None and bool(speaker.late.counted)
     may_overrule = command.relation in (None, Relation.DEPENDS_ON) and not has_failed
-    if may_overrule and is_only_ordered(ordered, speaker, situation.known):
+    if may_overrule and is_implied_only_by_order(order_link, speaker, situation.known):
         return CommandAnswer(
-            OverrulingConfirmed(ordered), (OrderOverruled(ordered, speaker.provenance),)
+            OverrulingConfirmed(order_link), (OrderOverruled(order_link, speaker.provenance),)
         )
-    if not between:
+    if not existing_links:
         unknown = MistakeNoted(MistakeKind.NO_SUCH_LINK, command="unlink")
         return CommandAnswer(unknown, is_for_other_ledgers=True)
-    meant = tuple(
+    matching_links = tuple(
         link
-        for link in between
+        for link in existing_links
         if (link.source == source or link.relation is Relation.RELATES)
         and command.relation in (None, link.relation)
     )
     if speaker.has_run:  # It ran before a restore, so only what a newer text states again stays.
-        meant = tuple(
-            link for link in meant if not _has_newer_text((link,), speaker, situation.known)
+        matching_links = tuple(
+            link
+            for link in matching_links
+            if not _is_stated_by_newer_text((link,), speaker, situation.known)
         )
-    elif _has_newer_text(meant, speaker, situation.known):
+    elif _is_stated_by_newer_text(matching_links, speaker, situation.known):
         return CommandAnswer(NotRun(Hindrance.EDITED, "unlink"))
-    gone = tuple(link for link in meant if records[link].declaration or records[link].active_proofs)
-    stays = tuple(link for link in meant if records[link].native.is_made_by_others)
-    confirmed = UnlinkConfirmed(gone, stays, () if meant else between)
-    if not gone:
+    removed_links = tuple(
+        link for link in matching_links if records[link].declaration or records[link].active_proofs
+    )
+    foreign_native_links = tuple(
+        link for link in matching_links if records[link].native.is_made_by_others
+    )
+    confirmed = UnlinkConfirmed(
+        removed_links, foreign_native_links, () if matching_links else existing_links
+    )
+    if not removed_links:
         return CommandAnswer(confirmed, failed=True, is_for_other_ledgers=True)
     thread = speaker.origin.item if speaker.origin else ends[0]
-    removed = LinksRemoved(thread, gone, speaker.provenance, speaker.at)
-    facts: tuple[Fact, ...] = (*declined(gone, speaker), removed)
-    if ordered in gone and is_only_ordered(
-        ordered, speaker, situation.with_facts_applied(facts).known
+    removed = LinksRemoved(thread, removed_links, speaker.provenance, speaker.at)
+    facts: tuple[Fact, ...] = (*build_decline_facts(removed_links, speaker), removed)
+    if order_link in removed_links and is_implied_only_by_order(
+        order_link, speaker, situation.with_facts_applied(facts).known
     ):
         # Otherwise the order of a plan would take the place of the dependency.
-        facts += (OrderOverruled(ordered, speaker.provenance),)
+        facts += (OrderOverruled(order_link, speaker.provenance),)
     return CommandAnswer(confirmed, facts)
 
 
-def _confirm(command: syntax.Confirm, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    ends = _ends(command, speaker, situation)
+def _handle_confirm_command(
+    command: syntax.Confirm, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    ends = _resolve_link_ends(command, speaker, situation)
     if isinstance(ends, MistakeNoted):
         return CommandAnswer(ends)
     records = situation.known.links
-    between = _between(ends, situation)
-    unsure = (link for link in between if not records[link].is_confirmed)
-    links = tuple(link for link in unsure if _is_meant(link, command, ends))
-    if _has_newer_text(links, speaker, situation.known):
+    existing_links = _list_links_between(ends, situation)
+    unconfirmed = (link for link in existing_links if not records[link].is_confirmed)
+    links = tuple(link for link in unconfirmed if _matches_confirm_command(link, command, ends))
+    if _is_stated_by_newer_text(links, speaker, situation.known):
         return CommandAnswer(NotRun(Hindrance.EDITED, "confirm"))
     if not links:
         guessed = tuple(
-            one
-            for one in find_guessed_links(between, situation.known)
-            if _is_meant(one, command, ends)
+            link
+            for link in find_guessed_links(existing_links, situation.known)
+            if _matches_confirm_command(link, command, ends)
         )
         if not guessed:
             return CommandAnswer(MistakeNoted(MistakeKind.NOTHING_UNCONFIRMED, command="confirm"))
         declared = (
-            LinkDeclared(one, speaker.origin, speaker.provenance, speaker.at) for one in guessed
+            LinkDeclared(link, speaker.origin, speaker.provenance, speaker.at) for link in guessed
         )
         return CommandAnswer(MentionsConfirmed(guessed), tuple(declared))
     facts = tuple(
-        LinkVouched(link, speaker.provenance, _texts(records[link].active_proofs)) for link in links
+        LinkVouched(link, speaker.provenance, _list_proof_text_ids(records[link].active_proofs))
+        for link in links
     )
     return CommandAnswer(MentionsConfirmed(links), facts)
 
 
-def _has_newer_text(links: tuple[Link, ...], speaker: Speaker, state: State) -> bool:
-    """Whether a text that the writer of a late command could not have read states one of ``links``."""
+def _is_stated_by_newer_text(links: tuple[Link, ...], speaker: Speaker, state: State) -> bool:
+    """Return whether one of ``links`` is stated by a text that the writer of a late command could not have read."""
     if speaker.late is None:
         return False
     for origin in {proof.origin for link in links for proof in state.links[link].active_proofs}:
@@ -215,6 +240,7 @@ def _has_newer_text(links: tuple[Link, ...], speaker: Speaker, state: State) -> 
 
 
 def _describe_subject(command: syntax.Link | syntax.Unlink | syntax.Confirm) -> CommandSubject:
+    """Return what a link command is about, which ecos needs to decide whether a late command still applies."""
     ends = command.source, command.target
     edits = () if isinstance(command, syntax.Link) else (Hindrance.EDITED,)
     if isinstance(command, syntax.Unlink):
@@ -222,21 +248,23 @@ def _describe_subject(command: syntax.Link | syntax.Unlink | syntax.Confirm) -> 
     return CommandSubject(ends, (Hindrance.CLOSED,), edits, matter="link", is_lasting=True)
 
 
-def _texts(proofs: tuple[Proof, ...]) -> tuple[TextId, ...]:
+def _list_proof_text_ids(proofs: tuple[Proof, ...]) -> tuple[TextId, ...]:
     return tuple(sorted({proof.words.text for proof in proofs}))
 
 
-def _between(ends: tuple[IssueId, IssueId], situation: Situation) -> tuple[Link, ...]:
-    """The links between ``ends``, in both directions."""
+def _list_links_between(ends: tuple[IssueId, IssueId], situation: Situation) -> tuple[Link, ...]:
+    """List the links between the two ``ends``, in both directions."""
     links = situation.known.list_links_in_effect(ends[0])
     return tuple(link for link in links if {link.source, link.target} == set(ends))
 
 
-def _is_meant(link: Link, command: syntax.Confirm, ends: tuple[IssueId, IssueId]) -> bool:
-    """Whether ``command`` is about ``link``.
+def _matches_confirm_command(
+    link: Link, command: syntax.Confirm, ends: tuple[IssueId, IssueId]
+) -> bool:
+    """Return whether ``command`` applies to ``link``.
 
-    A relation has a direction, except for the plain mention. Without a relation, all links in both directions are
-    meant.
+    A relation has a direction, except for the plain mention. A command without a relation applies to all
+    links in both directions.
     """
     if command.relation is None:
         return True
@@ -245,12 +273,12 @@ def _is_meant(link: Link, command: syntax.Confirm, ends: tuple[IssueId, IssueId]
     return command.relation is link.relation and directed
 
 
-def _named(
-    command: syntax.Unlink, here: IssueId, where: RepositorySnapshot, state: State
+def _list_removable_links(
+    command: syntax.Unlink, thread: IssueId, repository: RepositorySnapshot, state: State
 ) -> Iterator[Link]:
-    """The links between the items that ``command`` names."""
-    first = predict_command_item(command.source, here, where, state)
-    ends = {first, predict_command_item(command.target, here, where, state)}
+    """Yield the links between the two items that an ``/ecos unlink`` names."""
+    first = predict_command_item(command.source, thread, repository, state)
+    ends = {first, predict_command_item(command.target, thread, repository, state)}
     if not first:
         return
     for link in state.links_of.get(first, ()):
@@ -258,20 +286,21 @@ def _named(
             yield link
 
 
-def _ends(
+def _resolve_link_ends(
     command: syntax.Link | syntax.Unlink | syntax.Confirm, speaker: Speaker, situation: Situation
 ) -> tuple[IssueId, IssueId] | MistakeNoted:
+    """Return the source and target items that ``command`` names, or the mistake that keeps it from running."""
     source = resolve_command_item(command.source, ArgumentSlot.SOURCE, command, speaker, situation)
     if isinstance(source, MistakeNoted):
         return source
     target = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(target, MistakeNoted):
         return target
-    here = speaker.repository
+    repository = speaker.repository
     name = get_command_spec(command).name
     if source == target:
         return MistakeNoted(MistakeKind.SELF_LINK, command=name)
-    if here and here.id not in (source.repo, target.repo):
+    if repository and repository.id not in (source.repo, target.repo):
         # the speaker's right is for this repository, and only its readers can see where the link came from
         return MistakeNoted(MistakeKind.LINK_ELSEWHERE, command=name)
     return source, target
@@ -284,18 +313,31 @@ NEEDS = DecisionNeeds(
         else ()
     )
 )
-CALLED = LogDescription(
+LINK_CALL_DESCRIPTION = LogDescription(
     LinkCalled,
     lambda call, log: (
         f"{format_provenance(call.provenance)} called link: {log.format_link(call.link)}"
     ),
 )
-MEANINGS = (
+COMMAND_HANDLERS = (
     CommandHandler(
-        syntax.Link, _link, awaits=_awaited, regroups=_name_regrouped, subject=_describe_subject
+        syntax.Link,
+        _handle_link_command,
+        awaits=_list_added_dependencies,
+        regroups=_list_ends_that_may_lose_blockers,
+        subject=_describe_subject,
     ),
     CommandHandler(
-        syntax.Unlink, _unlink, reads=list_order_keys, removes=_named, subject=_describe_subject
+        syntax.Unlink,
+        _handle_unlink_command,
+        reads=list_order_keys,
+        removes=_list_removable_links,
+        subject=_describe_subject,
     ),
-    CommandHandler(syntax.Confirm, _confirm, regroups=_name_regrouped, subject=_describe_subject),
+    CommandHandler(
+        syntax.Confirm,
+        _handle_confirm_command,
+        regroups=_list_ends_that_may_lose_blockers,
+        subject=_describe_subject,
+    ),
 )

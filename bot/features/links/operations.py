@@ -19,11 +19,11 @@ class Link(Arguments, frozen=True):
     target: Item
 
 
-def _handler(parts: Parts) -> Handler[Link, Outcome]:
+def _make_link_handler(parts: Parts) -> Handler[Link, Outcome]:
     from bot.api.calls import Calls
     from bot.api.linking import check_statement
-    from bot.features.links.handlers import LinkCalled, thread_for
-    from bot.features.links.texts import cycle_notice
+    from bot.features.links.handlers import LinkCalled, find_thread_for_link
+    from bot.features.links.texts import render_cycle_notice
     from bot.record import link as record
     from bot.work.pulls import has_pull_as_parent
 
@@ -32,9 +32,9 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
         target = caller.item(asked.target)
         if source == target:
             raise UserMistake(f"{caller.name(source)} cannot be linked to itself")
-        wanted = record.Link(source, asked.relation, target)
+        new_link = record.Link(source, asked.relation, target)
         words = f"{caller.name(source)} {asked.relation} {caller.name(target)}"
-        if has_pull_as_parent(wanted, caller.state):
+        if has_pull_as_parent(new_link, caller.state):
             raise UserMistake(
                 f"{words} is not possible: a pull request cannot be the parent of an issue"
             )
@@ -42,21 +42,21 @@ def _handler(parts: Parts) -> Handler[Link, Outcome]:
             f"{words} is not possible: it needs triage rights at one of the two, whose readers must see the other. "
             "An item outside the ecosystem can only be depended on"
         )
-        if (thread := thread_for(wanted, caller.works, caller.state)) is None:
+        if (thread := find_thread_for_link(new_link, caller.works, caller.state)) is None:
             raise refusal
-        call = LinkCalled(thread, wanted, await caller.provenance(thread.repo))
-        stated = caller.state.links.get(wanted)
-        if stated and stated.declaration and not stated.was_undone_on_github:
+        call = LinkCalled(thread, new_link, await caller.provenance(thread.repo))
+        existing = caller.state.links.get(new_link)
+        if existing and existing.declaration and not existing.was_undone_on_github:
             return success(f"Nothing to do: {words} already.", caller.status(source))
-        check_statement(caller, wanted, call.provenance)
+        check_statement(caller, new_link, call.provenance)
         if any(message.failed for message in (await parts[Calls].decide(call))[1]):
             raise refusal
-        cycle = cycle_notice(
-            wanted, caller.state, lambda item: item.repo in caller.sees, caller.name
+        cycle = render_cycle_notice(
+            new_link, caller.state, lambda item: item.repo in caller.sees, caller.name
         )
         return success(f"Linked: {words}.{cycle}", caller.status(source))
 
     return link
 
 
-LINK = Tool("work.link", Link, Outcome, _handler, Effect.IDEMPOTENT, title="Link items")
+LINK = Tool("work.link", Link, Outcome, _make_link_handler, Effect.IDEMPOTENT, title="Link items")

@@ -1,4 +1,7 @@
-"""Lets ``/ecos unlink`` overrule the order of a plan. That lasts through edits, since each tick edits the plan."""
+"""Lets ``/ecos unlink`` overrule a dependency that only the order of a plan implies.
+
+The overruling lasts through edits of the plan, since each ticked box is an edit.
+"""
 
 from collections.abc import Iterator
 
@@ -23,7 +26,7 @@ from bot.work.status import build_work_for_readers
 
 @kind("order-overruled")
 class OrderOverruled(Fact):
-    """The source of ``link`` need not wait for its target."""
+    """Records that the source of ``link`` need not wait for its target, although a plan's order says so."""
 
     link: Link
     provenance: Provenance
@@ -31,27 +34,33 @@ class OrderOverruled(Fact):
 
 @kind("overruling-confirmed")
 class OverrulingConfirmed(Message):
+    """The reply that confirms that a plan's order no longer makes the source of ``link`` wait."""
+
     link: Link
 
 
-def is_only_ordered(link: Link, speaker: Speaker, state: State) -> bool:
-    """Whether the speaker sees a plan whose order alone makes the source of ``link`` wait for its target."""
+def is_implied_only_by_order(link: Link, speaker: Speaker, state: State) -> bool:
+    """Return whether the speaker sees a plan whose order alone makes the source of ``link`` wait for its target."""
     work = build_work_for_readers(state, speaker.repository.id if speaker.repository else None)
     return any(
-        needed.order and needed.item == link.target
-        for needed in work.find_direct_dependencies(link.source)
+        dependency.order and dependency.item == link.target
+        for dependency in work.find_direct_dependencies(link.source)
     )
 
 
 def list_order_keys(command: Unlink, here: IssueId | None, state: State) -> Iterator[str]:
-    """List what a decision must read for :func:`is_only_ordered`."""
-    later = here
+    """Yield the state keys that a decision must read for :func:`is_implied_only_by_order`."""
+    waiting_item = here
     if mention := command.target if command.inverse else command.source:
-        home = state.repositories.get(here.repo) if here else None
-        found = name_lookup.look_up_mention(mention, home.snapshot if home else None, state)
-        later = found[1] if found else None
-    if later is not None and build_work_for_readers(state, None).find_predecessors(later):
-        yield from map(make_item_key, find_status_inputs(later, state))
+        repository = state.repositories.get(here.repo) if here else None
+        resolved = name_lookup.look_up_mention(
+            mention, repository.snapshot if repository else None, state
+        )
+        waiting_item = resolved[1] if resolved else None
+    if waiting_item is not None and build_work_for_readers(state, None).find_predecessors(
+        waiting_item
+    ):
+        yield from map(make_item_key, find_status_inputs(waiting_item, state))
 
 
 def _fold_overruling(branch: State, fact: OrderOverruled, index: Index, now: Instant) -> None:

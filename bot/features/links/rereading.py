@@ -16,18 +16,22 @@ from bot.vocabulary import IssueId, ItemState
 
 
 class NamedEarly(FeatureWorker):
-    """The state lists the missing items of each statement, so a new term continues the last one's work."""
+    """The worker that has a text parsed again when an item that it names appears, or when its own item is reopened.
+
+    The state lists the missing items of each statement, so a new term continues the work of the last one.
+    """
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._named: defaultdict[IssueId, set[Origin]] = defaultdict(set)
+        self._origins_by_missing_item: defaultdict[IssueId, set[Origin]] = defaultdict(set)
+        """For each item that does not exist yet, the texts that name it."""
         self._reopened: set[IssueId] = set()
-        self._due: set[Origin] = set()
-        self._news = Signal(context.scheduler)
+        self._due_origins: set[Origin] = set()
+        self._wake_signal = Signal(context.scheduler)
 
     @property
     def busy(self) -> bool:
-        return bool(self._due)
+        return bool(self._due_origins)
 
     def on_inbound(self, inbound: Inbound) -> None:
         if isinstance(inbound, ItemWritten) and inbound.change is ItemChange.REOPENED:
@@ -37,38 +41,49 @@ class NamedEarly(FeatureWorker):
         for fact in decided.facts:
             if type(fact) is EvidenceStated:
                 for item in fact.missing:
-                    self._named[item].add(fact.origin)
-            elif type(fact) is ItemObserved and (self._named or self._reopened):
-                self._due.update(self._concerned(fact.item.id))
-        if self._due:
-            self._news.set()
+                    self._origins_by_missing_item[item].add(fact.origin)
+            elif type(fact) is ItemObserved and (self._origins_by_missing_item or self._reopened):
+                self._due_origins.update(self._take_origins_to_reread(fact.item.id))
+        if self._due_origins:
+            self._wake_signal.set()
 
-    def _concerned(self, item: IssueId) -> Iterator[Origin]:
-        """Also called for decisions that had no effect."""
+    def _take_origins_to_reread(self, item: IssueId) -> Iterator[Origin]:
+        """Yield the texts to read again now that ``item`` exists or is open again, and stop waiting for them.
+
+        It checks the state itself, since it is also called for decisions that had no effect.
+        """
         state = self._context.state
-        if (known := state.items.get(item)) is None:
+        if (snapshot := state.items.get(item)) is None:
             return
-        for origin in self._named.pop(item, ()):
+        for origin in self._origins_by_missing_item.pop(item, ()):
             statement = state.statements.get(origin)
             if statement is not None and item in statement.missing:
                 yield origin
-        if item in self._reopened and known.state is ItemState.OPEN:
+        if item in self._reopened and snapshot.state is ItemState.OPEN:
             self._reopened.remove(item)
             yield from (
-                one for one in state.origins_of.get(item, ()) if state.statements[one].waits
+                origin
+                for origin in state.origins_of.get(item, ())
+                if state.statements[origin].waits
             )
 
     async def run(self) -> None:
         context = self._context
         for origin, statement in context.state.statements.items():
             for item in statement.missing:
-                self._named[item].add(origin)
-        self._due.update(origin for item in [*self._named] for origin in self._concerned(item))
+                self._origins_by_missing_item[item].add(origin)
+        self._due_origins.update(
+            origin
+            for item in [*self._origins_by_missing_item]
+            for origin in self._take_origins_to_reread(item)
+        )
         while True:
-            for origin in sorted(self._due):
-                self._due.remove(origin)
-                if (due := build_reread_at_origin(origin, context.state)) is not None:
+            for origin in sorted(self._due_origins):
+                self._due_origins.remove(origin)
+                if (inbound := build_reread_at_origin(origin, context.state)) is not None:
                     place = f"{origin.item.repo}/{origin.item.number}/{origin.comment}"
-                    await context.propose(Received(due), f"named:{place}@{context.state.applied}")
-            if not self._due:
-                await self._news.wait()
+                    await context.propose(
+                        Received(inbound), f"named:{place}@{context.state.applied}"
+                    )
+            if not self._due_origins:
+                await self._wake_signal.wait()

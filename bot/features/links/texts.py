@@ -20,33 +20,34 @@ from bot.vocabulary import IssueId, Language, Relation
 
 TEXTS = Texts(__file__)
 
-LONGEST_CYCLE = 12
+MAX_NAMED_CYCLE_ITEMS = 12
 """The most items of a cycle that are named."""
 
 
 @kind("link-confirmed")
 class LinkConfirmed(Message):
-    """``news`` is false if the two were linked already."""
+    """The reply that confirms that two items are linked."""
 
     link: Link
     news: bool = True
+    """False if the two items were linked already."""
 
 
 @kind("unlink-confirmed")
 class UnlinkConfirmed(Message):
-    """``links`` were removed. ``stays``: links that were meant, but that somebody else made on GitHub itself.
-
-    ``others``: if none was meant, all links between the two items.
-    """
+    """The reply that says which links were removed, and which were not."""
 
     links: tuple[Link, ...]
+    """The links that were removed."""
     stays: tuple[Link, ...] = ()
+    """The links that the command meant, but that somebody else made on GitHub itself."""
     others: tuple[Link, ...] = ()
+    """All links between the two items, if the command matched none of them."""
 
 
 @kind("link-stated-elsewhere")
 class LinkStatedElsewhere(Message):
-    """``/ecos undo`` leaves ``link``, since another thread states it too."""
+    """The reply that says that ``/ecos undo`` leaves ``link`` in place, since another thread states it too."""
 
     failed: ClassVar[bool] = True
 
@@ -55,7 +56,7 @@ class LinkStatedElsewhere(Message):
 
 @kind("link-again")
 class LinkAgain(Message):
-    """``/ecos undo`` after ``/ecos unlink``: how to state ``links`` again."""
+    """The reply to ``/ecos undo`` after ``/ecos unlink``, which shows how to state ``links`` again."""
 
     failed: ClassVar[bool] = True
 
@@ -64,7 +65,7 @@ class LinkAgain(Message):
 
 @kind("parent-refused")
 class ParentRefused(Message):
-    """``link`` was not made, since it would make a pull request the parent of an issue."""
+    """The reply that says that ``link`` was not made, since it would make a pull request the parent of an issue."""
 
     failed: ClassVar[bool] = True
 
@@ -73,14 +74,16 @@ class ParentRefused(Message):
 
 @kind("mentions-confirmed")
 class MentionsConfirmed(Message):
+    """The reply to ``/ecos confirm``, which lists the links that are now confirmed."""
+
     links: tuple[Link, ...]
 
 
-def _linked(message: LinkConfirmed, audience: Audience) -> str:
+def _render_link_confirmed(message: LinkConfirmed, audience: Audience) -> str:
     link = message.link
     say = TEXTS[audience.language]
     ends = render_link_sentence(link, audience)
-    cycle = cycle_notice(
+    cycle = render_cycle_notice(
         link, audience.state, audience.can_see_item, audience.render_item_link, audience.language
     )
     if not message.news:
@@ -91,58 +94,66 @@ def _linked(message: LinkConfirmed, audience: Audience) -> str:
     return say.linked(ends=ends, undo=undo, circle=cycle)
 
 
-def cycle_notice(
+def render_cycle_notice(
     link: Link,
     state: State,
-    sees: Callable[[IssueId], bool],
-    name: Callable[[IssueId], Markdown],
+    is_visible: Callable[[IssueId], bool],
+    render_name: Callable[[IssueId], Markdown],
     language: Language = Language.ENGLISH,
 ) -> Markdown:
-    """The sentence on the cycle that ``link`` closes through visible items, after a space; or nothing."""
+    """Render a sentence, with a leading space, on the cycle that ``link`` closes through visible items.
+
+    The result is empty if there is no such cycle.
+    """
     record = state.links.get(link)
     steps = make_successor_function(state, link.relation)
     if link.relation not in ACYCLIC_RELATIONS or record is None or not record.is_confirmed:
         return Markdown()
-    path = find_cycle_through_link(link, lambda item: filter(sees, steps(item)))
+    path = find_cycle_through_link(link, lambda item: filter(is_visible, steps(item)))
     if path is None:
         return Markdown()
-    names = [name(item) for item in path[:LONGEST_CYCLE]]
-    if len(path) > LONGEST_CYCLE:
-        names += [Markdown("…"), name(link.source)]
+    names = [render_name(item) for item in path[:MAX_NAMED_CYCLE_ITEMS]]
+    if len(path) > MAX_NAMED_CYCLE_ITEMS:
+        names += [Markdown("…"), render_name(link.source)]
     return Markdown(" ") + TEXTS[language].circle(names=Markdown(" → ").join(names))
 
 
-def _unlinked(message: UnlinkConfirmed, audience: Audience) -> str:
-    """What was removed, what was not, and how to remove that."""
+def _render_unlink_confirmed(message: UnlinkConfirmed, audience: Audience) -> str:
+    """Render which links were removed, which were not, and how to remove those."""
     say = TEXTS[audience.language]
-    gone = tuple(link for link in message.links if link not in message.stays)
+    removed_links = tuple(link for link in message.links if link not in message.stays)
     lines: list[str] = []
-    if gone:
-        known = (audience.state.links.get(link) for link in gone)
-        written = any(record is not None and record.proofs for record in known)
-        lines.append(say.unlinked(ends=_sentences(gone, audience), still_written=written))
+    if removed_links:
+        records = (audience.state.links.get(link) for link in removed_links)
+        is_still_written = any(record is not None and record.proofs for record in records)
+        lines.append(
+            say.unlinked(
+                ends=_render_link_list(removed_links, audience), still_written=is_still_written
+            )
+        )
     lines += [
-        say.stays(taken=link in message.links, **_made_on_github(link, audience))
+        say.stays(taken=link in message.links, **_build_native_link_arguments(link, audience))
         for link in message.stays
     ]
     if message.others:
         lines.append(say.wrong_direction())
-        lines += [_other(link, audience) for link in message.others]
+        lines += [_render_unmatched_link(link, audience) for link in message.others]
     return "\n".join(lines)
 
 
-def _other(link: Link, audience: Audience) -> str:
+def _render_unmatched_link(link: Link, audience: Audience) -> str:
+    """Render the line on a link that ``/ecos unlink`` did not match, with how to remove it."""
     record = audience.state.links.get(link)
     say = TEXTS[audience.language]
     if record is not None and record.declaration is None and not record.active_proofs:
-        return say.other_native(**_made_on_github(link, audience))
+        return say.other_native(**_build_native_link_arguments(link, audience))
     return say.other(
         ends=render_link_sentence(link, audience), undo=render_unlink_command(link, audience)
     )
 
 
-def _made_on_github(link: Link, audience: Audience) -> dict[str, Markdown]:
-    """What the reply says about a relation that somebody else made on GitHub, which no command removes."""
+def _build_native_link_arguments(link: Link, audience: Audience) -> dict[str, Markdown]:
+    """Return the template arguments for a relation that somebody else made on GitHub, which no command removes."""
     return {
         "ends": render_link_sentence(link, audience),
         "native": render_native_relation(link, audience),
@@ -150,7 +161,7 @@ def _made_on_github(link: Link, audience: Audience) -> dict[str, Markdown]:
     }
 
 
-def _sentences(links: tuple[Link, ...], audience: Audience) -> Markdown:
+def _render_link_list(links: tuple[Link, ...], audience: Audience) -> Markdown:
     return Markdown("; ").join(render_link_sentence(link, audience) for link in links)
 
 
@@ -159,10 +170,10 @@ def _render_refused_parent(message: ParentRefused, audience: Audience) -> str:
     return TEXTS[audience.language].parent_refused(command=render_link_command(instead, audience))
 
 
-WORDINGS = (
+MESSAGE_RENDERERS = (
     MessageRenderer(ParentRefused, _render_refused_parent),
-    MessageRenderer(LinkConfirmed, _linked),
-    MessageRenderer(UnlinkConfirmed, _unlinked),
+    MessageRenderer(LinkConfirmed, _render_link_confirmed),
+    MessageRenderer(UnlinkConfirmed, _render_unlink_confirmed),
     MessageRenderer(
         LinkStatedElsewhere,
         lambda message, audience: TEXTS[audience.language].stated_elsewhere(
@@ -179,7 +190,7 @@ WORDINGS = (
     MessageRenderer(
         MentionsConfirmed,
         lambda message, audience: TEXTS[audience.language].confirmed(
-            ends=_sentences(message.links, audience)
+            ends=_render_link_list(message.links, audience)
         ),
     ),
 )

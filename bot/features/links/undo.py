@@ -20,13 +20,13 @@ from bot.vocabulary import Index, Instant, IssueId
 
 @dataclass(frozen=True, slots=True)
 class Unlinking:
-    """The last ``/ecos unlink`` in a thread."""
+    """The links that the last ``/ecos unlink`` in a thread removed, and its time."""
 
     links: tuple[Link, ...]
     at: Instant
 
 
-UNLINKED = FeatureTable("unlinked", IssueId, Unlinking)
+LAST_UNLINKS = FeatureTable("unlinked", IssueId, Unlinking)
 
 
 @kind("links-removed")
@@ -39,61 +39,75 @@ class LinksRemoved(Fact):
     at: Instant
 
 
-def declined(links: tuple[Link, ...], speaker: Speaker) -> tuple[LinkDeclined, ...]:
+def build_decline_facts(links: tuple[Link, ...], speaker: Speaker) -> tuple[LinkDeclined, ...]:
+    """Return the facts that remove ``links`` on behalf of ``speaker``."""
     return tuple(LinkDeclined(link, speaker.provenance, native_stays=True) for link in links)
 
 
-def _made(item: IssueId, known: State) -> Iterator[UndoableAct]:
-    """The links that ecos made because a text or a command in the thread of ``item`` states them."""
-    for link in known.list_links_in_effect(item):
-        record = known.links[link]
-        since = find_link_stated_time(item, link, known)
+def _list_undoable_links(item: IssueId, state: State) -> Iterator[UndoableAct]:
+    """Yield an act for each link that ecos made because a text or a command in the thread of ``item`` states it."""
+    for link in state.list_links_in_effect(item):
+        record = state.links[link]
+        since = find_link_stated_time(item, link, state)
         if record.is_confirmed and since is not None:
             yield UndoableAct(item, "link", since, link)
 
 
-def _take_back(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _undo_link(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
     """Remove the link, unless another thread that the readers may know states it too."""
     assert act.link is not None, "each of these acts is a link"
-    known = situation.known
+    state = situation.known
     record = situation.known.links[act.link]
-    places = {proof.origin.item for proof in record.active_proofs if proof.has_triage_rights} - {
-        act.item
-    }
-    command = record.declaration
+    stating_threads = {
+        proof.origin.item for proof in record.active_proofs if proof.has_triage_rights
+    } - {act.item}
+    declaration = record.declaration
     other = get_other_end(act.link, act.item)
-    if command is not None and command.origin is not None and command.origin.item == other:
-        places.add(other)
-    if any(may_readers_know(known, place.repo, act.item.repo) for place in places):
+    if (
+        declaration is not None
+        and declaration.origin is not None
+        and declaration.origin.item == other
+    ):
+        stating_threads.add(other)
+    if any(may_readers_know(state, thread.repo, act.item.repo) for thread in stating_threads):
         return CommandAnswer(LinkStatedElsewhere(act.link))
     stays = (act.link,) if record.native.is_made_by_others else ()
-    return CommandAnswer(UnlinkConfirmed((act.link,), stays), declined((act.link,), speaker))
+    return CommandAnswer(
+        UnlinkConfirmed((act.link,), stays), build_decline_facts((act.link,), speaker)
+    )
 
 
-def _removed(item: IssueId, known: State) -> Iterator[UndoableAct]:
-    """The links that the last ``/ecos unlink`` in the thread removed, and that nobody stated again."""
-    last = UNLINKED.of(known).get(item)
-    if last is None:
+def _list_unlink_acts(item: IssueId, state: State) -> Iterator[UndoableAct]:
+    """Yield an act for each link that the last ``/ecos unlink`` in the thread removed, and that nobody stated again."""
+    last_unlink = LAST_UNLINKS.of(state).get(item)
+    if last_unlink is None:
         return
-    for link in last.links:
-        record = known.links.get(link)
-        named = all(end.repo in known.repositories for end in (link.source, link.target))
-        if named and (record is None or not record.is_in_effect):
-            yield UndoableAct(item, "unlink", last.at, link)
+    for link in last_unlink.links:
+        record = state.links.get(link)
+        are_repos_known = all(end.repo in state.repositories for end in (link.source, link.target))
+        if are_repos_known and (record is None or not record.is_in_effect):
+            yield UndoableAct(item, "unlink", last_unlink.at, link)
 
 
-def _tell(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    acts = _removed(act.item, situation.known)
-    return CommandAnswer(LinkAgain(tuple(one.link for one in acts if one.link is not None)))
+def _explain_how_to_relink(
+    act: UndoableAct, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    acts = _list_unlink_acts(act.item, situation.known)
+    return CommandAnswer(
+        LinkAgain(tuple(unlink_act.link for unlink_act in acts if unlink_act.link is not None))
+    )
 
 
-def _remember(branch: State, fact: LinksRemoved, index: Index, now: Instant) -> None:
-    UNLINKED.put(branch, fact.item, Unlinking(fact.links, fact.at), index)
+def _store_last_unlink(branch: State, fact: LinksRemoved, index: Index, now: Instant) -> None:
+    LAST_UNLINKS.put(branch, fact.item, Unlinking(fact.links, fact.at), index)
 
 
-REVERSALS = (UndoHandler(_made, _take_back), UndoHandler(_removed, _tell, offered=False))
-FOLDS = (Fold(LinksRemoved, _remember),)
-SENTENCES = (
+REVERSALS = (
+    UndoHandler(_list_undoable_links, _undo_link),
+    UndoHandler(_list_unlink_acts, _explain_how_to_relink, offered=False),
+)
+FOLDS = (Fold(LinksRemoved, _store_last_unlink),)
+LOG_DESCRIPTIONS = (
     LogDescription(
         LinksRemoved,
         lambda fact, log: (

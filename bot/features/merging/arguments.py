@@ -1,8 +1,8 @@
-"""The arguments and results of the operations."""
+"""The arguments and results of the operations behind ``ecos merge``."""
 
 from dataclasses import dataclass
 
-OFF = "Merging is off. To turn it on, add `merge: true` to ecosystem.yml."
+MERGING_OFF_MESSAGE = "Merging is off. To turn it on, add `merge: true` to ecosystem.yml."
 
 
 @dataclass(frozen=True, slots=True)
@@ -16,7 +16,7 @@ class Shown:
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """``stage``: empty before a request. ``note``: the end of a sentence about it."""
+    """One pull request or issue in a ``MergeList``."""
 
     item: str
     title: str
@@ -24,38 +24,42 @@ class Row:
     head: str = ""
     base: str = ""
     stage: str = ""
+    """The stage of the pull request in a merge request. It is empty before a request."""
     note: str = ""
+    """A remark on the item, as the rest of a sentence that begins with its name."""
 
 
 @dataclass(frozen=True, slots=True)
 class ListMerge:
-    """``only_request``: leave out what a new request would take, for which GitHub is asked."""
+    """Asks what a merge of the plan or pull request ``item`` would take, and how its last request stands."""
 
     item: str
     only_request: bool = False
+    """Whether to leave out what a new request would take, which saves the calls to GitHub."""
 
 
 @dataclass(frozen=True, slots=True)
 class MergeList:
-    """``pulls``: what a new request would merge, in order. ``request``: how the last one stands.
-
-    ``warnings``: what is unfinished, although it stops nothing. ``is_merged``: all the work is merged already.
-    """
+    """What a merge of ``item`` would take and leave out, and how its last request stands."""
 
     item: str
     is_on: bool
     is_laptop: bool
     pulls: tuple[Row, ...]
+    """What a new request would merge, in order."""
     left_out: tuple[Row, ...]
     request: tuple[Row, ...]
+    """The pull requests of the last request, each with its stage."""
     is_running: bool
     warnings: tuple[Row, ...] = ()
+    """What is unfinished, although it does not stop the merge."""
     is_merged: bool = False
+    """Whether all the work is merged already."""
 
 
 @dataclass(frozen=True, slots=True)
 class RequestMerge:
-    """Merge ``pulls`` of the plan or pull request ``item``, or else ``cancel`` that."""
+    """Asks to merge ``pulls`` of the plan or pull request ``item``, or with ``cancel`` to cancel its merge."""
 
     item: str
     pulls: tuple[Shown, ...] = ()

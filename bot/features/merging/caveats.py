@@ -1,9 +1,9 @@
-"""Finds what a person should know before a merge, although it stops nothing. Pure."""
+"""Finds the warnings that a person should see before a merge, although they do not stop it. Pure."""
 
 from collections.abc import Collection
 from enum import StrEnum
 
-from bot.features.merging.dependencies import list_issues
+from bot.features.merging.dependencies import list_issues_closed_by
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.plan_order import is_pull
@@ -25,21 +25,26 @@ class Concern(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Caveat:
+    """A warning that ``item`` is unfinished, which does not stop the merge."""
+
     item: IssueId
     why: Concern
 
 
 def list_unfinished_pulls(pulls: Collection[IssueId], state: State) -> list[Caveat]:
-    """List those of ``pulls`` that are still to be changed or tested."""
-    return [Caveat(pull, why) for pull in pulls if (why := _find_concern(pull, state))]
+    """Return a warning for each of ``pulls`` that is still to be changed or tested."""
+    return [Caveat(pull, concern) for pull in pulls if (concern := _find_concern(pull, state))]
 
 
 def list_missing_issues(
     parts: Collection[IssueId], pulls: Collection[IssueId], audience: Audience
 ) -> list[Caveat]:
-    """List the open issues among ``parts`` that none of ``pulls`` has. The parts of a sub-plan stand for it."""
+    """Return a warning for each open issue among ``parts`` that none of ``pulls`` closes.
+
+    A sub-plan with open work gets no warning itself, since its parts stand for it.
+    """
     state = audience.state
-    included = {issue for pull in pulls for issue in list_issues(pull, state)}
+    included = {issue for pull in pulls for issue in list_issues_closed_by(pull, state)}
     return [
         Caveat(part, Concern.MISSING)
         for part in sorted(set(parts) - included)
@@ -49,6 +54,7 @@ def list_missing_issues(
 
 
 def _find_concern(pull: IssueId, state: State) -> Concern | None:
+    """Return why ``pull`` is unfinished, such as a running repair or requested changes, or ``None``."""
     if any(claim.is_repairing and claim.pull == pull for claim in CLAIMS.of(state).values()):
         return Concern.REPAIR_RUNS
     requested = {request.flaw for request in list_open_repair_requests(pull, state)}

@@ -1,4 +1,7 @@
-"""The command ``/ecos merge``. A comment names no commit, so it counts only for what is older than it."""
+"""Parses and carries out the command ``/ecos merge``.
+
+A comment names no commit, so the command applies only to commits that are older than the comment.
+"""
 
 from collections.abc import Iterable
 
@@ -6,12 +9,18 @@ from bot.commands.arguments import ArgumentParser
 from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
 from bot.features.merging.caveats import Caveat
-from bot.features.merging.facts import LASTS, MergeReported, MergeRequested
-from bot.features.merging.listing import LeftOut, Listing, fetch_listing, find_pulls, may_merge
-from bot.features.merging.reading import MergeablePull, find_remote
+from bot.features.merging.facts import REQUEST_LIFETIME, MergeReported, MergeRequested
+from bot.features.merging.listing import (
+    LeftOut,
+    MergeListing,
+    fetch_merge_listing,
+    find_open_pulls,
+    may_merge,
+)
+from bot.features.merging.reading import MergeablePull, find_remote_repository
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.texts import MergeAccepted, MergeCancelled, MergeRefused, Refusal
-from bot.features.merging.write import is_under_way
+from bot.features.merging.write import is_merge_under_way
 from bot.frozen import dataclass
 from bot.github.objects import instant
 from bot.github.own.agent_mark import has_agent_mark
@@ -47,13 +56,13 @@ from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, Permission
 
-CANCEL = "cancel"
-DESPITE_CHECKS = "despite-checks"
+CANCEL_OPTION = "cancel"
+DESPITE_CHECKS_OPTION = "despite-checks"
 
 
 @dataclass(frozen=True, slots=True)
 class Merge(Command):
-    """Merge the thread's pull request or plan, or ``cancel`` that."""
+    """The command ``/ecos merge``, which merges the thread's pull request or plan, or with ``cancel`` cancels that."""
 
     despite_checks: bool = False
     cancel: bool = False
@@ -61,95 +70,106 @@ class Merge(Command):
 
 @dataclass(frozen=True, slots=True)
 class UnprovenHead:
-    """``pull`` had the head ``commit`` by the time ``at``, which may be after the comment."""
+    """A head commit of a pull request that cannot be shown to be older than the ``/ecos merge`` comment."""
 
     pull: IssueId
     commit: str
     at: Instant
+    """A time by which ``pull`` had this head. It may be after the comment."""
 
 
 @kind("merge-listed")
 class MergeListed(Detail):
-    """What a person's new comment would merge. ``may_write``: they may, in each of these repositories."""
+    """The pull requests that a person's new ``/ecos merge`` comment would merge, as read from GitHub."""
 
     pulls: tuple[PinnedPull, ...]
     left_out: tuple[LeftOut, ...]
     unproven: tuple[UnprovenHead, ...]
     may_write: bool
+    """Whether the person may write in the repository of each of these pull requests."""
     caveats: tuple[Caveat, ...] = ()
     is_merged: bool = False
 
 
 @kind("merge-cancellable")
 class MergeCancellable(Detail):
-    """The open ``pulls`` of a comment's thread. ``is_under_way``: a merge may be on its way to GitHub."""
+    """What ``/ecos merge --cancel`` in a thread could cancel."""
 
     pulls: tuple[IssueId, ...]
+    """The open pull requests of the comment's thread."""
     is_under_way: bool
+    """Whether a merge may be on its way to GitHub."""
 
 
-def _read(filling: ArgumentParser) -> Merge:
-    """Take one of the two options. Any other word is a mistake: "merge later" must not merge."""
+def _parse_merge_options(filling: ArgumentParser) -> Merge:
+    """Parse the arguments of ``/ecos merge``, which are at most one of its two options.
+
+    Any other word is a mistake, since "merge later" must not merge.
+    """
     words = filling.words[filling.at :]
     options = [word.text.lower() for word in words]
-    if options not in ([], [CANCEL], [DESPITE_CHECKS]):
-        wrong = words[1] if options[0] in (CANCEL, DESPITE_CHECKS) else words[0]
-        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, wrong)
+    if options not in ([], [CANCEL_OPTION], [DESPITE_CHECKS_OPTION]):
+        wrong_word = words[1] if options[0] in (CANCEL_OPTION, DESPITE_CHECKS_OPTION) else words[0]
+        raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, wrong_word)
     filling.at = len(filling.words)
-    return Merge(despite_checks=DESPITE_CHECKS in options, cancel=CANCEL in options)
+    return Merge(despite_checks=DESPITE_CHECKS_OPTION in options, cancel=CANCEL_OPTION in options)
 
 
-def _write_words(command: Merge) -> tuple[str, ...]:
+def _format_options(command: Merge) -> tuple[str, ...]:
     if command.cancel:
-        return (f"--{CANCEL}",)
-    return (f"--{DESPITE_CHECKS}",) if command.despite_checks else ()
+        return (f"--{CANCEL_OPTION}",)
+    return (f"--{DESPITE_CHECKS_OPTION}",) if command.despite_checks else ()
 
 
-ROW = CommandSpec(
+COMMAND_SPEC = CommandSpec(
     value=Merge,
     group=CommandGroup.CHECKS,
     permission=Permission.WRITE,
     acting=True,
     build=lambda _: Merge(),
-    read=_read,
-    words=_write_words,
+    read=_parse_merge_options,
+    words=_format_options,
     usage="/ecos merge [--despite-checks|--cancel]",
     examples=("/ecos merge", "/ecos merge --despite-checks", "/ecos merge --cancel"),
     places=IN_THREADS,
 )
 
 
-async def _look_up(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
-    """Find what the commands of a text need. Raises Outage."""
+async def _gather_merge_details(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """Gather the details that are needed to decide the ``/ecos merge`` commands of a text. Raises Outage."""
     details: list[Detail] = []
     commands = [command for command, _ in asked.commands if isinstance(command, Merge)]
     if any(command.cancel for command in commands):
-        details += _list_cancellable(asked)
+        details += _list_cancellable_pulls(asked)
     if any(not command.cancel for command in commands) and asked.state.policy.merge:
-        details += await _list_for_comment(asked, asking)
+        details += await _fetch_listing_for_comment(asked, asking)
     return tuple(details), ()
 
 
-def _list_cancellable(asked: GatherRequest) -> tuple[MergeCancellable, ...]:
+def _list_cancellable_pulls(asked: GatherRequest) -> tuple[MergeCancellable, ...]:
     written = asked.inbound
     state = asked.state
     if not isinstance(written, CommentWritten) or written.item.id not in state.items:
         return ()
     item = written.item.id
-    pulls = find_pulls(item, _make_audience(item, asked))
-    return (MergeCancellable(tuple(sorted(pulls)), is_under_way(item, state)),)
+    pulls = find_open_pulls(item, _make_audience(item, asked))
+    return (MergeCancellable(tuple(sorted(pulls)), is_merge_under_way(item, state)),)
 
 
 def _make_audience(item: IssueId, asked: GatherRequest) -> Audience:
-    where = asked.state.repositories[item.repo].snapshot
-    return Audience(asked.state, lambda _: None, "", where, asked.now)
+    repository = asked.state.repositories[item.repo].snapshot
+    return Audience(asked.state, lambda _: None, "", repository, asked.now)
 
 
-async def _list_for_comment(asked: GatherRequest, asking: GatherSources) -> tuple[MergeListed, ...]:
-    """Give a listing only for a comment that a person has just written. Raises Outage."""
+async def _fetch_listing_for_comment(
+    asked: GatherRequest, asking: GatherSources
+) -> tuple[MergeListed, ...]:
+    """Fetch what an ``/ecos merge`` comment would merge, but only if a person has just written it. Raises Outage."""
     written = asked.inbound
     state = asked.state
-    if not isinstance(written, CommentWritten) or not await _is_by_person(written, asked, asking):
+    if not isinstance(written, CommentWritten) or not await _is_new_comment_by_person(
+        written, asked, asking
+    ):
         return ()
 
     async def send(call: Call) -> Outcome:
@@ -162,12 +182,12 @@ async def _list_for_comment(asked: GatherRequest, asking: GatherSources) -> tupl
         return (MergeListed((), (), (), may_write=True),)
     if not await may_merge(comment.author, [item], state, send):
         return (MergeListed((), (), (), may_write=False),)
-    listing = await fetch_listing(item, _make_audience(item, asked), send, comment.created_at)
+    listing = await fetch_merge_listing(item, _make_audience(item, asked), send, comment.created_at)
     asked.wanted.update(map(make_item_key, listing.pulls))
-    unproven = await _list_unproven(listing, comment.created_at, state, send)
+    unproven = await _list_unproven_heads(listing, comment.created_at, state, send)
     may_write = await may_merge(comment.author, listing.pulls, state, send)
     listed = MergeListed(
-        pulls=listing.pin(),
+        pulls=listing.pin_pulls(),
         left_out=listing.left_out,
         unproven=unproven,
         may_write=may_write,
@@ -177,10 +197,10 @@ async def _list_for_comment(asked: GatherRequest, asking: GatherSources) -> tupl
     return (listed,)
 
 
-async def _is_by_person(
+async def _is_new_comment_by_person(
     written: CommentWritten, asked: GatherRequest, asking: GatherSources
 ) -> bool:
-    """Tell whether it is the first version of a person's words, and not a text that was posted for an agent."""
+    """Return whether the comment is the unedited words of a person, and not a text that was posted for an agent."""
     comment = written.comment
     if written.edited or comment.author.bot or comment.body is None:
         return False
@@ -190,45 +210,48 @@ async def _is_by_person(
     return words is not None and not has_agent_mark(words) and marker_of(words) is None
 
 
-async def _list_unproven(
-    listing: Listing, written_at: Instant, state: State, send: Send
+async def _list_unproven_heads(
+    listing: MergeListing, written_at: Instant, state: State, send: Send
 ) -> tuple[UnprovenHead, ...]:
+    """List the pull requests whose head and base cannot be shown to be older than ``written_at``."""
     return tuple(
         [
-            UnprovenHead(pull, shown.commit, instant(shown.updated_at))
-            for pull, shown in listing.pulls.items()
-            if not await _is_older(pull, shown, written_at, state, send)
+            UnprovenHead(pull, remote_pull.head_commit, instant(remote_pull.updated_at))
+            for pull, remote_pull in listing.pulls.items()
+            if not await _is_head_older_than(pull, remote_pull, written_at, state, send)
         ]
     )
 
 
-async def _is_older(
-    pull: IssueId, shown: MergeablePull, written_at: Instant, state: State, send: Send
+async def _is_head_older_than(
+    pull: IssueId, remote_pull: MergeablePull, written_at: Instant, state: State, send: Send
 ) -> bool:
-    """Tell whether ``pull`` had this head and base before ``written_at``.
+    """Return whether ``pull`` had its current head and base before ``written_at``.
 
-    GitHub does not say when a commit was pushed, so it counts when ecos first saw it.
+    GitHub does not say when a commit was pushed, so the time when ecos first saw the commit counts.
     """
-    if instant(shown.updated_at) < written_at:
+    if instant(remote_pull.updated_at) < written_at:
         return True
-    if state.heads.get(pull) != shown.commit or not 0 < state.headed[pull] < written_at:
+    if state.heads.get(pull) != remote_pull.head_commit or not 0 < state.headed[pull] < written_at:
         return False
-    remote = find_remote(pull.repo, state, send)
-    return remote is not None and not await remote.has_replaced_branch(pull.number, written_at)
+    remote = find_remote_repository(pull.repo, state, send)
+    return remote is not None and not await remote.was_retargeted_or_force_pushed(
+        pull.number, written_at
+    )
 
 
-def _answer(command: Merge, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_merge_command(command: Merge, speaker: Speaker, situation: Situation) -> CommandAnswer:
     assert speaker.origin is not None, "the command is only for threads"
     item = speaker.origin.item
     state = situation.known
     if command.cancel:
-        return _cancel(item, situation)
+        return _handle_cancellation(item, situation)
     if speaker.late is not None and speaker.late.earlier is not EarlierAnswer.NONE:
         return CommandAnswer(
-            NotRun(Hindrance.OVERRULED, ROW.name)
+            NotRun(Hindrance.OVERRULED, COMMAND_SPEC.name)
         )  # It was answered before a restore.
     if is_standing_back(state):
-        return CommandAnswer(NotRun(Hindrance.STOOD_BACK, ROW.name))
+        return CommandAnswer(NotRun(Hindrance.STOOD_BACK, COMMAND_SPEC.name))
     if not state.policy.merge:
         return CommandAnswer(MergeRefused(Refusal.OFF))
     listed = situation.observed.details.get(MergeListed)
@@ -237,34 +260,46 @@ def _answer(command: Merge, speaker: Speaker, situation: Situation) -> CommandAn
     if not listed.may_write:
         return CommandAnswer(MergeRefused(Refusal.NO_RIGHT))
     if not listed.pulls:
-        why = Refusal.MERGED if listed.is_merged else Refusal.NOTHING
-        return CommandAnswer(MergeRefused(why, left_out=listed.left_out, caveats=listed.caveats))
+        refusal = Refusal.MERGED if listed.is_merged else Refusal.NOTHING
+        return CommandAnswer(
+            MergeRefused(refusal, left_out=listed.left_out, caveats=listed.caveats)
+        )
     if listed.unproven:
         changed = tuple(head.pull for head in listed.unproven)
         return CommandAnswer(
-            MergeRefused(Refusal.CHANGED, changed), _date_heads(listed.unproven, state)
+            MergeRefused(Refusal.CHANGED, changed), _timestamp_heads(listed.unproven, state)
         )
-    by = Actor(speaker.provenance.by, speaker.provenance.login)
-    request = MergeRequest(by, speaker.at, listed.pulls, command.despite_checks)
+    requester = Actor(speaker.provenance.by, speaker.provenance.login)
+    request = MergeRequest(requester, speaker.at, listed.pulls, command.despite_checks)
     accepted = MergeAccepted(listed.pulls, listed.left_out, listed.caveats)
     return CommandAnswer(accepted, (MergeRequested(item, request),))
 
 
-def _cancel(item: IssueId, situation: Situation) -> CommandAnswer:
-    """Cancel what waits. The reply is also the report of the thread's request, unless a merge may still arrive."""
+def _handle_cancellation(item: IssueId, situation: Situation) -> CommandAnswer:
+    """Cancel the waiting merges of ``item``.
+
+    The reply also serves as the final report of the thread's request, unless a merge may still arrive.
+    """
     state = situation.known
-    seen = situation.observed.details.get(MergeCancellable)
-    cancellations = list_cancellations(item, seen.pulls if seen else (), state)
+    cancellable = situation.observed.details.get(MergeCancellable)
+    cancellations = list_cancellations(item, cancellable.pulls if cancellable else (), state)
     request = MERGE_REQUESTS.of(state).get(item)
-    if request is None or not request.waiting_pulls or seen is None or seen.is_under_way:
+    if (
+        request is None
+        or not request.waiting_pulls
+        or cancellable is None
+        or cancellable.is_under_way
+    ):
         return CommandAnswer(MergeCancelled(had_request=bool(cancellations)), cancellations)
     ended = tuple(pinned for pinned in request.pulls if pinned.stage is not MergeStage.WAITING)
     reply = MergeCancelled(had_request=True, ended=ended)
     return CommandAnswer(reply, (*cancellations, MergeReported(item)))
 
 
-def _date_heads(heads: Iterable[UnprovenHead], state: State) -> tuple[HeadObserved, ...]:
-    """Note the heads that have no time yet, so that the next comment can be shown to be newer."""
+def _timestamp_heads(heads: Iterable[UnprovenHead], state: State) -> tuple[HeadObserved, ...]:
+    """Return facts that give a time to the heads that have none yet, so that the next comment can be shown to
+    be newer.
+    """
     return tuple(
         HeadObserved(head.pull, head.commit, head.at)
         for head in heads
@@ -278,11 +313,16 @@ def _is_cancellation(command: object) -> bool:
     return isinstance(command, Merge) and command.cancel
 
 
-def _find_subject(command: Merge) -> CommandSubject:
+def _describe_subject(command: Merge) -> CommandSubject:
+    """Return what a merge command is about, which ecos needs to decide whether a late command still applies."""
     if command.cancel:
         return CommandSubject((None,), matter="merge", undoes=True)
-    return CommandSubject((None,), matter="merge", lasts=LASTS, revoked_by=_is_cancellation)
+    return CommandSubject(
+        (None,), matter="merge", lasts=REQUEST_LIFETIME, revoked_by=_is_cancellation
+    )
 
 
-MEANING = CommandHandler(Merge, _answer, subject=_find_subject, in_order=True)
-NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_look_up)
+COMMAND_HANDLER = CommandHandler(
+    Merge, _handle_merge_command, subject=_describe_subject, in_order=True
+)
+NEEDS = DecisionNeeds(lambda inbound, state: (), ask=_gather_merge_details)

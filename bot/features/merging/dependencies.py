@@ -1,4 +1,7 @@
-"""Asks the gate of a pull request what keeps it from merging once some others are merged. Pure."""
+"""Finds what would still keep a pull request from merging after some others are merged. Pure.
+
+It asks the pull request's gate, which is the check of its dependencies.
+"""
 
 from collections.abc import Collection
 from dataclasses import replace
@@ -12,19 +15,19 @@ from bot.state.model import State
 from bot.vocabulary import IssueId
 
 
-def list_issues(pull: IssueId, state: State) -> set[IssueId]:
-    """List the issues that ``pull`` closes. One may have joined it before its description says so."""
+def list_issues_closed_by(pull: IssueId, state: State) -> set[IssueId]:
+    """List the issues that ``pull`` closes, including those that joined it before its description says so."""
     return {*closed_by(pull, state), *list_pull_members(pull, state)}
 
 
-def list_finished(merged: Collection[IssueId], audience: Audience) -> set[IssueId]:
+def list_items_finished_by(merged: Collection[IssueId], audience: Audience) -> set[IssueId]:
     """List what is done once ``merged`` are on their default branches: these pull requests, and their issues.
 
     GitHub closes the issues a moment after the merge, and ecos may learn of both much later.
     """
     state = audience.state
     finished = set(merged)
-    for issue in {issue for pull in merged for issue in list_issues(pull, state)}:
+    for issue in {issue for pull in merged for issue in list_issues_closed_by(pull, state)}:
         if all(
             closer in merged or not audience.is_open(closer)
             for closer in find_closing_items(issue, state)
@@ -33,22 +36,34 @@ def list_finished(merged: Collection[IssueId], audience: Audience) -> set[IssueI
     return finished
 
 
-def ask_gate(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> DependencyFindings:
-    """Return the findings of the gate of ``pull``, as if ``merged`` were merged."""
-    home = replace(audience, where=audience.state.repositories[pull.repo].snapshot)
-    return collect_dependency_findings(pull, home, list_finished(merged, audience))
+def evaluate_gate_after(
+    pull: IssueId, merged: Collection[IssueId], audience: Audience
+) -> DependencyFindings:
+    """Return the findings of the dependency check of ``pull``, as if the pull requests ``merged`` were merged."""
+    repo_audience = replace(audience, where=audience.state.repositories[pull.repo].snapshot)
+    return collect_dependency_findings(
+        pull, repo_audience, list_items_finished_by(merged, audience)
+    )
 
 
-def list_visible_needs(
+def list_visible_dependencies(
     pull: IssueId, merged: Collection[IssueId], audience: Audience
 ) -> list[IssueId]:
-    """List the dependencies that ``audience`` sees open after ``merged``, also those hidden from the gate."""
-    found = collect_dependency_findings(pull, audience, list_finished(merged, audience))
-    return [dependency.item for dependency in found.open]
+    """List the dependencies of ``pull`` that ``audience`` would still see open once ``merged`` are merged.
+
+    That includes the ones that are hidden from the pull request's own gate.
+    """
+    gate = collect_dependency_findings(pull, audience, list_items_finished_by(merged, audience))
+    return [dependency.item for dependency in gate.open]
 
 
-def list_obstacles(pull: IssueId, merged: Collection[IssueId], audience: Audience) -> list[IssueId]:
-    """List what ``pull`` still waits for after ``merged``: its open dependencies, and texts that name nothing."""
-    found = ask_gate(pull, merged, audience)
-    open_items = [dependency.item for dependency in found.open]
-    return open_items + [note.origin.item for note in found.misread]
+def list_merge_obstacles(
+    pull: IssueId, merged: Collection[IssueId], audience: Audience
+) -> list[IssueId]:
+    """List what ``pull`` would still wait for once ``merged`` are merged.
+
+    These are its open dependencies, and the items whose texts state a dependency that names nothing.
+    """
+    gate = evaluate_gate_after(pull, merged, audience)
+    open_items = [dependency.item for dependency in gate.open]
+    return open_items + [note.origin.item for note in gate.misread]

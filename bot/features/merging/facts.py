@@ -1,4 +1,4 @@
-"""What the log says about requests to merge, and how that changes the state."""
+"""The log entries about requests to merge, and how they change the state."""
 
 from bot.frozen import replace
 from bot.record.inbound import FeatureInbound
@@ -8,55 +8,57 @@ from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.vocabulary import DAY, Duration, Index, Instant, IssueId
 
-LASTS = DAY
-"""How long a request holds, from when it was written."""
-KEPT = Duration(7 * DAY)
-"""How long its result is shown."""
+REQUEST_LIFETIME = DAY
+"""How long a request to merge is valid, from when it was written."""
+RESULT_RETENTION = Duration(7 * DAY)
+"""How long the result of a request to merge is kept and shown."""
 
 
 @kind("merge-called")
 class MergeCalled(FeatureInbound):
-    """Somebody asks to merge on the terminal or the dashboard. Without a ``request``, they cancel.
-
-    ``pulls``: the pull requests of ``item``, for a cancellation.
-    """
+    """Reports that somebody asked for a merge, or cancelled one, on the terminal or the dashboard."""
 
     item: IssueId
     request: MergeRequest | None
+    """The request, or ``None`` for a cancellation."""
     pulls: tuple[IssueId, ...] = ()
+    """The pull requests of ``item``, for a cancellation."""
 
 
 @kind("merge-step-due")
 class MergeStepDue(FeatureInbound):
-    """``pull`` of the request for ``item`` from ``at`` has come to ``stage``.
-
-    With ``WAITING``, it is time to merge it, or to mark it as ready if it ``is_draft``. That was so at ``judged_at``.
-    """
+    """Reports the next step for one pull request of the request to merge ``item``."""
 
     item: IssueId
     at: Instant
+    """The time of the request, which tells it from other requests for ``item``."""
     pull: IssueId
     stage: MergeStage
+    """The stage that ``pull`` has reached. ``WAITING`` means that it is time to merge it."""
     is_draft: bool = False
+    """Whether ``pull`` is a draft, which is to be marked as ready instead of merged."""
     judged_at: Instant = Instant(0)
+    """When ecos found that it is time to merge ``pull`` or to mark it as ready."""
 
 
 @kind("merge-report-due")
 class MergeReportDue(FeatureInbound):
-    """Nothing of the request for ``item`` waits any more."""
+    """Reports that no pull request of the request for ``item`` waits any more, so its result can be posted."""
 
     item: IssueId
 
 
 @kind("merge-requested")
 class MergeRequested(Fact):
+    """Records a request to merge the plan or pull request ``item``."""
+
     item: IssueId
     request: MergeRequest
 
 
 @kind("merge-ended")
 class MergeEnded(Fact):
-    """``pull`` of the request for ``item`` no longer waits."""
+    """Records that ``pull`` of the request for ``item`` no longer waits, and the ``stage`` in which it ended."""
 
     item: IssueId
     pull: IssueId
@@ -65,18 +67,22 @@ class MergeEnded(Fact):
 
 @kind("merge-reported")
 class MergeReported(Fact):
+    """Records that the result of the request for ``item`` has been reported."""
+
     item: IssueId
 
 
-def find_pinned(item: IssueId, at: Instant, pull: IssueId, state: State) -> PinnedPull | None:
-    """Find ``pull`` in the request for ``item``, unless another one has replaced that from ``at``."""
+def find_pinned_pull(
+    item: IssueId, requested_at: Instant, pull: IssueId, state: State
+) -> PinnedPull | None:
+    """Find ``pull`` in the request for ``item`` that was made at ``requested_at``, unless another has replaced it."""
     request = MERGE_REQUESTS.of(state).get(item)
-    if request is None or request.at != at:
+    if request is None or request.at != requested_at:
         return None
     return next((pinned for pinned in request.pulls if pinned.pull == pull), None)
 
 
-def store_pinned(branch: State, item: IssueId, changed: PinnedPull, index: Index) -> None:
+def store_pinned_pull(branch: State, item: IssueId, changed: PinnedPull, index: Index) -> None:
     """Replace one pull request in the request for ``item``."""
     request = MERGE_REQUESTS.of(branch)[item]
     pulls = tuple(changed if pinned.pull == changed.pull else pinned for pinned in request.pulls)
@@ -85,7 +91,7 @@ def store_pinned(branch: State, item: IssueId, changed: PinnedPull, index: Index
 
 def _store_request(branch: State, fact: MergeRequested, index: Index, now: Instant) -> None:
     for item, request in list(MERGE_REQUESTS.of(branch).items()):
-        if request.is_reported and request.at + KEPT < now:
+        if request.is_reported and request.at + RESULT_RETENTION < now:
             MERGE_REQUESTS.drop(branch, item, index)
     MERGE_REQUESTS.put(branch, fact.item, replace(fact.request, entry=index), index)
 
@@ -96,10 +102,10 @@ def _store_stage(branch: State, fact: MergeEnded, index: Index, now: Instant) ->
         return
     for pinned in request.waiting_pulls:
         if pinned.pull == fact.pull:
-            store_pinned(branch, fact.item, replace(pinned, stage=fact.stage), index)
+            store_pinned_pull(branch, fact.item, replace(pinned, stage=fact.stage), index)
 
 
-def _note_report(branch: State, fact: MergeReported, index: Index, now: Instant) -> None:
+def _mark_request_reported(branch: State, fact: MergeReported, index: Index, now: Instant) -> None:
     if request := MERGE_REQUESTS.of(branch).get(fact.item):
         MERGE_REQUESTS.put(branch, fact.item, replace(request, is_reported=True), index)
 
@@ -107,5 +113,5 @@ def _note_report(branch: State, fact: MergeReported, index: Index, now: Instant)
 FOLDS = (
     Fold(MergeRequested, _store_request),
     Fold(MergeEnded, _store_stage),
-    Fold(MergeReported, _note_report),
+    Fold(MergeReported, _mark_request_reported),
 )

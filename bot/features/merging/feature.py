@@ -1,19 +1,19 @@
-"""What this feature adds to the tables of the core."""
+"""Declares the feature that merges pull requests in order."""
 
 from bot.features.merging import commands, rules, write
 from bot.features.merging.facts import FOLDS
-from bot.features.merging.texts import SENTENCES, WORDINGS
+from bot.features.merging.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.features.merging.worker import MergeWatcher
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.merges import MERGE_REQUESTS
 
 MERGING = Feature(
-    commands=(commands.ROW,),
-    command_handlers=(commands.MEANING,),
+    commands=(commands.COMMAND_SPEC,),
+    command_handlers=(commands.COMMAND_HANDLER,),
     folds=FOLDS,
     tables=(MERGE_REQUESTS,),
-    message_renderers=WORDINGS,
-    log_descriptions=SENTENCES,
+    message_renderers=MESSAGE_RENDERERS,
+    log_descriptions=LOG_DESCRIPTIONS,
     write_kinds=(write.WRITE,),
     receipt_handlers=(write.RECEIPT,),
     rules=(rules.decide_merging,),

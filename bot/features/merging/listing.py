@@ -4,8 +4,13 @@ from collections.abc import Collection
 from enum import StrEnum
 
 from bot.features.merging.caveats import Caveat, list_missing_issues, list_unfinished_pulls
-from bot.features.merging.dependencies import list_obstacles, list_visible_needs
-from bot.features.merging.reading import MergeablePull, fetch_pull, find_remote, is_any_unmet
+from bot.features.merging.dependencies import list_merge_obstacles, list_visible_dependencies
+from bot.features.merging.reading import (
+    MergeablePull,
+    fetch_pull,
+    find_remote_repository,
+    is_any_obstacle_unmet,
+)
 from bot.frozen import dataclass
 from bot.github.objects import actor
 from bot.github.pulls import Send
@@ -28,84 +33,105 @@ class Omission(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class LeftOut:
-    """``waits_for``: the pull requests that it needs first, and the issues that have none."""
+    """A pull request of a plan that a request to merge leaves out, with the reason."""
 
     pull: IssueId
     why: Omission
     waits_for: tuple[IssueId, ...] = ()
+    """The pull requests that it needs first, and the issues that it needs and that have no pull request."""
 
 
 @dataclass(frozen=True, slots=True)
-class Listing:
-    """``pulls``: what GitHub shows of those to merge, in order. ``is_merged``: all the work is merged already."""
+class MergeListing:
+    """The pull requests that a request to merge would take and leave out."""
 
     pulls: dict[IssueId, MergeablePull]
+    """What GitHub shows of the pull requests to merge, in order."""
     left_out: tuple[LeftOut, ...]
     caveats: tuple[Caveat, ...] = ()
     is_merged: bool = False
+    """Whether all the work is merged already."""
 
-    def pin(self) -> tuple[PinnedPull, ...]:
+    def pin_pulls(self) -> tuple[PinnedPull, ...]:
+        """Return the pull requests to merge, each fixed to its current head commit and base branch."""
         return tuple(
             PinnedPull(
-                pull, shown.commit, shown.base_name, is_for_side_branch=shown.is_for_side_branch
+                pull,
+                remote_pull.head_commit,
+                remote_pull.base_name,
+                is_for_side_branch=remote_pull.is_for_side_branch,
             )
-            for pull, shown in self.pulls.items()
+            for pull, remote_pull in self.pulls.items()
         )
 
 
-async def fetch_listing(
+async def fetch_merge_listing(
     item: IssueId, audience: Audience, send: Send, written_at: Instant = FOREVER
-) -> Listing:
-    """List the pull request ``item``, or those of the plan ``item``. Raises Outage."""
+) -> MergeListing:
+    """Fetch what a merge of the pull request or plan ``item`` would take and leave out. Raises Outage.
+
+    Pull requests that joined the plan at or after ``written_at`` are left out.
+    """
     state = audience.state
-    own = find_pulls(item, audience)
-    old_enough = find_pulls(item, audience, written_at)
-    order = compute_merge_order(own, audience)
+    open_pulls = find_open_pulls(item, audience)
+    old_enough = find_open_pulls(item, audience, written_at)
+    order = compute_merge_order(open_pulls, audience)
     pulls: dict[IssueId, MergeablePull] = {}
     left_out = []
     just_merged = []
-    for pull in (step.item for step in (*order.free, *order.stopped) if step.item in own):
-        shown = await fetch_pull(pull, state, send)
-        if shown is not None and shown.merged_at:
+    for pull in (step.item for step in (*order.free, *order.stopped) if step.item in open_pulls):
+        remote_pull = await fetch_pull(pull, state, send)
+        if remote_pull is not None and remote_pull.merged_at:
             just_merged.append(pull)
-        if shown is None or shown.state != "open":
+        if remote_pull is None or remote_pull.state != "open":
             continue
         ahead = [other for other in pulls if not pulls[other].is_for_side_branch]
         if pull not in old_enough:
             left_out.append(LeftOut(pull, Omission.JOINED_LATER))
-        elif pull != item and not await may_merge(actor(shown.user), [pull], state, send):
+        elif pull != item and not await may_merge(actor(remote_pull.user), [pull], state, send):
             left_out.append(LeftOut(pull, Omission.OUTSIDER))
         elif await _must_wait(pull, ahead, audience, send):
-            left_out.append(LeftOut(pull, Omission.WAITS, _list_awaited(pull, ahead, audience)))
+            left_out.append(
+                LeftOut(pull, Omission.WAITS, _list_unmet_dependencies(pull, ahead, audience))
+            )
         else:
-            pulls[pull] = shown
+            pulls[pull] = remote_pull
     parts = _find_parts(item, audience, FOREVER)
     missing = list_missing_issues(parts - {item}, [*pulls, *just_merged], audience)
     has_merges = any(audience.get_item_state(part) is ItemState.MERGED for part in parts)
     is_merged = bool(has_merges or just_merged) and not (pulls or left_out or missing)
     caveats = (*list_unfinished_pulls(pulls, state), *missing)
-    return Listing(pulls, tuple(left_out), caveats, is_merged)
+    return MergeListing(pulls, tuple(left_out), caveats, is_merged)
 
 
 async def may_merge(person: Actor, pulls: Collection[IssueId], state: State, send: Send) -> bool:
     """Ask GitHub whether ``person`` may write in the repository of each of ``pulls``. Raises Outage."""
     for repo in sorted({pull.repo for pull in pulls}):
-        remote = find_remote(repo, state, send)
+        remote = find_remote_repository(repo, state, send)
         if remote is None or not await remote.may_write(person):
             return False
     return True
 
 
 async def _must_wait(pull: IssueId, ahead: list[IssueId], audience: Audience, send: Send) -> bool:
-    """Tell whether ``pull`` needs more than the merges of ``ahead``. Raises Outage."""
-    obstacles = {*list_obstacles(pull, ahead, audience), *list_visible_needs(pull, ahead, audience)}
-    return await is_any_unmet(sorted(obstacles), audience.state, send)
+    """Return whether ``pull`` has a dependency that merging the pull requests ``ahead`` does not meet. Raises
+    Outage.
+    """
+    obstacles = {
+        *list_merge_obstacles(pull, ahead, audience),
+        *list_visible_dependencies(pull, ahead, audience),
+    }
+    return await is_any_obstacle_unmet(sorted(obstacles), audience.state, send)
 
 
-def _list_awaited(pull: IssueId, ahead: list[IssueId], audience: Audience) -> tuple[IssueId, ...]:
-    """List what ``pull`` needs after ``ahead``. The open pull requests of an issue stand for it."""
+def _list_unmet_dependencies(
+    pull: IssueId, ahead: list[IssueId], audience: Audience
+) -> tuple[IssueId, ...]:
+    """List what ``pull`` still needs once ``ahead`` are merged. An issue is replaced by its open pull
+    requests, if any.
+    """
     awaited = set[IssueId]()
-    for need in list_visible_needs(pull, ahead, audience):
+    for need in list_visible_dependencies(pull, ahead, audience):
         closers = set(filter(audience.is_open, audience.work.get_neighbours(need).closed_by)) - {
             pull,
             *ahead,
@@ -114,14 +140,14 @@ def _list_awaited(pull: IssueId, ahead: list[IssueId], audience: Audience) -> tu
     return tuple(sorted(awaited))
 
 
-def find_pulls(item: IssueId, audience: Audience, before: Instant = FOREVER) -> set[IssueId]:
-    """Find the open pull requests that belong to ``item`` through links from ``before`` that time."""
+def find_open_pulls(item: IssueId, audience: Audience, before: Instant = FOREVER) -> set[IssueId]:
+    """Find the open pull requests that belong to ``item`` through links that were made before the time ``before``."""
     parts = _find_parts(item, audience, before)
     return {pull for pull in parts if is_pull(pull, audience) and audience.is_open(pull)}
 
 
 def _find_parts(item: IssueId, audience: Audience, before: Instant) -> set[IssueId]:
-    """Find ``item``, and all that belongs to it through links from ``before`` that time."""
+    """Find ``item``, and all items that belong to it through links that were made before the time ``before``."""
     state = audience.state
 
     def list_older_parts(whole: IssueId) -> list[IssueId]:

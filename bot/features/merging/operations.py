@@ -7,17 +7,19 @@ from bot.features.merging.arguments import ListMerge, MergeList, RequestMerge
 
 
 def _make_list_handler(parts: Parts) -> Handler[ListMerge, MergeList]:
-    from bot.features.merging.tools.service import list_for_terminal
+    from bot.features.merging.tools.service import list_merge_for_terminal
 
-    return list_for_terminal
+    return list_merge_for_terminal
 
 
 def _make_request_handler(parts: Parts) -> Handler[RequestMerge, bool]:
     from bot.api.calls import Calls
-    from bot.features.merging.tools.service import request_for_terminal
+    from bot.features.merging.tools.service import request_merge_for_terminal
 
-    return partial(request_for_terminal, parts[Calls])
+    return partial(request_merge_for_terminal, parts[Calls])
 
 
-LIST = Operation("merge.list", ListMerge, MergeList, _make_list_handler, Effect.READS, slow=True)
-REQUEST = Operation("merge.request", RequestMerge, bool, _make_request_handler, slow=True)
+LIST_OPERATION = Operation(
+    "merge.list", ListMerge, MergeList, _make_list_handler, Effect.READS, slow=True
+)
+REQUEST_OPERATION = Operation("merge.request", RequestMerge, bool, _make_request_handler, slow=True)

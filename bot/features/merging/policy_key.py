@@ -1,4 +1,4 @@
-"""Turns merging on in the policy file, for the offer at the first merge on a laptop."""
+"""Turns merging on in the policy file, which ecos offers to do at the first merge on a laptop."""
 
 import re
 from pathlib import Path
@@ -7,24 +7,26 @@ from bot.config.plain_text import NotText, decoded
 from bot.config.policy import read_policy
 from bot.errors import Misconfigured
 
-_KEY = re.compile(r"^merge[ \t]*:[^#\n]*?(?=[ \t]*(?:#|$))", re.MULTILINE)
+_MERGE_SETTING = re.compile(r"^merge[ \t]*:[^#\n]*?(?=[ \t]*(?:#|$))", re.MULTILINE)
 
 
 def turn_on_merging(file: Path) -> None:
     """Set ``merge: true`` in ``file``, and keep the rest. The running bot follows the file. Raises Misconfigured."""
-    by_hand = f"add `merge: true` to {file} yourself"
+    manual_hint = f"add `merge: true` to {file} yourself"
     try:
-        before = file.read_bytes()
-        text, count = _KEY.subn("merge: true", decoded(before))
+        original_bytes = file.read_bytes()
+        text, count = _MERGE_SETTING.subn("merge: true", decoded(original_bytes))
         if not count:
             text = f"{text.rstrip()}\nmerge: true\n"
-        file.write_text(text, "utf-8", newline="\r\n" if b"\r" in before else "\n")
+        file.write_text(text, "utf-8", newline="\r\n" if b"\r" in original_bytes else "\n")
         try:
             read_policy(file)
         except Misconfigured:
-            file.write_bytes(before)
-            raise Misconfigured(f"the policy cannot take another line: {by_hand}") from None
+            file.write_bytes(original_bytes)
+            raise Misconfigured(f"the policy cannot take another line: {manual_hint}") from None
     except NotText:
-        raise Misconfigured(f"the policy is no plain text: {by_hand}") from None
+        raise Misconfigured(f"the policy is no plain text: {manual_hint}") from None
     except OSError as error:
-        raise Misconfigured(f"the policy cannot be changed ({error.strerror}): {by_hand}") from None
+        raise Misconfigured(
+            f"the policy cannot be changed ({error.strerror}): {manual_hint}"
+        ) from None

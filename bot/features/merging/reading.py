@@ -28,18 +28,23 @@ from bot.vocabulary import (
 )
 
 T = TypeVar("T")
-_REPLACING_EVENTS = ("base_ref_changed", "automatic_base_change_succeeded", "head_ref_force_pushed")
+_BRANCH_REPLACING_EVENTS = (
+    "base_ref_changed",
+    "automatic_base_change_succeeded",
+    "head_ref_force_pushed",
+)
 
 
 class MergeablePull(Pull):
-    """``mergeable`` is null while GitHub computes it."""
+    """A pull request as GitHub returns it, with the fields that say whether it can be merged."""
 
     node_id: str = ""
     mergeable: bool | None = None
+    """``None`` while GitHub is still computing it."""
     mergeable_state: str = "unknown"
 
     @property
-    def commit(self) -> str:
+    def head_commit(self) -> str:
         return self.head.sha if self.head else ""
 
     @property
@@ -52,7 +57,7 @@ class MergeablePull(Pull):
         return branches is None or bool(branches.base)
 
 
-class _Methods(Shape):
+class _AllowedMergeMethods(Shape):
     allow_merge_commit: bool = True
     allow_squash_merge: bool = True
 
@@ -61,13 +66,13 @@ class _BranchRule(Shape):
     type: str = ""
 
 
-class _Pushers(Shape):
+class _PushRestrictions(Shape):
     users: tuple[Account, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
 class RemoteRepository:
-    """One repository on GitHub."""
+    """A client that reads from one repository on GitHub what a merge depends on."""
 
     send: Send
     installation: InstallationId
@@ -90,13 +95,15 @@ class RemoteRepository:
         call = Call(self.installation, "GET", f"{reader.repository_path(self.name)}/pulls", query)
         return reader.parsed(await self.send(call), list[Pull], "pull requests")
 
-    async def is_open(self, number: int) -> bool:
+    async def is_item_open(self, number: int) -> bool:
         call = reader.item_call(self.installation, IssueRef(self.name, number))
         item = reader.read_item(await self.send(call))
         return item is not None and item.state is ItemState.OPEN
 
     async def may_write(self, person: Actor) -> bool:
-        """Tell whether ``person`` may write here. For the operator, the rights of ecos's token decide."""
+        """Return whether ``person`` may write in this repository. For the operator, the rights of ecos's
+        token decide.
+        """
         if person == DASHBOARD_OPERATOR:
             return True
         if person.bot or not person.login:
@@ -104,16 +111,17 @@ class RemoteRepository:
         return (await self._fetch_permission(person)).is_at_least(Permission.WRITE)
 
     async def may_push(self, person: Actor, branch: str) -> bool:
-        """Tell whether no rule keeps ``person`` from pushing to ``branch``. An administrator's token would pass it.
+        """Return whether the push restrictions of ``branch`` allow ``person`` to push.
 
-        Only such a token can read the rule. The members of its teams are not looked up.
+        ecos checks this itself, since an administrator's token would bypass the restrictions. Only such a
+        token can read them. The members of the teams that they allow are not looked up.
         """
         if person == DASHBOARD_OPERATOR:
             return True
         path = f"{reader.repository_path(self.name)}/branches/{reader.segment(branch)}"
         call = Call(self.installation, "GET", f"{path}/protection/restrictions")
-        pushers = reader.if_present(await self.send(call), _Pushers, "who may push")
-        if pushers is None or any(user.id == person.id for user in pushers.users):
+        restrictions = reader.if_present(await self.send(call), _PushRestrictions, "who may push")
+        if restrictions is None or any(user.id == person.id for user in restrictions.users):
             return True
         return (await self._fetch_permission(person)).is_at_least(Permission.ADMIN)
 
@@ -121,18 +129,21 @@ class RemoteRepository:
         call = reader.permission_call(self.installation, self.name, person.login)
         return reader.read_permission(await self.send(call), person.id)
 
-    async def has_replaced_branch(self, number: int, since: Instant) -> bool:
-        """Tell whether a pull request got another base, or a forced push, in the second ``since`` or later."""
+    async def was_retargeted_or_force_pushed(self, number: int, since: Instant) -> bool:
+        """Return whether a pull request got another base, or a forced push, in the second ``since`` or later.
+
+        If ecos may not read the events, the answer is ``True``.
+        """
         events = await self.fetch_list(ChangeList("events", f"issues/{number}/events", IssueEvent))
         return events is None or any(
-            event.event in _REPLACING_EVENTS and instant(event.created_at) >= since
+            event.event in _BRANCH_REPLACING_EVENTS and instant(event.created_at) >= since
             for event in events
         )
 
-    async def choose_method(self, base: str) -> str:
-        """Choose the first method that the repository allows for the branch ``base``."""
+    async def choose_merge_method(self, base: str) -> str:
+        """Return the first of "merge", "squash" and "rebase" that the repository allows for the branch ``base``."""
         call = reader.repository_call(self.installation, self.name)
-        allowed = reader.parsed(await self.send(call), _Methods, "a repository")
+        allowed = reader.parsed(await self.send(call), _AllowedMergeMethods, "a repository")
         path = f"rules/branches/{reader.segment(base)}"
         rules = await self.fetch_list(ChangeList("rules", path, _BranchRule)) or []
         needs_linear_history = any(rule.type == "required_linear_history" for rule in rules)
@@ -141,26 +152,29 @@ class RemoteRepository:
         return "squash" if allowed.allow_squash_merge else "rebase"
 
 
-def find_remote(repo: RepoId, state: State, send: Send) -> RemoteRepository | None:
-    """Return ``None`` if ecos does not work in ``repo``."""
-    known = state.repositories.get(repo)
-    if known is None or known.installation is None:
+def find_remote_repository(repo: RepoId, state: State, send: Send) -> RemoteRepository | None:
+    """Return a client for ``repo`` on GitHub, or ``None`` if ecos does not work in that repository."""
+    repository = state.repositories.get(repo)
+    if repository is None or repository.installation is None:
         return None
-    return RemoteRepository(send, known.installation, known.snapshot.name)
+    return RemoteRepository(send, repository.installation, repository.snapshot.name)
 
 
-async def is_any_unmet(obstacles: Iterable[IssueId], state: State, send: Send) -> bool:
-    """Tell whether one of ``obstacles`` is known to be unmet. One that has just been closed may be done."""
+async def is_any_obstacle_unmet(obstacles: Iterable[IssueId], state: State, send: Send) -> bool:
+    """Return whether one of ``obstacles`` is known to be unmet.
+
+    An item that is open in the state is checked on GitHub, since it may have just been closed as done.
+    """
     for item in obstacles:
-        known = state.items.get(item)
-        remote = find_remote(item.repo, state, send)
-        if remote is None or known is None or known.state is not ItemState.OPEN:
+        snapshot = state.items.get(item)
+        remote = find_remote_repository(item.repo, state, send)
+        if remote is None or snapshot is None or snapshot.state is not ItemState.OPEN:
             return True
-        if await remote.is_open(item.number):
+        if await remote.is_item_open(item.number):
             return True
     return False
 
 
 async def fetch_pull(pull: IssueId, state: State, send: Send) -> MergeablePull | None:
-    remote = find_remote(pull.repo, state, send)
+    remote = find_remote_repository(pull.repo, state, send)
     return await remote.fetch_pull(pull.number) if remote else None

@@ -1,4 +1,4 @@
-"""Decides the calls of the terminal and the dashboard, and the steps of a request. Pure."""
+"""Decides the merge calls from the terminal and the dashboard, and the steps of a request to merge. Pure."""
 
 from collections.abc import Collection, Iterator
 
@@ -9,7 +9,7 @@ from bot.features.merging.facts import (
     MergeReported,
     MergeRequested,
     MergeStepDue,
-    find_pinned,
+    find_pinned_pull,
 )
 from bot.features.merging.texts import MergeFinished
 from bot.features.merging.write import MergePull
@@ -30,10 +30,10 @@ def list_cancellations(
 ) -> tuple[MergeEnded, ...]:
     """List the facts that cancel the request for ``item``, and take ``item`` and its ``pulls`` out of all others."""
     return tuple(
-        MergeEnded(asked, pinned.pull, MergeStage.CANCELLED)
-        for asked, request in sorted(MERGE_REQUESTS.of(state).items())
+        MergeEnded(requested_item, pinned.pull, MergeStage.CANCELLED)
+        for requested_item, request in sorted(MERGE_REQUESTS.of(state).items())
         for pinned in request.waiting_pulls
-        if item in (asked, pinned.pull) or pinned.pull in pulls
+        if item in (requested_item, pinned.pull) or pinned.pull in pulls
     )
 
 
@@ -54,7 +54,8 @@ def decide_merging(inbound: Inbound, situation: Situation) -> Decision:
 
 
 def _decide_step(due: MergeStepDue, state: State) -> Decision:
-    pinned = find_pinned(due.item, due.at, due.pull, state)
+    """Merge a waiting pull request or mark it as ready, or else record the stage in which it ended."""
+    pinned = find_pinned_pull(due.item, due.at, due.pull, state)
     if pinned is None or pinned.stage is not MergeStage.WAITING:
         return EMPTY_DECISION
     if due.stage is MergeStage.WAITING:
@@ -63,6 +64,7 @@ def _decide_step(due: MergeStepDue, state: State) -> Decision:
 
 
 def _decide_report(item: IssueId, situation: Situation) -> Decision:
+    """Post the final report of the request for ``item``, once none of its pull requests waits."""
     request = MERGE_REQUESTS.of(situation.known).get(item)
     if request is None or request.waiting_pulls or request.is_reported:
         return EMPTY_DECISION
@@ -72,9 +74,9 @@ def _decide_report(item: IssueId, situation: Situation) -> Decision:
     return reported + decide_reply(item, MergeFinished(item, request.pulls), situation)
 
 
-def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, MergeReportDue):
         yield make_item_key(inbound.item)
 
 
-NEEDS = DecisionNeeds(_list_keys)
+NEEDS = DecisionNeeds(_list_read_keys)

@@ -1,4 +1,4 @@
-"""The messages about merging, and the sentences of `ecos why`."""
+"""The replies about merging, and the descriptions of its log entries for `ecos why`."""
 
 from collections.abc import Iterable
 from enum import StrEnum
@@ -21,6 +21,8 @@ PLAN_COMMAND = "/ecos plan"
 
 
 class Refusal(StrEnum):
+    """The reason why ``/ecos merge`` was refused."""
+
     OFF = "off"
     NO_NEW_COMMENT = "no-new-comment"
     NO_RIGHT = "no-right"
@@ -31,18 +33,21 @@ class Refusal(StrEnum):
 
 @kind("merge-refused")
 class MergeRefused(Message):
-    """``changed``: the pull requests that may have changed after the comment."""
+    """The reply that says why ``/ecos merge`` was refused."""
 
     failed: ClassVar[bool] = True
 
     why: Refusal
     changed: tuple[IssueId, ...] = ()
+    """The pull requests that may have changed after the comment."""
     left_out: tuple[LeftOut, ...] = ()
     caveats: tuple[Caveat, ...] = ()
 
 
 @kind("merge-accepted")
 class MergeAccepted(Message):
+    """The reply that lists what ecos will merge, and what it leaves out."""
+
     pulls: tuple[PinnedPull, ...]
     left_out: tuple[LeftOut, ...] = ()
     caveats: tuple[Caveat, ...] = ()
@@ -50,14 +55,17 @@ class MergeAccepted(Message):
 
 @kind("merge-cancelled")
 class MergeCancelled(Message):
-    """``ended``: the pull requests of the request that were merged or stopped before."""
+    """The reply to ``/ecos merge --cancel``."""
 
     had_request: bool
     ended: tuple[PinnedPull, ...] = ()
+    """The pull requests of the request that were merged or stopped before the cancellation."""
 
 
 @kind("merge-finished")
 class MergeFinished(Message):
+    """The final report of a request, which says what was merged and what was not."""
+
     waits: ClassVar[bool] = True
 
     item: IssueId
@@ -65,55 +73,55 @@ class MergeFinished(Message):
 
 
 def describe_stage(stage: MergeStage, language: Language) -> Markdown:
-    """Say where a pull request stands, in words that follow its name."""
+    """Describe the stage of a pull request, as the rest of a sentence that begins with its name."""
     return TEXTS[language].stage(stage=stage.value, command=PLAN_COMMAND)
 
 
-def _join_rows(head: str, rows: Iterable[str], audience: Audience) -> str:
-    """Return ``head`` above a list; nothing without rows."""
+def _render_titled_list(title: str, rows: Iterable[str], audience: Audience) -> str:
+    """Render ``rows`` as a bullet list below ``title``, or return "" if there are no rows."""
     lines = truncate_list([f"- {row}" for row in rows], audience)
     body = "\n".join(lines)
-    return f"{head}\n\n{body}\n\n" if body else ""
+    return f"{title}\n\n{body}\n\n" if body else ""
 
 
 def explain_omission(row: LeftOut, audience: Audience, language: Language, command: str) -> str:
-    """Say why a pull request is left out. ``command`` shows its dependencies to this reader."""
+    """Explain why a pull request is left out. ``command`` is what this reader can run to see its dependencies."""
     names = Markdown(", ").join(
         map(audience.render_item_link, filter(audience.can_see_item, row.waits_for))
     )
     return str(TEXTS[language].omission(why=row.why.value, names=names, command=command))
 
 
-def _write_caveats(caveats: Iterable[Caveat], audience: Audience) -> str:
+def _render_caveats(caveats: Iterable[Caveat], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
         f"{audience.render_item_link(caveat.item)} {say.concern(why=caveat.why.value)}"
         for caveat in caveats
         if audience.can_see_item(caveat.item)
     )
-    return _join_rows(say.unfinished(), rows, audience)
+    return _render_titled_list(say.unfinished(), rows, audience)
 
 
-def _write_left_out(left_out: Iterable[LeftOut], audience: Audience) -> str:
+def _render_left_out_pulls(left_out: Iterable[LeftOut], audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
         f"{audience.render_item_link(row.pull)} {explain_omission(row, audience, audience.language, PLAN_COMMAND)}"
         for row in left_out
         if audience.can_see_item(row.pull)
     )
-    return _join_rows(say.left_out(), rows, audience)
+    return _render_titled_list(say.left_out(), rows, audience)
 
 
-def _write_refusal(message: MergeRefused, audience: Audience) -> str:
+def _render_refusal(message: MergeRefused, audience: Audience) -> str:
     names = Markdown(", ").join(
         map(audience.render_item_link, filter(audience.can_see_item, message.changed))
     )
     refusal = TEXTS[audience.language].refused(why=message.why.value, names=names)
-    left_out = _write_left_out(message.left_out, audience)
-    return f"{refusal}\n\n{left_out}{_write_caveats(message.caveats, audience)}".strip()
+    left_out = _render_left_out_pulls(message.left_out, audience)
+    return f"{refusal}\n\n{left_out}{_render_caveats(message.caveats, audience)}".strip()
 
 
-def _write_acceptance(message: MergeAccepted, audience: Audience) -> str:
+def _render_acceptance(message: MergeAccepted, audience: Audience) -> str:
     say = TEXTS[audience.language]
     rows = (
         say.pinned(
@@ -122,23 +130,23 @@ def _write_acceptance(message: MergeAccepted, audience: Audience) -> str:
         for pinned in message.pulls
         if audience.can_see_item(pinned.pull)
     )
-    accepted = _join_rows(say.accepted(), rows, audience)
-    left_out = _write_left_out(message.left_out, audience)
-    return f"{accepted}{left_out}{_write_caveats(message.caveats, audience)}{say.how_to_cancel()}"
+    accepted = _render_titled_list(say.accepted(), rows, audience)
+    left_out = _render_left_out_pulls(message.left_out, audience)
+    return f"{accepted}{left_out}{_render_caveats(message.caveats, audience)}{say.how_to_cancel()}"
 
 
-def _write_cancellation(message: MergeCancelled, audience: Audience) -> str:
+def _render_cancellation(message: MergeCancelled, audience: Audience) -> str:
     cancelled = TEXTS[audience.language].cancelled(known=message.had_request)
     if not any(audience.can_see_item(pinned.pull) for pinned in message.ended):
         return cancelled
-    return f"{cancelled}\n\n{_write_outcomes(message.ended, audience)}"
+    return f"{cancelled}\n\n{_render_outcomes(message.ended, audience)}"
 
 
-def _write_report(message: MergeFinished, audience: Audience) -> str:
-    return _write_outcomes(message.pulls, audience)
+def _render_final_report(message: MergeFinished, audience: Audience) -> str:
+    return _render_outcomes(message.pulls, audience)
 
 
-def _write_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
+def _render_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
     say = TEXTS[audience.language]
     pulls = [pinned for pinned in ended if audience.can_see_item(pinned.pull)]
     merged = [
@@ -151,17 +159,17 @@ def _write_outcomes(ended: Iterable[PinnedPull], audience: Audience) -> str:
         for pinned in pulls
         if pinned.stage is not MergeStage.MERGED
     ]
-    report = _join_rows(say.merged(), merged, audience) or f"{say.none_merged()}\n\n"
+    report = _render_titled_list(say.merged(), merged, audience) or f"{say.none_merged()}\n\n"
     if stopped:
-        report += f"{_join_rows(say.not_merged(), stopped, audience)}{say.how_to_go_on()}"
+        report += f"{_render_titled_list(say.not_merged(), stopped, audience)}{say.how_to_go_on()}"
     return report.strip()
 
 
-WORDINGS = (
-    MessageRenderer(MergeRefused, _write_refusal),
-    MessageRenderer(MergeAccepted, _write_acceptance),
-    MessageRenderer(MergeFinished, _write_report),
-    MessageRenderer(MergeCancelled, _write_cancellation),
+MESSAGE_RENDERERS = (
+    MessageRenderer(MergeRefused, _render_refusal),
+    MessageRenderer(MergeAccepted, _render_acceptance),
+    MessageRenderer(MergeFinished, _render_final_report),
+    MessageRenderer(MergeCancelled, _render_cancellation),
 )
 
 
@@ -178,7 +186,7 @@ def _describe_request(fact: facts.MergeRequested, log: LogFormatter) -> str:
     return f"ecos is to merge for {fact.request.by.login}: {', '.join(pulls)}"
 
 
-SENTENCES = (
+LOG_DESCRIPTIONS = (
     LogDescription(facts.MergeCalled, _describe_call),
     LogDescription(facts.MergeRequested, _describe_request),
     LogDescription(

@@ -3,10 +3,19 @@
 from collections.abc import Iterable
 from enum import Enum, auto
 
-from bot.features.merging.dependencies import ask_gate, list_finished, list_obstacles
-from bot.features.merging.facts import LASTS
-from bot.features.merging.reading import MergeablePull, RemoteRepository, find_remote, is_any_unmet
-from bot.features.merging.results import Results, are_checks_usual, fetch_results
+from bot.features.merging.dependencies import (
+    evaluate_gate_after,
+    list_items_finished_by,
+    list_merge_obstacles,
+)
+from bot.features.merging.facts import REQUEST_LIFETIME
+from bot.features.merging.reading import (
+    MergeablePull,
+    RemoteRepository,
+    find_remote_repository,
+    is_any_obstacle_unmet,
+)
+from bot.features.merging.results import CiResults, do_recent_pulls_have_checks, fetch_ci_results
 from bot.frozen import dataclass
 from bot.github.objects import instant
 from bot.github.pulls import Send
@@ -16,12 +25,12 @@ from bot.state.feature_tables.joint_runs import find_last_dependency_merge_time
 from bot.state.feature_tables.merges import MergeRequest, MergeStage, PinnedPull
 from bot.vocabulary import Duration, Instant, IssueId
 
-CHECKS_START = Duration(15_000)
+CHECKS_GRACE_PERIOD = Duration(15_000)
 """The time that checks get to appear, after a change of a pull request or the end of its draft."""
-_MERGEABLE = ("clean", "has_hooks", "unstable")
+_MERGEABLE_STATES = ("clean", "has_hooks", "unstable")
 
 
-class Step(Enum):
+class MergeStep(Enum):
     """What to do with a pull request that nothing has stopped."""
 
     WAIT = auto()
@@ -30,18 +39,21 @@ class Step(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Candidate:
-    """One pull request of ``request``. ``audience`` may see everything."""
+class MergeCandidate:
+    """One pull request of a request to merge, with all that is needed to judge it."""
 
     request: MergeRequest
     pinned: PinnedPull
     audience: Audience
+    """An audience that may see everything."""
     now: Instant
 
-    def list_merged(self) -> list[IssueId]:
+    def list_merged_pulls(self) -> list[IssueId]:
+        """List the pull requests of the request that are merged into a default branch."""
         return _select_for_default_branch(self.request.pulls, MergeStage.MERGED)
 
     def list_waiting_ahead(self) -> list[IssueId]:
+        """List the pull requests before this one in the request that still wait to merge into a default branch."""
         ahead = self.request.pulls[: self.request.pulls.index(self.pinned)]
         return _select_for_default_branch(ahead, MergeStage.WAITING)
 
@@ -52,134 +64,165 @@ def _select_for_default_branch(pulls: Iterable[PinnedPull], stage: MergeStage) -
     ]
 
 
-async def judge(candidate: Candidate, send: Send) -> MergeStage | Step:
-    """Return how the pull request ends, or else what to do with it."""
+async def judge_candidate(candidate: MergeCandidate, send: Send) -> MergeStage | MergeStep:
+    """Return the stage in which the pull request ends, or else the next step: wait, mark it as ready, or merge it."""
     pinned = candidate.pinned
     state = candidate.audience.state
-    remote = find_remote(pinned.pull.repo, state, send)
-    shown = await remote.fetch_pull(pinned.pull.number) if remote else None
-    if remote is None or shown is None or pinned.pull not in state.items:
+    remote = find_remote_repository(pinned.pull.repo, state, send)
+    remote_pull = await remote.fetch_pull(pinned.pull.number) if remote else None
+    if remote is None or remote_pull is None or pinned.pull not in state.items:
         return MergeStage.CLOSED
-    if ending := _find_change(pinned, shown) or await _find_ending(candidate, send):
+    if ending := _find_change_since_request(pinned, remote_pull) or await _find_reason_to_stop(
+        candidate, send
+    ):
         return ending
     if not await remote.may_write(candidate.request.by):
         return MergeStage.NO_RIGHT
     if not await remote.may_push(candidate.request.by, pinned.base):
         return MergeStage.PROTECTED
-    if shown.draft:
+    if remote_pull.draft:
         # Whoever made it a draft again does not want it merged.
-        return MergeStage.DRAFT if pinned.ready_at else Step.MARK_READY
-    if candidate.now < pinned.ready_at + CHECKS_START:
-        return Step.WAIT
-    if _has_unread_description(candidate, shown) or await _waits_for_others(candidate, send):
-        return Step.WAIT
-    results = await fetch_results(pinned.head, remote)
-    if verdict := await _judge_checks(candidate, shown, results, remote):
+        return MergeStage.DRAFT if pinned.ready_at else MergeStep.MARK_READY
+    if candidate.now < pinned.ready_at + CHECKS_GRACE_PERIOD:
+        return MergeStep.WAIT
+    if _has_unread_description(candidate, remote_pull) or await _has_open_dependency(
+        candidate, send
+    ):
+        return MergeStep.WAIT
+    results = await fetch_ci_results(pinned.head, remote)
+    if verdict := await _judge_checks(candidate, remote_pull, results, remote):
         return verdict
     # This is the last read before a merge, since GitHub's call pins the head but not the base.
-    shown = await remote.fetch_pull(pinned.pull.number)
-    if shown is None:
+    remote_pull = await remote.fetch_pull(pinned.pull.number)
+    if remote_pull is None:
         return MergeStage.CLOSED
-    return _find_change(pinned, shown) or _judge_merge_state(candidate, shown, results)
+    return _find_change_since_request(pinned, remote_pull) or _judge_merge_state(
+        candidate, remote_pull, results
+    )
 
 
-def _find_change(pinned: PinnedPull, shown: MergeablePull) -> MergeStage | None:
-    if shown.base_name != pinned.base:  # Also a merge into that branch finishes nothing.
+def _find_change_since_request(pinned: PinnedPull, remote_pull: MergeablePull) -> MergeStage | None:
+    """Return the final stage if the pull request was retargeted, merged, closed or pushed to, or has a conflict."""
+    if remote_pull.base_name != pinned.base:  # Also a merge into that branch finishes nothing.
         return MergeStage.RETARGETED
-    if shown.merged_at:
+    if remote_pull.merged_at:
         return MergeStage.MERGED
-    if shown.state != "open":
+    if remote_pull.state != "open":
         return MergeStage.CLOSED
-    if shown.commit != pinned.head:
+    if remote_pull.head_commit != pinned.head:
         return MergeStage.NEW_COMMIT
-    return MergeStage.CONFLICT if shown.mergeable is False else None
+    return MergeStage.CONFLICT if remote_pull.mergeable is False else None
 
 
-async def _find_ending(candidate: Candidate, send: Send) -> MergeStage | None:
-    """Find what ends the request for this pull request, whatever GitHub shows of it."""
+async def _find_reason_to_stop(candidate: MergeCandidate, send: Send) -> MergeStage | None:
+    """Return the final stage if something other than the pull request's own state on GitHub ends its merge.
+
+    For example, merging was turned off, the request has expired, or a dependency will not be met.
+    """
     pinned = candidate.pinned
     audience = candidate.audience
     if pinned.stage is not MergeStage.WAITING:
         return pinned.stage
     if not audience.state.policy.merge:
         return MergeStage.TURNED_OFF
-    if candidate.now >= candidate.request.at + LASTS:
+    if candidate.now >= candidate.request.at + REQUEST_LIFETIME:
         return MergeStage.EXPIRED
-    hoped_for = [*candidate.list_merged(), *candidate.list_waiting_ahead()]
-    if await is_any_unmet(list_obstacles(pinned.pull, hoped_for, audience), audience.state, send):
+    expected_merges = [*candidate.list_merged_pulls(), *candidate.list_waiting_ahead()]
+    if await is_any_obstacle_unmet(
+        list_merge_obstacles(pinned.pull, expected_merges, audience), audience.state, send
+    ):
         return MergeStage.DEPENDENCY
-    stopped = [other.pull for other in candidate.request.pulls if other.pull not in hoped_for]
-    return MergeStage.DEPENDENCY if _needs_any(candidate, stopped) else None
+    stopped = [other.pull for other in candidate.request.pulls if other.pull not in expected_merges]
+    return MergeStage.DEPENDENCY if _depends_on_any(candidate, stopped) else None
 
 
-def _needs_any(candidate: Candidate, pulls: list[IssueId]) -> bool:
-    """Tell whether it needs one of the request's ``pulls``. Its gate does not see those in hidden repositories."""
+def _depends_on_any(candidate: MergeCandidate, pulls: list[IssueId]) -> bool:
+    """Return whether the candidate depends on one of ``pulls``, which belong to the same request.
+
+    The candidate's gate cannot tell that, since it does not see pull requests in hidden repositories.
+    """
     pull = candidate.pinned.pull
     audience = candidate.audience
-    unfinished = list_finished([other for other in pulls if other != pull], audience)
+    unfinished = list_items_finished_by([other for other in pulls if other != pull], audience)
     return any(
         dependency.item in unfinished
         for dependency in collect_dependency_findings(pull, audience).open
     )
 
 
-def _has_unread_description(candidate: Candidate, shown: MergeablePull) -> bool:
+def _has_unread_description(candidate: MergeCandidate, remote_pull: MergeablePull) -> bool:
     """Tell whether the description may state a dependency that ecos has yet to read."""
-    known = candidate.audience.state.items[candidate.pinned.pull]
-    if instant(shown.updated_at) < known.updated_at:
+    snapshot = candidate.audience.state.items[candidate.pinned.pull]
+    if instant(remote_pull.updated_at) < snapshot.updated_at:
         return False
-    description = candidate.audience.words(known.body) if known.body else ""
-    return description is not None and description.split() != (shown.body or "").split()
+    description = candidate.audience.words(snapshot.body) if snapshot.body else ""
+    return description is not None and description.split() != (remote_pull.body or "").split()
 
 
-async def _waits_for_others(candidate: Candidate, send: Send) -> bool:
-    """Tell whether a dependency is open, also if it was reopened and ecos has yet to hear of that."""
+async def _has_open_dependency(candidate: MergeCandidate, send: Send) -> bool:
+    """Return whether a dependency is open, even if it was reopened and ecos has yet to hear of that."""
     audience = candidate.audience
-    merged = candidate.list_merged()
-    gate = ask_gate(candidate.pinned.pull, merged, audience)
-    if not gate.can_merge or _needs_any(candidate, candidate.list_waiting_ahead()):
+    merged = candidate.list_merged_pulls()
+    gate = evaluate_gate_after(candidate.pinned.pull, merged, audience)
+    if not gate.can_merge or _depends_on_any(candidate, candidate.list_waiting_ahead()):
         return True
-    finished = list_finished(merged, audience)
+    finished = list_items_finished_by(merged, audience)
     for item in (dependency.item for dependency in gate.done):
-        remote = find_remote(item.repo, audience.state, send)
+        remote = find_remote_repository(item.repo, audience.state, send)
         if remote is None or item in finished or audience.is_open(item):
             continue
-        if await remote.is_open(item.number):
+        if await remote.is_item_open(item.number):
             return True
     return False
 
 
 async def _judge_checks(
-    candidate: Candidate, shown: MergeablePull, results: Results, remote: RemoteRepository
-) -> MergeStage | Step | None:
-    """Return ``None`` if the checks let it merge."""
+    candidate: MergeCandidate,
+    remote_pull: MergeablePull,
+    results: CiResults,
+    remote: RemoteRepository,
+) -> MergeStage | MergeStep | None:
+    """Return whether to wait for the CI checks or to stop because they failed, or ``None`` if they allow the merge."""
     request = candidate.request
     pull = candidate.pinned.pull
     ended = [check for check in results.checks if not check.is_running]
     failed = [] if request.despite_checks else [check for check in ended if not check.has_passed]
-    basis = find_last_dependency_merge_time(pull, candidate.audience.state)
-    if any(check.began > basis for check in failed):
+    basis_merged_at = find_last_dependency_merge_time(pull, candidate.audience.state)
+    if any(check.began > basis_merged_at for check in failed):
         return MergeStage.CHECKS_FAILED
     # The other failures began before what it was built on was merged. They are run again.
     if failed or len(ended) < len(results.checks):
-        return Step.WAIT
+        return MergeStep.WAIT
     if results.checks or request.despite_checks:
         return None
-    may_be_too_early = candidate.now < instant(shown.updated_at) + CHECKS_START
-    return Step.WAIT if may_be_too_early or await are_checks_usual(pull.number, remote) else None
+    may_be_too_early = candidate.now < instant(remote_pull.updated_at) + CHECKS_GRACE_PERIOD
+    return (
+        MergeStep.WAIT
+        if may_be_too_early or await do_recent_pulls_have_checks(pull.number, remote)
+        else None
+    )
 
 
 def _judge_merge_state(
-    candidate: Candidate, shown: MergeablePull, results: Results
-) -> MergeStage | Step:
-    """Obey GitHub's rules. With an administrator's token, GitHub itself would let the merge pass them."""
-    merge_state = shown.mergeable_state
+    candidate: MergeCandidate, remote_pull: MergeablePull, results: CiResults
+) -> MergeStage | MergeStep:
+    """Decide from GitHub's ``mergeable_state`` whether to merge, to wait or to stop.
+
+    ecos obeys the branch's rules itself, since GitHub would let an administrator's token bypass them.
+    """
+    merge_state = remote_pull.mergeable_state
     if merge_state == "behind":
         return MergeStage.BEHIND
     if merge_state == "blocked":
         # ecos's own check may be required, and passes only a moment after the last merge.
-        return MergeStage.PROTECTED if all(gate.has_passed for gate in results.gates) else Step.WAIT
+        return (
+            MergeStage.PROTECTED
+            if all(gate.has_passed for gate in results.gates)
+            else MergeStep.WAIT
+        )
     if merge_state == "unstable" and not (results.is_whole or candidate.request.despite_checks):
-        return Step.WAIT  # A check that ecos may not read has not passed.
-    is_mergeable = shown.mergeable and merge_state in _MERGEABLE and not shown.draft
-    return Step.MERGE if is_mergeable else Step.WAIT
+        return MergeStep.WAIT  # A check that ecos may not read has not passed.
+    is_mergeable = (
+        remote_pull.mergeable and merge_state in _MERGEABLE_STATES and not remote_pull.draft
+    )
+    return MergeStep.MERGE if is_mergeable else MergeStep.WAIT

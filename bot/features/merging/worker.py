@@ -1,9 +1,9 @@
-"""Does the waiting: looks at the pull requests of each request, until one can merge or is stopped."""
+"""Polls the pull requests of each request to merge, until one of them can be merged or is stopped."""
 
 from bot.errors import Outage
-from bot.features.merging.facts import LASTS, MergeReportDue, MergeStepDue
-from bot.features.merging.verdict import Candidate, Step, judge
-from bot.features.merging.write import is_under_way
+from bot.features.merging.facts import REQUEST_LIFETIME, MergeReportDue, MergeStepDue
+from bot.features.merging.verdict import MergeCandidate, MergeStep, judge_candidate
+from bot.features.merging.write import is_merge_under_way
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -12,39 +12,44 @@ from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeRequest, MergeS
 from bot.state.feature_tables.standing_back import is_standing_back
 from bot.vocabulary import Instant, IssueId
 
-SHORTEST_PAUSE = 2_000
-LONGEST_PAUSE = 120_000
-"""Milliseconds between two looks. The pause grows by half while no request changes."""
+MIN_POLL_INTERVAL_MS = 2_000
+"""The time between two polls right after a request has changed."""
+MAX_POLL_INTERVAL_MS = 120_000
+"""The longest time between two polls. The interval grows by half while no request changes."""
 
 
 class MergeWatcher(FeatureWorker):
-    """Asks for the next step of each request, and for its report."""
+    """The worker that logs the next step of each request to merge, and that its final report is due."""
 
     async def run(self) -> None:
         context = self._context
         changed = context.watch_state(MERGE_REQUESTS.of)
-        pause = SHORTEST_PAUSE
+        pause = MIN_POLL_INTERVAL_MS
         while True:
             requests = MERGE_REQUESTS.of(context.state)
             unfinished = sorted(item for item in requests if not requests[item].is_reported)
             for item in unfinished:
                 try:
-                    await _advance(item, context)
+                    await _advance_request(item, context)
                 except Outage as outage:
                     context.contact.warn_of_failure(f"merging: {outage}", "; ecos asks again")
             await changed.wait(Instant(context.now + pause) if unfinished else None)
             has_changed = MERGE_REQUESTS.of(context.state) is not requests
-            pause = SHORTEST_PAUSE if has_changed else min(pause * 3 // 2, LONGEST_PAUSE)
+            pause = (
+                MIN_POLL_INTERVAL_MS if has_changed else min(pause * 3 // 2, MAX_POLL_INTERVAL_MS)
+            )
 
 
-async def _advance(item: IssueId, context: Context) -> None:
+async def _advance_request(item: IssueId, context: Context) -> None:
     """Log the next step of the request for ``item``, if there is one. Raises Outage."""
     state = context.state
     request = MERGE_REQUESTS.of(state).get(item)
-    if request is None or context.is_upgrading or is_under_way(item, state):
+    if request is None or context.is_upgrading or is_merge_under_way(item, state):
         return
     step = (
-        await _find_step(item, request, context) if request.waiting_pulls else MergeReportDue(item)
+        await _find_next_step(item, request, context)
+        if request.waiting_pulls
+        else MergeReportDue(item)
     )
     if step is not None:
         cause = f"merge:{item.repo}/{item.number}@{context.state.applied}"
@@ -52,23 +57,29 @@ async def _advance(item: IssueId, context: Context) -> None:
         await context.wait_for_decision(cause)
 
 
-async def _find_step(item: IssueId, request: MergeRequest, context: Context) -> MergeStepDue | None:
-    """Raises Outage."""
+async def _find_next_step(
+    item: IssueId, request: MergeRequest, context: Context
+) -> MergeStepDue | None:
+    """Judge the waiting pull requests in order, and return the step for the first one that need not wait.
+    Raises Outage.
+    """
     state = context.state
     # Only the other ledger would know of a cancellation.
     is_inherited = request.entry <= context.copied_upto or is_standing_back(state)
-    is_over = is_inherited or context.now >= request.at + LASTS
-    if not (is_over or _has_read_news(item, request, context)):
+    is_over = is_inherited or context.now >= request.at + REQUEST_LIFETIME
+    if not (is_over or _has_caught_up(item, request, context)):
         return None
     audience = Audience(state, context.words, context.pages, None, context.now)
     for pinned in request.waiting_pulls:
-        verdict = await judge(Candidate(request, pinned, audience, context.now), context.send)
+        verdict = await judge_candidate(
+            MergeCandidate(request, pinned, audience, context.now), context.send
+        )
         if is_inherited and verdict is not MergeStage.MERGED:
             verdict = MergeStage.MOVED
         if isinstance(verdict, MergeStage):
             return MergeStepDue(item, request.at, pinned.pull, verdict)
-        if verdict is not Step.WAIT:
-            is_draft = verdict is Step.MARK_READY
+        if verdict is not MergeStep.WAIT:
+            is_draft = verdict is MergeStep.MARK_READY
             return MergeStepDue(
                 item=item,
                 at=request.at,
@@ -80,8 +91,10 @@ async def _find_step(item: IssueId, request: MergeRequest, context: Context) -> 
     return None
 
 
-def _has_read_news(item: IssueId, request: MergeRequest, context: Context) -> bool:
-    """Tell whether ecos has read what was written while it was away, such as a cancellation or a dependency."""
+def _has_caught_up(item: IssueId, request: MergeRequest, context: Context) -> bool:
+    """Return whether ecos has read what was written while it was not running, such as a cancellation or a
+    dependency.
+    """
     repos = {item.repo, *(pinned.pull.repo for pinned in request.waiting_pulls)}
-    known = [repo for repo in repos if repo in context.state.repositories]
-    return all(context.has_polled_until(Instant(0), repo) for repo in known)
+    known_repos = [repo for repo in repos if repo in context.state.repositories]
+    return all(context.has_polled_until(Instant(0), repo) for repo in known_repos)

@@ -1,15 +1,17 @@
-"""The writes of a request: marking a draft as ready, and merging. Each attempt first judges the pull request anew.
+"""Performs the writes of a request to merge: marking a draft as ready, and merging.
 
-So an attempt after a lost answer sees the merge, and sends nothing.
+Each attempt first judges the pull request anew. So an attempt after a lost answer sees the merge, and sends
+nothing.
+
 https://docs.github.com/rest/pulls/pulls#merge-a-pull-request
 """
 
 import dataclasses
 
 from bot.errors import Outage
-from bot.features.merging.facts import find_pinned, store_pinned
+from bot.features.merging.facts import find_pinned_pull, store_pinned_pull
 from bot.features.merging.reading import RemoteRepository
-from bot.features.merging.verdict import Candidate, Step, judge
+from bot.features.merging.verdict import MergeCandidate, MergeStep, judge_candidate
 from bot.frozen import replace
 from bot.github.port import GRAPHQL, Answer, Call, Outcome
 from bot.github.reader import repository_path
@@ -39,179 +41,203 @@ from bot.state.pending import PendingAction
 from bot.vocabulary import Duration, Index, Instant, IssueId
 from bot.work.closing import Closer, determine_issue_closers
 
-STEP_LASTS = Duration(60_000)
-"""A write is sent only so long after its step was judged. After a sleep or a restore, the watcher decides anew."""
-_MARK_READY = (
+MAX_VERDICT_AGE = Duration(60_000)
+"""How long after its step was judged a write may still be sent. After a sleep or a restore, the watcher
+decides anew.
+"""
+_MARK_READY_MUTATION = (
     "mutation($id:ID!){markPullRequestReadyForReview(input:{pullRequestId:$id}){clientMutationId}}"
 )
 
 
 @kind("merge-pull")
 class MergePull(Action):
-    """Merge ``item`` for the request for ``asked`` from ``at``. If it ``is_draft``, only mark it as ready."""
+    """The action that merges the pull request ``item``, or only marks it as ready if it ``is_draft``."""
 
     item: IssueId
     asked: IssueId
+    """The plan or pull request that the request to merge was made for."""
     at: Instant
+    """The time of that request."""
     is_draft: bool = False
     judged_at: Instant = Instant(0)
 
 
 @kind("merge-outcome")
 class MergeOutcome(Detail):
+    """Records the stage in which a write left its pull request, such as merged or in conflict."""
+
     stage: MergeStage
 
 
-def is_under_way(asked: IssueId, state: State) -> bool:
-    """Tell whether a write of the request for ``asked`` has not ended."""
+def is_merge_under_way(requested_item: IssueId, state: State) -> bool:
+    """Return whether a write of the request to merge ``requested_item`` is still in the outbox."""
     actions = (pending.action for pending in state.outbox.values())
-    return any(isinstance(action, MergePull) and action.asked == asked for action in actions)
+    return any(
+        isinstance(action, MergePull) and action.asked == requested_item for action in actions
+    )
 
 
-def _add_candidate(task: Task, action: MergePull, audience: Audience) -> Task:
+def _attach_candidate(task: Task, action: MergePull, audience: Audience) -> Task:
+    """Return ``task`` with the pull request to judge, or unchanged if a newer request has replaced this one."""
     state = audience.state
-    pinned = find_pinned(action.asked, action.at, action.item, state)
+    pinned = find_pinned_pull(action.asked, action.at, action.item, state)
     if pinned is None:
         return task
     request = MERGE_REQUESTS.of(state)[action.asked]
     now = audience.now or state.recorded_at
-    everything = Audience(state, audience.words, audience.pages, None, now)
-    return dataclasses.replace(task, plan=Candidate(request, pinned, everything, now))
+    unrestricted_audience = Audience(state, audience.words, audience.pages, None, now)
+    return dataclasses.replace(
+        task, plan=MergeCandidate(request, pinned, unrestricted_audience, now)
+    )
 
 
-async def _perform(task: Task) -> Result:
+async def _perform_merge_step(task: Task) -> Result:
+    """Judge the pull request again, and if the step is still right, merge it or mark it as ready."""
     action = task.action
     candidate = task.plan
     assert isinstance(action, MergePull), "no other action is written here"
-    if not isinstance(candidate, Candidate):  # A newer request has replaced this one.
+    if not isinstance(candidate, MergeCandidate):  # A newer request has replaced this one.
         return Performed(status=0, already=True)
-    times = [candidate.now]
+    response_times = [candidate.now]
 
-    async def read(call: Call) -> Outcome:
-        heard = await task.send(call)
-        times.append(heard.at)
-        return heard.outcome
+    async def send_and_record_time(call: Call) -> Outcome:
+        response = await task.send(call)
+        response_times.append(response.at)
+        return response.outcome
 
     try:
         call = await _build_call(
-            action, candidate, RemoteRepository(read, task.installation, task.repo)
+            action, candidate, RemoteRepository(send_and_record_time, task.installation, task.repo)
         )
-        verdict = await judge(candidate, read)
+        verdict = await judge_candidate(candidate, send_and_record_time)
     except Outage as outage:
-        retry_at = Instant(times[-1] + backoff(SHORTEST_PAUSE, task.tries.failures))
-        return failure(task, Later(str(outage), times[-1], retry_at, uncertain=False))
+        retry_at = Instant(response_times[-1] + backoff(SHORTEST_PAUSE, task.tries.failures))
+        return failure(task, Later(str(outage), response_times[-1], retry_at, uncertain=False))
     if isinstance(verdict, MergeStage):
-        return _end_with(verdict)
-    if call is None or verdict is not (Step.MARK_READY if action.is_draft else Step.MERGE):
+        return _finish_with_stage(verdict)
+    if call is None or verdict is not (
+        MergeStep.MARK_READY if action.is_draft else MergeStep.MERGE
+    ):
         return Performed(status=0, already=True)
-    if times[-1] > action.judged_at + STEP_LASTS:
+    if response_times[-1] > action.judged_at + MAX_VERDICT_AGE:
         return Performed(status=0, already=True)
-    return await (_send_ready(task, call) if action.is_draft else _send_merge(task, call))
+    return await (_send_mark_ready(task, call) if action.is_draft else _send_merge(task, call))
 
 
 async def _build_call(
-    action: MergePull, candidate: Candidate, remote: RemoteRepository
+    action: MergePull, candidate: MergeCandidate, remote: RemoteRepository
 ) -> Call | None:
-    """Build the write. Return ``None`` if the pull request is gone. Raises Outage."""
+    """Build the GitHub call that merges the pull request or marks it as ready.
+
+    Return ``None`` if the pull request is gone. Raises Outage.
+    """
     pinned = candidate.pinned
     number = action.item.number
-    shown = await remote.fetch_pull(number)
-    if shown is None:
+    remote_pull = await remote.fetch_pull(number)
+    if remote_pull is None:
         return None
     if action.is_draft:
-        mutation = {"query": _MARK_READY, "variables": {"id": shown.node_id}}
+        mutation = {"query": _MARK_READY_MUTATION, "variables": {"id": remote_pull.node_id}}
         return Call(remote.installation, "POST", GRAPHQL, body=mutation)
-    body = {"sha": pinned.head, "merge_method": await remote.choose_method(pinned.base)}
+    body = {"sha": pinned.head, "merge_method": await remote.choose_merge_method(pinned.base)}
     if body["merge_method"] == "squash":  # By default, GitHub takes the messages of the commits.
-        body["commit_title"] = f"{shown.title} (#{number})"
-        body["commit_message"] = _write_squash_message(action.item, candidate.audience)
+        body["commit_title"] = f"{remote_pull.title} (#{number})"
+        body["commit_message"] = _build_squash_message(action.item, candidate.audience)
     path = f"{repository_path(remote.name)}/pulls/{number}/merge"
     return Call(remote.installation, "PUT", path, body=body)
 
 
-def _write_squash_message(pull: IssueId, audience: Audience) -> str:
-    """Name the issues that it closes. The description would put an agent's words into the history."""
+def _build_squash_message(pull: IssueId, audience: Audience) -> str:
+    """Return the message of a squash commit, which only names the issues that ``pull`` closes.
+
+    The description is not used, since it would put an agent's words into the history.
+    """
     members = list_pull_members(pull, audience.state)
     issues = sorted(
         issue
-        for issue, by in determine_issue_closers(pull, audience.work).items()
-        if by is Closer.GITHUB or (by.closes_issue and issue in members)
+        for issue, closer in determine_issue_closers(pull, audience.work).items()
+        if closer is Closer.GITHUB or (closer.closes_issue and issue in members)
     )
     return "\n".join(f"Closes #{issue.number}" for issue in issues if issue.repo == pull.repo)
 
 
-async def _send_ready(task: Task, call: Call) -> Result:
-    meaning = await ask(task, call)
-    if isinstance(meaning, Later):
-        return failure(task, meaning)
-    if isinstance(meaning, Denied) or (meaning.body or {}).get("errors"):
-        return _end_with(MergeStage.FORBIDDEN, meaning.status)
-    return Performed(meaning.status, request_id=meaning.request_id)
+async def _send_mark_ready(task: Task, call: Call) -> Result:
+    response = await ask(task, call)
+    if isinstance(response, Later):
+        return failure(task, response)
+    if isinstance(response, Denied) or (response.body or {}).get("errors"):
+        return _finish_with_stage(MergeStage.FORBIDDEN, response.status)
+    return Performed(response.status, request_id=response.request_id)
 
 
 async def _send_merge(task: Task, call: Call) -> Result:
-    heard = await task.send(call)
-    if isinstance(heard.outcome, Answer) and heard.outcome.status == 409:
-        return _end_with(MergeStage.NEW_COMMIT, 409)
-    meaning = classify(call, heard, task.tries.failures)
-    if isinstance(meaning, Success):
+    """Send the call that merges a pull request, and turn GitHub's answer into a final stage or a retry."""
+    raw_response = await task.send(call)
+    if isinstance(raw_response.outcome, Answer) and raw_response.outcome.status == 409:
+        return _finish_with_stage(MergeStage.NEW_COMMIT, 409)
+    response = classify(call, raw_response, task.tries.failures)
+    if isinstance(response, Success):
         details = Details(MergeOutcome(MergeStage.MERGED))
-        return Performed(meaning.status, request_id=meaning.request_id, details=details)
-    if isinstance(meaning, Later):
+        return Performed(response.status, request_id=response.request_id, details=details)
+    if isinstance(response, Later):
         # A merge without an answer may still take effect, so the next look waits for that.
-        settled_at = meaning.at + (task.timeouts.quiet if meaning.uncertain else 0)
-        retry_at = Instant(max(meaning.retry_at, settled_at))
-        return failure(task, dataclasses.replace(meaning, retry_at=retry_at))
-    if meaning.status in (403, 404):
-        return _end_with(MergeStage.FORBIDDEN, meaning.status)
-    if "base branch was modified" in meaning.reason.lower():
-        return Performed(meaning.status, already=True)  # It is judged anew, and sent again.
-    looked = await ask(task, Call(task.installation, "GET", call.path))
-    if isinstance(looked, Later):
-        return failure(task, looked)
-    if isinstance(looked, Success):
-        return _end_with(MergeStage.MERGED)
-    has_conflict = "conflict" in meaning.reason.lower()
-    return _end_with(MergeStage.CONFLICT if has_conflict else MergeStage.REFUSED, meaning.status)
+        settled_at = response.at + (task.timeouts.quiet if response.uncertain else 0)
+        retry_at = Instant(max(response.retry_at, settled_at))
+        return failure(task, dataclasses.replace(response, retry_at=retry_at))
+    if response.status in (403, 404):
+        return _finish_with_stage(MergeStage.FORBIDDEN, response.status)
+    if "base branch was modified" in response.reason.lower():
+        return Performed(response.status, already=True)  # It is judged anew, and sent again.
+    merge_status = await ask(task, Call(task.installation, "GET", call.path))
+    if isinstance(merge_status, Later):
+        return failure(task, merge_status)
+    if isinstance(merge_status, Success):
+        return _finish_with_stage(MergeStage.MERGED)
+    has_conflict = "conflict" in response.reason.lower()
+    return _finish_with_stage(
+        MergeStage.CONFLICT if has_conflict else MergeStage.REFUSED, response.status
+    )
 
 
-def _end_with(stage: MergeStage, status: int = 0) -> Performed:
+def _finish_with_stage(stage: MergeStage, status: int = 0) -> Performed:
     return Performed(status, already=True, details=Details(MergeOutcome(stage)))
 
 
-def _note_outcome(
+def _record_outcome(
     branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
 ) -> None:
+    """Store the stage in which a write left its pull request, or the time when it was marked as ready."""
     action = pending.action
     outcome = done.details.get(MergeOutcome)
     assert isinstance(action, MergePull), "the receipt is for no other action"
-    pinned = find_pinned(action.asked, action.at, action.item, branch)
+    pinned = find_pinned_pull(action.asked, action.at, action.item, branch)
     if pinned is None:
         return
     if outcome is not None:  # Also after a cancellation, which may have come too late.
-        store_pinned(branch, action.asked, replace(pinned, stage=outcome.stage), index)
+        store_pinned_pull(branch, action.asked, replace(pinned, stage=outcome.stage), index)
     elif action.is_draft:
-        store_pinned(branch, action.asked, replace(pinned, ready_at=now), index)
+        store_pinned_pull(branch, action.asked, replace(pinned, ready_at=now), index)
 
 
-def _note_refusal(branch: State, action: MergePull, reason: str, index: Index) -> None:
-    pinned = find_pinned(action.asked, action.at, action.item, branch)
+def _record_refusal(branch: State, action: MergePull, reason: str, index: Index) -> None:
+    pinned = find_pinned_pull(action.asked, action.at, action.item, branch)
     if pinned is not None and pinned.stage is MergeStage.WAITING:
-        store_pinned(branch, action.asked, replace(pinned, stage=MergeStage.REFUSED), index)
+        store_pinned_pull(branch, action.asked, replace(pinned, stage=MergeStage.REFUSED), index)
 
 
-def _describe(action: MergePull, log: LogFormatter) -> str:
+def _describe_action(action: MergePull, log: LogFormatter) -> str:
     pull = log.format_item(action.item)
     return f"mark {pull} as ready for review" if action.is_draft else f"merge {pull}"
 
 
-RECEIPT = ReceiptHandler(MergePull, _note_outcome, _note_refusal)
+RECEIPT = ReceiptHandler(MergePull, _record_outcome, _record_refusal)
 WRITE = WriteKind(
     action=MergePull,
     target=make_item_target("merge"),
     urgency=Urgency.ONCE,
     late_duplicate=LateWriteHarm.NONE,
-    perform=_perform,
-    worded=_add_candidate,
-    describe=_describe,
+    perform=_perform_merge_step,
+    worded=_attach_candidate,
+    describe=_describe_action,
 )

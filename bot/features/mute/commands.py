@@ -1,4 +1,4 @@
-"""The commands ``/ecos mute`` and ``/ecos unmute``, their replies, and the sentences of `ecos why`."""
+"""The commands ``/ecos mute`` and ``/ecos unmute``, their replies, and their descriptions for `ecos why`."""
 
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_duration_argument
@@ -30,19 +30,22 @@ from bot.vocabulary import FOREVER, Duration, Instant, Permission
 
 @kind("mute-confirmed")
 class MuteConfirmed(Message):
+    """The reply that confirms that a thread is muted, and says until when."""
+
     until: Instant = FOREVER
 
 
 @kind("unmute-confirmed")
 class UnmuteConfirmed(Message):
-    """``news`` is false if the thread was not muted."""
+    """The reply to ``/ecos unmute``."""
 
     news: bool = True
+    """False if the thread was not muted."""
 
 
 TEXTS = Texts(__file__)
 
-WORDINGS = (
+MESSAGE_RENDERERS = (
     MessageRenderer(
         MuteConfirmed,
         lambda message, audience: TEXTS[audience.language].mute_confirmed(
@@ -56,38 +59,42 @@ WORDINGS = (
 )
 
 
-def _muted(fact: ThreadMuted, log: LogFormatter) -> str:
+def _describe_mute(fact: ThreadMuted, log: LogFormatter) -> str:
     end = "" if fact.until == FOREVER else f" until {format_timestamp(fact.until)}"
     return f"{format_provenance(fact.provenance)} muted {log.format_item(fact.item)}{end}"
 
 
-def _unmuted(fact: ThreadUnmuted, log: LogFormatter) -> str:
+def _describe_unmute(fact: ThreadUnmuted, log: LogFormatter) -> str:
     return f"{format_provenance(fact.provenance)} unmuted {log.format_item(fact.item)}"
 
 
-SENTENCES = (LogDescription(ThreadMuted, _muted), LogDescription(ThreadUnmuted, _unmuted))
+LOG_DESCRIPTIONS = (
+    LogDescription(ThreadMuted, _describe_mute),
+    LogDescription(ThreadUnmuted, _describe_unmute),
+)
 
 
 @dataclass(frozen=True, slots=True)
 class Mute(Command):
-    """Write nothing in this thread; ``duration`` None: until it is unmuted."""
+    """The command ``/ecos mute``, which keeps ecos from writing in this thread."""
 
     duration: Duration | None = None
+    """How long the mute lasts. ``None`` means until somebody unmutes the thread."""
 
 
 @dataclass(frozen=True, slots=True)
 class Unmute(Command):
-    """Write in this thread again."""
+    """The command ``/ecos unmute``, which lets ecos write in this thread again."""
 
 
-ROWS = (
+COMMAND_SPECS = (
     CommandSpec(
         value=Mute,
         group=CommandGroup.WRITING,
         permission=Permission.MAINTAIN,
         acting=True,
         slots=(ArgumentSlot.DURATION,),
-        build=lambda filled: Mute(filled.duration),
+        build=lambda arguments: Mute(arguments.duration),
         words=lambda command: format_duration_argument(command.duration),
         usage="/ecos mute [for <hours>h|<days>d]",
         examples=("/ecos mute", "/ecos mute for 8h", "/ecos mute for 3d"),
@@ -106,7 +113,7 @@ ROWS = (
 )
 
 
-def _mute(command: Mute, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_mute_command(command: Mute, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="mute"))
     # Count from GitHub's time of the command, since the local clock may be wrong now and corrected later.
@@ -115,22 +122,26 @@ def _mute(command: Mute, speaker: Speaker, situation: Situation) -> CommandAnswe
     return CommandAnswer(MuteConfirmed(until), (muted,), in_silence=True)
 
 
-def _unmute(command: Unmute, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_unmute_command(
+    command: Unmute, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="unmute"))
     item = speaker.origin.item
-    news = get_silence_end(item, situation.known) > situation.now
-    facts = (ThreadUnmuted(item, speaker.provenance),) if news else ()
-    return CommandAnswer(UnmuteConfirmed(news), facts, in_silence=True)
+    was_muted = get_silence_end(item, situation.known) > situation.now
+    facts = (ThreadUnmuted(item, speaker.provenance),) if was_muted else ()
+    return CommandAnswer(UnmuteConfirmed(was_muted), facts, in_silence=True)
 
 
-MEANINGS = (
+COMMAND_HANDLERS = (
     CommandHandler(
         Mute,
-        _mute,
+        _handle_mute_command,
         subject=lambda command: CommandSubject((None,), matter="mute", lasts=command.duration),
     ),
     CommandHandler(
-        Unmute, _unmute, subject=lambda _: CommandSubject((None,), matter="mute", undoes=True)
+        Unmute,
+        _handle_unmute_command,
+        subject=lambda _: CommandSubject((None,), matter="mute", undoes=True),
     ),
 )

@@ -8,8 +8,8 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import FOREVER, Index, Instant, IssueId
 
-MUTED = FeatureTable("muted", IssueId, Instant)
-"""Until when ecos writes nothing in a thread. Expired entries are not removed."""
+MUTED_UNTIL = FeatureTable("muted", IssueId, Instant)
+"""For each muted thread, the time until which ecos writes nothing there. Expired entries are not removed."""
 
 
 @kind("thread-muted")
@@ -22,15 +22,17 @@ class ThreadMuted(SilenceChanged):
 
 @kind("thread-unmuted")
 class ThreadUnmuted(SilenceChanged):
+    """Somebody ended the mute of the thread of ``item``."""
+
     provenance: Provenance
 
 
-def _mute(branch: State, fact: ThreadMuted, index: Index, now: Instant) -> None:
-    MUTED.put(branch, fact.item, fact.until, index)
+def _store_mute(branch: State, fact: ThreadMuted, index: Index, now: Instant) -> None:
+    MUTED_UNTIL.put(branch, fact.item, fact.until, index)
 
 
-def _unmute(branch: State, fact: ThreadUnmuted, index: Index, now: Instant) -> None:
-    MUTED.drop(branch, fact.item, index)
+def _remove_mute(branch: State, fact: ThreadUnmuted, index: Index, now: Instant) -> None:
+    MUTED_UNTIL.drop(branch, fact.item, index)
 
 
-FOLDS = (Fold(ThreadMuted, _mute), Fold(ThreadUnmuted, _unmute))
+FOLDS = (Fold(ThreadMuted, _store_mute), Fold(ThreadUnmuted, _remove_mute))

@@ -1,15 +1,20 @@
-"""What this feature adds to the tables of the core."""
+"""Declares the feature that mutes ecos in a thread."""
 
-from bot.features.mute.commands import MEANINGS, ROWS, SENTENCES, WORDINGS
-from bot.features.mute.facts import FOLDS, MUTED
+from bot.features.mute.commands import (
+    COMMAND_HANDLERS,
+    COMMAND_SPECS,
+    LOG_DESCRIPTIONS,
+    MESSAGE_RENDERERS,
+)
+from bot.features.mute.facts import FOLDS, MUTED_UNTIL
 from bot.orchestrator.feature import Feature
 
 MUTE = Feature(
-    commands=ROWS,
-    command_handlers=MEANINGS,
+    commands=COMMAND_SPECS,
+    command_handlers=COMMAND_HANDLERS,
     folds=FOLDS,
-    tables=(MUTED,),
-    mute_tables=(MUTED,),
-    message_renderers=WORDINGS,
-    log_descriptions=SENTENCES,
+    tables=(MUTED_UNTIL,),
+    mute_tables=(MUTED_UNTIL,),
+    message_renderers=MESSAGE_RENDERERS,
+    log_descriptions=LOG_DESCRIPTIONS,
 )

@@ -1,11 +1,11 @@
-"""An issue and what it is blocked by.
+"""Reads GitHub's "blocked by" relation between two issues, and builds the calls that add or remove it.
 
 https://docs.github.com/rest/issues/issue-dependencies
 """
 
 from typing import Any
 
-from bot.features.native.relation import Seen, issue_at, target_path
+from bot.features.native.relation import RelationStatus, build_target_path, fetch_issue
 from bot.github.objects import Named, parse
 from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask_all
@@ -14,29 +14,31 @@ from bot.github.writes.task import Task
 from bot.state.places import MAX_RELATIONS_PER_ISSUE
 from bot.vocabulary import Relation
 
-_PAGE = (("per_page", "100"),)
+_PAGE_SIZE_QUERY = (("per_page", "100"),)
 
 
-async def look(task: Task) -> Seen | Denied | Later:
-    """Whether the link's source is blocked by its target."""
-    blocker = await issue_at(task, target_path(task))
+async def fetch_dependency_state(task: Task) -> RelationStatus | Denied | Later:
+    """Ask GitHub whether the link's source is blocked by its target, and return that with the calls that change it."""
+    blocker = await fetch_issue(task, build_target_path(task))
     if not isinstance(blocker, Success):
         return blocker
     path = f"{thread_path(task)}/dependencies/blocked_by"
-    listed = await ask_all(task, Call(task.installation, "GET", path, _PAGE), _read_ids)
-    if not isinstance(listed, Success):
-        return listed
-    id_ = blocker.body.id
-    return Seen(
-        stands=id_ in listed.body,
-        add=Call(task.installation, "POST", path, body={"issue_id": id_}),
-        remove=Call(task.installation, "DELETE", f"{path}/{id_}"),
-        at=listed.at,
-        full=max(len(listed.body), blocker.body.blocking)
+    blocker_ids = await ask_all(
+        task, Call(task.installation, "GET", path, _PAGE_SIZE_QUERY), _parse_issue_ids
+    )
+    if not isinstance(blocker_ids, Success):
+        return blocker_ids
+    blocker_id = blocker.body.id
+    return RelationStatus(
+        stands=blocker_id in blocker_ids.body,
+        add=Call(task.installation, "POST", path, body={"issue_id": blocker_id}),
+        remove=Call(task.installation, "DELETE", f"{path}/{blocker_id}"),
+        at=blocker_ids.at,
+        full=max(len(blocker_ids.body), blocker.body.blocking)
         >= MAX_RELATIONS_PER_ISSUE[Relation.DEPENDS_ON],
         listed=True,
     )
 
 
-def _read_ids(body: Any) -> frozenset[int]:
+def _parse_issue_ids(body: Any) -> frozenset[int]:
     return frozenset(issue.id for issue in parse(body, list[Named], "issues"))

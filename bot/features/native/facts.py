@@ -16,16 +16,17 @@ from bot.vocabulary import Index, Instant, IssueId
 
 @kind("native-observed")
 class NativeObserved(Fact):
-    """Somebody made the relation on GitHub that corresponds to ``link``. ``at``: GitHub's time."""
+    """Somebody made the relation on GitHub that corresponds to ``link``."""
 
     link: Link
     provenance: Provenance
     at: Instant
+    """GitHub's time of the change."""
 
 
 @kind("native-removed")
 class NativeRemoved(Fact):
-    """Somebody removed the relation on GitHub, even if another person had made it."""
+    """Somebody removed the relation for ``link`` on GitHub, even if another person had made it."""
 
     link: Link
     provenance: Provenance
@@ -62,23 +63,24 @@ class Mirror(DesiredAction):
 
 @kind("mirror-ended")
 class MirrorEnded(WriteDetail):
-    """``refusal``: GitHub's status and message, if it refused."""
+    """Records how an attempt to make or remove a relation on GitHub ended."""
 
     end: MirrorEnd
     refusal: str = ""
+    """GitHub's status and message, if it refused."""
 
 
-def _relate(branch: State, fact: NativeObserved, index: Index, now: Instant) -> None:
+def _fold_relation_added(branch: State, fact: NativeObserved, index: Index, now: Instant) -> None:
     graph.record_native_relation(branch, fact.link, Native(fact.provenance, fact.at), index)
 
 
-def _unrelate(branch: State, fact: NativeRemoved, index: Index, now: Instant) -> None:
+def _fold_relation_removed(branch: State, fact: NativeRemoved, index: Index, now: Instant) -> None:
     graph.record_native_relation_removed(branch, fact.link, fact.at, index)
 
 
 FOLDS = (
-    Fold(NativeObserved, _relate),
-    Fold(NativeRemoved, _unrelate),
+    Fold(NativeObserved, _fold_relation_added),
+    Fold(NativeRemoved, _fold_relation_removed),
     Fold(
         MirrorDeclined,
         lambda branch, fact, index, now: graph.record_mirror_undone(branch, fact.link, index),
@@ -86,7 +88,7 @@ FOLDS = (
 )
 
 
-def _mirrored(
+def _record_mirror_result(
     branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
 ) -> None:
     ended = done.details.get(MirrorEnded)
@@ -94,11 +96,14 @@ def _mirrored(
         graph.record_mirror_outcome(branch, pending.action.link, ended.end, index, ended.refusal)
 
 
-def _unmirrored(branch: State, action: Mirror, reason: str, index: Index) -> None:
-    """A relation that GitHub refuses to make does not exist there; one that it refuses to remove still does."""
+def _record_mirror_refusal(branch: State, action: Mirror, reason: str, index: Index) -> None:
+    """Record that GitHub refused a ``Mirror`` action, unless the action was to remove a relation that ecos made.
+
+    A relation that GitHub refuses to make does not exist there, but one that it refuses to remove still does.
+    """
     record = branch.links.get(action.link)
     if record is not None and not record.native.is_made_by_ecos:
         graph.record_mirror_outcome(branch, action.link, MirrorEnd.REFUSED, index, reason)
 
 
-RECEIPTS = (ReceiptHandler(Mirror, _mirrored, _unmirrored),)
+RECEIPTS = (ReceiptHandler(Mirror, _record_mirror_result, _record_mirror_refusal),)

@@ -1,22 +1,22 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the feature that keeps links in step with GitHub's native sub-issues and dependencies."""
 
 from bot.features.native import upgrade
-from bot.features.native.due import due
+from bot.features.native.due import list_mirror_actions
 from bot.features.native.facts import FOLDS, RECEIPTS
 from bot.features.native.mirror import WRITES
-from bot.features.native.observed import heard
-from bot.features.native.texts import SENTENCES, WORDINGS, preview
+from bot.features.native.observed import record_relation_change
+from bot.features.native.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS, render_mirror_preview
 from bot.features.native.undo import REVERSAL
 from bot.orchestrator.feature import Feature
 
 NATIVE = Feature(
     folds=(*FOLDS, upgrade.FOLD),
-    message_renderers=WORDINGS,
-    log_descriptions=(*SENTENCES, upgrade.DESCRIPTION),
+    message_renderers=MESSAGE_RENDERERS,
+    log_descriptions=(*LOG_DESCRIPTIONS, upgrade.DESCRIPTION),
     undo_handlers=(REVERSAL,),
-    adoption_previews=(preview,),
+    adoption_previews=(render_mirror_preview,),
     write_kinds=WRITES,
     receipt_handlers=RECEIPTS,
-    rules=(heard, upgrade.postpone_mirrors),
-    final_rules=(due,),
+    rules=(record_relation_change, upgrade.postpone_mirrors),
+    final_rules=(list_mirror_actions,),
 )

@@ -1,12 +1,13 @@
-"""Makes or removes GitHub's own relation for a link. Relations that somebody else made are left alone.
+"""Creates or removes the native GitHub relation (sub-issue or dependency) that mirrors a link.
 
-GitHub keeps a set, so writes are idempotent. After a write of unknown outcome, a read is trusted only once the write
-would be visible. An older GitHub Enterprise Server answers 404: then only the mirror is given up.
+Relations that somebody else made are left alone. GitHub stores relations as a set, so the writes are
+idempotent. After a write with an unknown outcome, a read is trusted only once that write would be visible. An
+older GitHub Enterprise Server answers 404; then only the mirroring is given up.
 """
 
 from bot.features.native import dependency, sub_issue, wanted
 from bot.features.native.facts import Mirror, MirrorEnded
-from bot.features.native.relation import Seen, link_of
+from bot.features.native.relation import RelationStatus, get_mirrored_link
 from bot.github.writes.classify import Denied, Later, Success, ask, failure
 from bot.github.writes.repetition import slow_retry, too_soon
 from bot.github.writes.task import Performed, Postponed, Result, Task
@@ -15,73 +16,90 @@ from bot.record.detail import Details
 from bot.record.link import MirrorEnd
 from bot.vocabulary import Instant, Relation
 
-_LOOK = {Relation.PART_OF: sub_issue.look, Relation.DEPENDS_ON: dependency.look}
+_RELATION_FETCHERS = {
+    Relation.PART_OF: sub_issue.fetch_sub_issue_status,
+    Relation.DEPENDS_ON: dependency.fetch_dependency_state,
+}
+"""For each kind of relation, the function that reads its current status from GitHub."""
 
 
-async def mirror(task: Task) -> Result:
-    """Make or remove the relation, and say whose it is."""
-    seen = await _look(task)
-    if not isinstance(seen, Seen):
-        return failure(task, seen)
-    wait = too_soon(task, seen.at) or _lagging(task, seen)
-    if wait is not None:
-        return wait
-    end = _already(task, seen)
-    if end is not None:
-        return Performed(200, as_of=task.as_of, already=True, details=Details(MirrorEnded(end)))
-    meaning = await ask(task, seen.add if task.present else seen.remove)
-    match meaning:
+async def write_native_relation(task: Task) -> Result:
+    """Create or remove the task's relation on GitHub, and report the result, including whether ecos made the
+    relation.
+    """
+    status = await _fetch_relation_status(task)
+    if not isinstance(status, RelationStatus):
+        return failure(task, status)
+    postponement = too_soon(task, status.at) or _postpone_if_list_may_be_stale(task, status)
+    if postponement is not None:
+        return postponement
+    result = _find_result_without_write(task, status)
+    if result is not None:
+        return Performed(200, as_of=task.as_of, already=True, details=Details(MirrorEnded(result)))
+    response = await ask(task, status.add if task.present else status.remove)
+    match response:
         case Success():
-            end = MirrorEnd.MADE if task.present else MirrorEnd.GONE
+            result = MirrorEnd.MADE if task.present else MirrorEnd.GONE
             already = False
         case Denied(status=422) if task.present:
-            return await _refused(task, meaning)
+            return await _handle_refused_creation(task, response)
         case Denied(status=404 | 410) if not task.present:
-            end = MirrorEnd.GONE
+            result = MirrorEnd.GONE
             already = True
         case _:
-            return slow_retry(task, meaning)
+            return slow_retry(task, response)
     return Performed(
-        meaning.status,
+        response.status,
         as_of=task.as_of,
         already=already,
-        request_id=meaning.request_id,
-        details=Details(MirrorEnded(end)),
+        request_id=response.request_id,
+        details=Details(MirrorEnded(result)),
     )
 
 
-async def _look(task: Task) -> Seen | Denied | Later:
-    return await _LOOK[link_of(task).relation](task)
+async def _fetch_relation_status(task: Task) -> RelationStatus | Denied | Later:
+    """Read from GitHub whether the relation for the task's link exists."""
+    return await _RELATION_FETCHERS[get_mirrored_link(task).relation](task)
 
 
-def _lagging(task: Task, seen: Seen) -> Postponed | None:
-    """A list that suggests there is nothing to do may be stale and lack the previous action: read it again later."""
-    if not seen.listed or seen.stands is not task.present or task.tries.uncertain:
+def _postpone_if_list_may_be_stale(task: Task, status: RelationStatus) -> Postponed | None:
+    """Postpone the task if a list from GitHub suggests that there is nothing to do, but it is too early to trust it.
+
+    The list may be stale and lack the effect of the previous action, so it is read again later.
+    """
+    if not status.listed or status.stands is not task.present or task.tries.uncertain:
         return None
-    believed = Instant((task.tries.since or seen.at) + task.timeouts.settle)
-    if seen.at >= believed:
+    trusted_at = Instant((task.tries.since or status.at) + task.timeouts.settle)
+    if status.at >= trusted_at:
         return None
-    return Postponed("GitHub's list may be out of date", believed, uncertain=False, usual=True)
+    return Postponed("GitHub's list may be out of date", trusted_at, uncertain=False, usual=True)
 
 
-def _already(task: Task, seen: Seen) -> MirrorEnd | None:
-    """The result if no write is needed. After an uncertain attempt, an existing relation counts as made by ecos."""
+def _find_result_without_write(task: Task, status: RelationStatus) -> MirrorEnd | None:
+    """Return the result of the task if no write is needed or possible, or ``None`` if ecos has to write.
+
+    After an attempt with an uncertain outcome, an existing relation counts as made by ecos.
+    """
     if not task.present:
-        return None if seen.stands else MirrorEnd.GONE
-    if seen.stands:
+        return None if status.stands else MirrorEnd.GONE
+    if status.stands:
         return MirrorEnd.MADE if task.tries.uncertain else MirrorEnd.THEIRS
-    if seen.taken:
+    if status.taken:
         return MirrorEnd.OTHER_PARENT
-    return MirrorEnd.FULL if seen.full else None
+    return MirrorEnd.FULL if status.full else None
 
 
-async def _refused(task: Task, denied: Denied) -> Result:
-    """GitHub refuses both a relation that exists and one that it does not allow; only the latter is a failure."""
-    seen = await _look(task)
-    if not isinstance(seen, Seen):
-        return failure(task, seen)
-    end = _already(task, seen) or MirrorEnd.REFUSED
-    refusal = denied.reason if end is MirrorEnd.REFUSED else None
+async def _handle_refused_creation(task: Task, denied: Denied) -> Result:
+    """Read the relation again to find out why GitHub refused to create it, and return the task's result.
+
+    GitHub refuses both a relation that exists already and one that it does not allow. Only the latter is a
+    failure.
+    """
+    status = await _fetch_relation_status(task)
+    if not isinstance(status, RelationStatus):
+        return failure(task, status)
+    result = _find_result_without_write(task, status) or MirrorEnd.REFUSED
+    refusal = denied.reason if result is MirrorEnd.REFUSED else None
     return Performed(
         denied.status,
         as_of=task.as_of,
@@ -89,33 +107,36 @@ async def _refused(task: Task, denied: Denied) -> Result:
         request_id=denied.request_id,
         refusal=refusal,
         refused=refusal is not None,
-        details=Details(MirrorEnded(end, refusal or "")),
+        details=Details(MirrorEnded(result, refusal or "")),
     )
 
 
-def _target(action: Mirror) -> str:
-    """Each link has its own target. If one relation prevents another, its removal leads to a new try of the other."""
+def _build_write_target(action: Mirror) -> str:
+    """Return the write target of a mirror action, which is different for each link.
+
+    If one relation prevents another, its removal leads to a new attempt at the other.
+    """
     relation = action.link.relation.value
-    end = action.link.target
-    return make_item_target(f"{relation}/{end.repo}/{end.number}")(action)
+    target_item = action.link.target
+    return make_item_target(f"{relation}/{target_item.repo}/{target_item.number}")(action)
 
 
 WRITES = (
     WriteKind(
         action=Mirror,
-        target=_target,
+        target=_build_write_target,
         urgency=Urgency.KEPT,
         late_duplicate=LateWriteHarm.NONE,
-        perform=mirror,
+        perform=write_native_relation,
         describe=lambda action, log: (
             f"mirror on GitHub, or remove there: {log.format_link(action.link)}"
         ),
-        worded=wanted.worded,
+        worded=wanted.prepare_mirror_task,
         shown=lambda action, audience: (
-            f"(GitHub's own {'there' if wanted.wanted(action.link, audience.state) else 'not there'})"
+            f"(GitHub's own {'there' if wanted.should_mirror(action.link, audience.state) else 'not there'})"
         ),
-        idle=wanted.nothing_to_do,
-        grounds=wanted.grounds,
+        idle=wanted.build_receipt_without_call,
+        grounds=wanted.collect_refusal_inputs,
         serial=True,  # GitHub refuses additions to one parent that overlap
     ),
 )

@@ -1,7 +1,8 @@
-"""GitHub's own relations between issues become links, confirmed by a person with triage rights.
+"""Turns GitHub's native relations between issues into links that count as confirmed with triage rights.
 
-What ecos made itself is known from its receipt, so its webhook is ignored. A relation made by a bot proves nothing. A
-removal counts whoever made it, so that ecos never adds a relation again that somebody removed.
+ecos knows the relations that it made itself from its receipts, so it ignores their webhooks. A relation made
+by a bot proves nothing. A removal counts whoever made it, so that ecos never adds a relation again that
+somebody removed.
 """
 
 from collections.abc import Iterator
@@ -19,43 +20,43 @@ from bot.state.native import NO_NATIVE_RELATION
 from bot.vocabulary import Permission
 
 
-def heard(inbound: Inbound, situation: Situation) -> Decision:
-    """State who made or removed a relation, if that is new and both ends belong to the ecosystem."""
-    if not isinstance(inbound, RelationChanged) or not _is_news(inbound, situation):
+def record_relation_change(inbound: Inbound, situation: Situation) -> Decision:
+    """Record who created or removed a native relation, if that is new and both ends belong to the ecosystem."""
+    if not isinstance(inbound, RelationChanged) or not _should_record_change(inbound, situation):
         return EMPTY_DECISION
-    return Decision(tuple(_facts(inbound, situation)))
+    return Decision(tuple(_build_relation_facts(inbound, situation)))
 
 
-def _is_news(changed: RelationChanged, situation: Situation) -> bool:
-    sender = changed.source.sender
-    if sender.id == situation.own_user or (changed.present and sender.bot):
+def _should_record_change(change: RelationChanged, situation: Situation) -> bool:
+    """Return whether a webhook about a relation reports something relevant that the state does not have yet."""
+    sender = change.source.sender
+    if sender.id == situation.own_user or (change.present and sender.bot):
         return False
-    if changed.other.name.owner.casefold() not in name_lookup.list_ecosystem_owners(
-        situation.known
-    ):
+    if change.other.name.owner.casefold() not in name_lookup.list_ecosystem_owners(situation.known):
         return False
-    record = situation.known.links.get(changed.link)
-    known = record.native if record is not None else NO_NATIVE_RELATION
-    if known.heard_at != get_change_time(changed):
-        return known.heard_at < get_change_time(changed)
+    record = situation.known.links.get(change.link)
+    native = record.native if record is not None else NO_NATIVE_RELATION
+    if native.heard_at != get_change_time(change):
+        return native.heard_at < get_change_time(change)
     # The times are equal. Either the webhook of the other end has reported this change already, or the opposite
     # change happened within the same second. In that case ecos has asked GitHub which of the two holds.
-    seen = situation.observed.details.get(RelationSeen)
-    return contradicts_earlier_webhook(changed, situation.known) and seen in (
+    confirmation = situation.observed.details.get(RelationSeen)
+    return contradicts_earlier_webhook(change, situation.known) and confirmation in (
         None,
-        RelationSeen(changed.present),
+        RelationSeen(change.present),
     )
 
 
-def _facts(changed: RelationChanged, situation: Situation) -> Iterator[Fact]:
-    if changed.other.id not in situation.known.repositories:
+def _build_relation_facts(change: RelationChanged, situation: Situation) -> Iterator[Fact]:
+    """Yield the fact about the changed relation, preceded by facts for its repository and items if they are unknown."""
+    if change.other.id not in situation.known.repositories:
         # the repository's own webhooks say which installation may write there
-        yield RepositoryObserved(changed.other, None)
-    for end in changed.ends:
+        yield RepositoryObserved(change.other, None)
+    for end in change.ends:
         if end.id not in situation.known.items:
             yield ItemObserved(end)
-    sender = changed.source.sender
+    sender = change.source.sender
     # GitHub lets nobody do this without triage rights
     provenance = Provenance(sender.id, sender.login, Permission.TRIAGE)
-    fact = NativeObserved if changed.present else NativeRemoved
-    yield fact(changed.link, provenance, get_change_time(changed))
+    fact_type = NativeObserved if change.present else NativeRemoved
+    yield fact_type(change.link, provenance, get_change_time(change))

@@ -1,6 +1,7 @@
-"""GitHub's own relation between two issues: whether it exists, and which calls change that.
+"""Types and helpers for reading whether a native GitHub relation exists, and for the calls that change it.
 
-Relations name issues by their database ids, which ecos uses nowhere else: they are read when needed.
+Relations name issues by their database ids. ecos uses those ids nowhere else, so it reads them when they are
+needed.
 """
 
 from typing import Any
@@ -18,52 +19,58 @@ from bot.vocabulary import Instant
 
 
 @dataclass(frozen=True, slots=True)
-class Seen:
-    """``taken``: the issue has another parent, so this relation cannot be added. ``full``: an end has too many
-    relations. ``listed``: ``stands`` comes from a list, which may be stale.
-    """
+class RelationStatus:
+    """What GitHub showed about one native relation, with the API calls that would add or remove it."""
 
     stands: bool
+    """Whether the relation exists."""
     add: Call
     remove: Call
     at: Instant
+    """When the status was read."""
     taken: bool = False
+    """Whether the issue has another parent, so that this relation cannot be added."""
     full: bool = False
+    """Whether one end has too many relations to take another."""
     listed: bool = False
+    """Whether ``stands`` comes from a list, which may be stale."""
 
 
 class Issue(Named):
-    """An issue's database id, and GitHub's counts of its relations; 0 where an older GitHub has none."""
+    """An issue's database id and GitHub's counts of its relations. The counts are 0 on an older GitHub without them."""
 
     sub_issues_summary: Summary | None = None
     issue_dependencies_summary: Summary | None = None
 
     @property
-    def sub_issues(self) -> int:
+    def sub_issue_count(self) -> int:
         return (self.sub_issues_summary or Summary()).total or 0
 
     @property
-    def blocking(self) -> int:
+    def blocked_issue_count(self) -> int:
+        """The number of issues that this issue blocks."""
         return (self.issue_dependencies_summary or Summary()).total_blocking or 0
 
 
-def link_of(task: Task) -> Link:
+def get_mirrored_link(task: Task) -> Link:
+    """Return the link that the task mirrors. Raises BrokenInvariant if the task is of another kind."""
     if not isinstance(task.action, Mirror):
         raise BrokenInvariant(f"{task.id} is no mirror")
     return task.action.link
 
 
-def target_path(task: Task) -> str:
-    """The API path of the link's target."""
+def build_target_path(task: Task) -> str:
+    """Return the API path of the issue that is the target of the task's link."""
     if task.other is None:
         raise BrokenInvariant(f"{task.id} does not know where its target is")
-    return f"{repository_path(task.other)}/issues/{link_of(task).target.number}"
+    return f"{repository_path(task.other)}/issues/{get_mirrored_link(task).target.number}"
 
 
-async def issue_at(task: Task, path: str) -> Success | Denied | Later:
-    return await ask(task, Call(task.installation, "GET", path), read_issue)
+async def fetch_issue(task: Task, path: str) -> Success | Denied | Later:
+    """Request the issue at the API path ``path``, to learn its database id and its counts of relations."""
+    return await ask(task, Call(task.installation, "GET", path), parse_issue)
 
 
-def read_issue(body: Any) -> Issue:
-    """Raises Outage if ``body`` is no issue."""
+def parse_issue(body: Any) -> Issue:
+    """Parse the body of a response as an issue. Raises Outage if it is not one."""
     return parse(body, Issue, "an issue")

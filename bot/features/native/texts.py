@@ -1,7 +1,9 @@
-"""The sentences of `ecos why`, the line in the proposal, and the reply to `/ecos undo`."""
+"""The texts about native relations: descriptions for `ecos why`, a line of the proposal, and the reply to
+`/ecos undo`.
+"""
 
 from bot.features.native.facts import MirrorDeclined, MirrorEnded, NativeObserved, NativeRemoved
-from bot.features.native.wanted import would
+from bot.features.native.wanted import would_mirror_if_adopted
 from bot.github.writes.classify import REASON_LENGTH
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
@@ -19,12 +21,12 @@ TEXTS = Texts(__file__)
 
 @kind("mirror-removed")
 class MirrorRemoved(Message):
-    """ecos removes the relation that it made on GitHub for ``link``."""
+    """The reply that says that ecos removes the relation that it made on GitHub for ``link``."""
 
     link: Link
 
 
-_ENDS = {
+_RESULT_DESCRIPTIONS = {
     MirrorEnd.MADE: "it shows on GitHub, made by ecos",
     MirrorEnd.THEIRS: "somebody had made it on GitHub already",
     MirrorEnd.GONE: "it does not show on GitHub",
@@ -35,31 +37,35 @@ _ENDS = {
 }
 
 
-def preview(reach: AdoptionScope) -> Markdown | None:
-    """The number of sub-issues and dependencies that would be made."""
+def render_mirror_preview(reach: AdoptionScope) -> Markdown | None:
+    """Render the proposal's line on how many sub-issues and dependencies ecos would create, or ``None`` if none."""
     state = reach.audience.state
-    mirrors = [link for link in reach.links if would(link, state)]
-    children = {link.source for link in mirrors if link.relation is Relation.PART_OF}
-    waits = [link for link in mirrors if link.relation is Relation.DEPENDS_ON]
-    say = TEXTS[reach.audience.language]
-    return say.preview(sub_issues=len(children), dependencies=len(waits)) if mirrors else None
+    mirrored_links = [link for link in reach.links if would_mirror_if_adopted(link, state)]
+    children = {link.source for link in mirrored_links if link.relation is Relation.PART_OF}
+    dependencies = [link for link in mirrored_links if link.relation is Relation.DEPENDS_ON]
+    texts = TEXTS[reach.audience.language]
+    return (
+        texts.preview(sub_issues=len(children), dependencies=len(dependencies))
+        if mirrored_links
+        else None
+    )
 
 
-def _removed(message: MirrorRemoved, audience: Audience) -> str:
+def _render_mirror_removed(message: MirrorRemoved, audience: Audience) -> str:
     link = message.link
     return TEXTS[audience.language].removed(
         native=render_native_relation(link, audience), ends=render_link_sentence(link, audience)
     )
 
 
-def _ended(ended: MirrorEnded, log: LogFormatter) -> str:
+def _describe_mirror_result(ended: MirrorEnded, log: LogFormatter) -> str:
     quote = f": {quoted(ended.refusal, REASON_LENGTH)}" if ended.refusal else ""
-    return f"{_ENDS[ended.end]}{quote}"
+    return f"{_RESULT_DESCRIPTIONS[ended.end]}{quote}"
 
 
-WORDINGS = (MessageRenderer(MirrorRemoved, _removed),)
+MESSAGE_RENDERERS = (MessageRenderer(MirrorRemoved, _render_mirror_removed),)
 
-SENTENCES = (
+LOG_DESCRIPTIONS = (
     LogDescription(
         NativeObserved,
         lambda fact, log: (
@@ -78,5 +84,5 @@ SENTENCES = (
             f"{format_provenance(fact.provenance)} had ecos remove it on GitHub: {log.format_link(fact.link)}"
         ),
     ),
-    LogDescription(MirrorEnded, _ended),
+    LogDescription(MirrorEnded, _describe_mirror_result),
 )

@@ -1,4 +1,4 @@
-"""Undoes a relation that ecos made on GitHub. Its link stays."""
+"""Lets `/ecos undo` remove a native relation that ecos made on GitHub. The link that it mirrored stays."""
 
 from collections.abc import Iterator
 
@@ -10,23 +10,31 @@ from bot.orchestrator.say.reversal import UndoableAct, UndoHandler, find_link_st
 from bot.state.model import State
 from bot.vocabulary import IssueId, Relation
 
-_NAMES = {Relation.PART_OF: "sub-issue", Relation.DEPENDS_ON: "dependency"}
+_RELATION_NAMES = {Relation.PART_OF: "sub-issue", Relation.DEPENDS_ON: "dependency"}
 
 
-def _made(item: IssueId, known: State) -> Iterator[UndoableAct]:
-    for link in known.list_links_in_effect(item):
-        record = known.links[link]
+def _list_undoable_relations(item: IssueId, state: State) -> Iterator[UndoableAct]:
+    """Yield the native relations that ecos created and that can be undone in the thread of ``item``."""
+    for link in state.list_links_in_effect(item):
+        record = state.links[link]
         # A relation belongs to the parent, or to the blocked issue. It belongs to the other end too only if the
         # thread of that end states the link.
-        home = link.target if link.relation is Relation.PART_OF else link.source
-        here = item == home or find_link_stated_time(item, link, known) is not None
-        if here and record.native.is_made_by_ecos and record.is_confirmed_by_text_or_command:
-            yield UndoableAct(item, _NAMES[link.relation], record.native.made_at, link)
+        owning_item = link.target if link.relation is Relation.PART_OF else link.source
+        belongs_to_item = (
+            item == owning_item or find_link_stated_time(item, link, state) is not None
+        )
+        if (
+            belongs_to_item
+            and record.native.is_made_by_ecos
+            and record.is_confirmed_by_text_or_command
+        ):
+            yield UndoableAct(item, _RELATION_NAMES[link.relation], record.native.made_at, link)
 
 
-def _take_back(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _undo_relation(act: UndoableAct, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Answer `/ecos undo` by recording that the speaker declines the relation, so that ecos removes it."""
     assert act.link is not None, "each of these acts shows a link"
     return CommandAnswer(MirrorRemoved(act.link), (MirrorDeclined(act.link, speaker.provenance),))
 
 
-REVERSAL = UndoHandler(_made, _take_back)
+REVERSAL = UndoHandler(_list_undoable_relations, _undo_relation)

@@ -1,10 +1,10 @@
-"""Keeps an upgrade from copying old dependencies to GitHub.
+"""Keeps an upgrade of ecos from copying old dependencies to GitHub.
 
-A part's dependency on its own plan is not copied. If the plan is read again and the item is no part any more, that
-dependency would be copied now, although nobody wrote anything.
+A part's dependency on its own plan is not copied. If the upgrade reads the plan again and the item is no
+longer a part of it, that dependency would be copied now, although nobody wrote anything.
 """
 
-from bot.features.native.wanted import wanted
+from bot.features.native.wanted import should_mirror
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
 from bot.orchestrator.say.log_text import LogDescription
@@ -19,25 +19,28 @@ from bot.vocabulary import Relation
 
 @kind("mirror-postponed")
 class MirrorPostponed(Fact):
-    """``link`` is copied to GitHub only once a new text or a command states it."""
+    """The fact that ``link`` is copied to GitHub only once a new text or a command states it."""
 
     link: Link
 
 
 def postpone_mirrors(inbound: Inbound, situation: Situation) -> Decision:
+    """Postpone the mirroring of dependencies near a plan whose entries are read again, if they are not mirrored yet."""
     if not isinstance(inbound, TextDue) or not inbound.for_entries:
         return EMPTY_DECISION
     state = situation.known
-    near = {
+    linked_items = {
         end
         for link in state.list_links_in_effect(inbound.origin.item)
         for end in (link.source, link.target)
     }
     facts = tuple(
         MirrorPostponed(link)
-        for link in sorted({link for item in near for link in state.list_links_in_effect(item)})
+        for link in sorted(
+            {link for item in linked_items for link in state.list_links_in_effect(item)}
+        )
         if link.relation is Relation.DEPENDS_ON
-        if state.links[link].native == NO_NATIVE_RELATION and wanted(link, state)
+        if state.links[link].native == NO_NATIVE_RELATION and should_mirror(link, state)
     )
     return Decision(facts) if facts else EMPTY_DECISION
 

@@ -1,15 +1,15 @@
-"""Which links GitHub should show as sub-issues and dependencies, and which relations there to remove.
+"""Pure rules for which links GitHub should show as sub-issues and dependencies, and which relations to remove there.
 
-Pure. Only links that people with the right stated in words are mirrored, between two issues of one owner, and only if
-the readers of each end may know of the other. GitHub has no "A or B". A new relation notifies people, so none is made
-between closed issues. ecos removes only what it made itself.
+A link is mirrored only if people with the necessary right stated it in words, it joins two issues of one
+owner, and the readers of each end may know of the other. GitHub cannot express "A or B". A new relation
+notifies people, so none is made between closed issues. ecos removes only what it made itself.
 """
 
 from collections.abc import Callable
 from dataclasses import replace
 
 from bot.features.native.facts import Mirror, MirrorEnded
-from bot.features.native.relation import link_of
+from bot.features.native.relation import get_mirrored_link
 from bot.github.writes.task import Performed, Task
 from bot.orchestrator.inputs.adoption import is_adopted
 from bot.orchestrator.say.audience import Audience
@@ -23,86 +23,102 @@ from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, ItemKind, ItemState, Relation
 from bot.work.status import build_work_for_readers
 
-_SETTLED = {MirrorEnd.MADE, MirrorEnd.THEIRS}
+_MIRRORED_RESULTS = {MirrorEnd.MADE, MirrorEnd.THEIRS}
+"""The results of a mirror action after which the relation exists on GitHub."""
 
 
-def due(link: Link, state: State) -> bool:
-    """Whether something must be done about ``link`` on GitHub. A link that could not be mirrored stays due, unless it
-    waits for a free slot.
+def is_mirror_due(link: Link, state: State) -> bool:
+    """Return whether ecos has to create or remove the native relation for ``link``.
+
+    A link that could not be mirrored stays due, unless it waits for a free slot.
     """
     record = state.links.get(link)
-    if record is None or record.native.by is not None or _homes(link, state) is None:
+    if (
+        record is None
+        or record.native.by is not None
+        or _find_writable_repositories(link, state) is None
+    ):
         return False
-    if wanted(link, state):
-        return record.native.end not in {*_SETTLED, MirrorEnd.FULL}
+    if should_mirror(link, state):
+        return record.native.end not in {*_MIRRORED_RESULTS, MirrorEnd.FULL}
     return record.native.is_made_by_ecos
 
 
-def reverses(link: Link, before: State, after: State) -> bool:
-    """Whether a write that was due, and may be running, must be undone. The state shows it only after its receipt."""
+def must_reverse_pending_write(link: Link, before: State, after: State) -> bool:
+    """Return whether a write that was due for ``link``, and may be running, must be undone after a change of the state.
+
+    The state shows the effect of such a write only after its receipt.
+    """
     return (
-        due(link, before)
-        and _homes(link, after) is not None
-        and wanted(link, before) is not wanted(link, after)
+        is_mirror_due(link, before)
+        and _find_writable_repositories(link, after) is not None
+        and should_mirror(link, before) is not should_mirror(link, after)
     )
 
 
-def wanted(link: Link, state: State) -> bool:
-    """Whether GitHub should show ``link``."""
-    ends = (link.source.repo, link.target.repo)
-    return all(is_adopted(repo, state) for repo in ends) and _fit(link, state)
+def should_mirror(link: Link, state: State) -> bool:
+    """Return whether GitHub should show ``link`` as a native relation."""
+    repos = (link.source.repo, link.target.repo)
+    return all(is_adopted(repo, state) for repo in repos) and _can_mirror(link, state)
 
 
-def would(link: Link, state: State) -> bool:
-    """Whether ecos would make the relation for ``link`` if it were adopted at both ends: it is missing and possible."""
-    if not _fit(link, state) or _has_parent(link, state):
+def would_mirror_if_adopted(link: Link, state: State) -> bool:
+    """Return whether ecos would create the relation for ``link`` if it were adopted at both ends.
+
+    That is so if the relation is missing and possible.
+    """
+    if not _can_mirror(link, state) or _has_parent_set_by_person(link, state):
         return False
     native = state.links[link].native
-    return native.by is None and not closes_cycle(link, _steps(link, state))
+    return native.by is None and not closes_cycle(link, _make_successor_function(link, state))
 
 
-def _has_parent(link: Link, state: State) -> bool:
-    """Whether a person has made the source a sub-issue of any issue: there is only one parent, and it stays."""
-    seen = _seen(link, state)
+def _has_parent_set_by_person(link: Link, state: State) -> bool:
+    """Return whether ``link`` is a part-of link whose source a person has made a sub-issue of any issue.
+
+    An issue has only one parent, and ecos does not replace it.
+    """
+    is_visible = _make_visibility_test(link, state)
     return any(
-        one.relation is link.relation is Relation.PART_OF
-        and one.source == link.source
-        and state.links[one].native.by is not None
-        and seen(one.target)
-        for one in state.links_of.get(link.source, ())
+        other_link.relation is link.relation is Relation.PART_OF
+        and other_link.source == link.source
+        and state.links[other_link].native.by is not None
+        and is_visible(other_link.target)
+        for other_link in state.links_of.get(link.source, ())
     )
 
 
-def _fit(link: Link, state: State) -> bool:
-    """Whether GitHub can show ``link``, and its readers may see it."""
+def _can_mirror(link: Link, state: State) -> bool:
+    """Return whether GitHub can show ``link`` as a native relation, and the readers of both ends may see it."""
     record = state.links.get(link)
-    homes = _homes(link, state)
+    repositories = _find_writable_repositories(link, state)
     if (
         link.relation not in MIRRORED_RELATIONS
         or record is None
-        or homes is None
+        or repositories is None
         or not record.is_confirmed_by_text_or_command
     ):
         return False
-    first, second = (home.snapshot for home in homes)
+    first, second = (repository.snapshot for repository in repositories)
     return (
         first.owner == second.owner
         and not record.is_alternative
-        and (record.native.is_made_by_ecos or not _is_closed(link, state))
+        and (record.native.is_made_by_ecos or not _are_both_ends_closed(link, state))
         and may_readers_know(state, first.id, second.id)
         and may_readers_know(state, second.id, first.id)
         and not any(_is_pull_request(end, state) for end in (link.source, link.target))
-        and not _waits_for_its_whole(link, state)
+        and not _depends_on_own_ancestor(link, state)
     )
 
 
-def _is_closed(link: Link, state: State) -> bool:
-    """Whether both ends are closed. An end that is not known yet counts like the other one."""
-    known = [state.items[end] for end in (link.source, link.target) if end in state.items]
-    return bool(known) and all(one.state is not ItemState.OPEN for one in known)
+def _are_both_ends_closed(link: Link, state: State) -> bool:
+    """Return whether both ends of ``link`` are closed. An end that is not known yet counts like the other one."""
+    known_items = [state.items[end] for end in (link.source, link.target) if end in state.items]
+    return bool(known_items) and all(item.state is not ItemState.OPEN for item in known_items)
 
 
-def _waits_for_its_whole(link: Link, state: State) -> bool:
+def _depends_on_own_ancestor(link: Link, state: State) -> bool:
+    """Return whether ``link`` makes an item depend on an item that it is part of, directly or indirectly."""
     if link.relation is not Relation.DEPENDS_ON:
         return False
     return link.target in build_work_for_readers(state, link.source.repo).find_ancestors(
@@ -110,39 +126,44 @@ def _waits_for_its_whole(link: Link, state: State) -> bool:
     )
 
 
-def worded(task: Task, action: Mirror, audience: Audience) -> Task:
-    """``task`` with whether the relation should exist, and the target's repository."""
+def prepare_mirror_task(task: Task, action: Mirror, audience: Audience) -> Task:
+    """Return ``task`` completed with whether the relation should exist, and with the name of the target's
+    repository.
+    """
     target = audience.state.repositories.get(action.link.target.repo)
     name = target.snapshot.name if target else None
-    return replace(task, other=name, present=wanted(action.link, audience.state))
+    return replace(task, other=name, present=should_mirror(action.link, audience.state))
 
 
-def nothing_to_do(task: Task, state: State) -> Performed | None:
-    """The receipt of a mirror that needs no call: the relation is as it should be, or it cannot be made."""
-    link = link_of(task)
-    done = Performed(status=0, as_of=task.as_of, already=True)
+def build_receipt_without_call(task: Task, state: State) -> Performed | None:
+    """Return the receipt of a mirror task that needs no call to GitHub, or ``None`` if it needs one.
+
+    No call is needed if the relation is as it should be, or if it cannot be made.
+    """
+    link = get_mirrored_link(task)
+    receipt = Performed(status=0, as_of=task.as_of, already=True)
     record = state.links.get(link)
-    unsure = task.tries.uncertain
+    is_uncertain = task.tries.uncertain
     if record is not None and record.native.by is not None:
-        return done
+        return receipt
     if not task.present:
         ours = record is not None and record.native.is_made_by_ecos
-        return None if ours or unsure else done
+        return None if ours or is_uncertain else receipt
     assert record is not None, "what is not kept is not wanted"
-    if record.native.end in _SETTLED and not unsure:
-        return done
-    if unsure:
+    if record.native.end in _MIRRORED_RESULTS and not is_uncertain:
+        return receipt
+    if is_uncertain:
         return None
-    if closes_cycle(link, _steps(link, state)):
-        return replace(done, details=Details(MirrorEnded(MirrorEnd.CIRCLE)))
+    if closes_cycle(link, _make_successor_function(link, state)):
+        return replace(receipt, details=Details(MirrorEnded(MirrorEnd.CIRCLE)))
     # A link that waited for a slot is tried without this check, since a slot has become free.
-    if record.native.end is not MirrorEnd.FULL and _is_full(link, state):
-        return replace(done, details=Details(MirrorEnded(MirrorEnd.FULL)))
+    if record.native.end is not MirrorEnd.FULL and _is_relation_limit_reached(link, state):
+        return replace(receipt, details=Details(MirrorEnded(MirrorEnd.FULL)))
     return None
 
 
-def _is_full(link: Link, state: State) -> bool:
-    """Whether GitHub has no free slot for ``link``: by ecos's count, or because GitHub said so before.
+def _is_relation_limit_reached(link: Link, state: State) -> bool:
+    """Return whether GitHub has no free slot for ``link``, by ecos's count or because GitHub said so before.
 
     For dependencies only the count decides, since GitHub's answer may have been about the other end.
     """
@@ -150,85 +171,107 @@ def _is_full(link: Link, state: State) -> bool:
         places.count_free_slots(link, end, state) == 0 for end in places.list_limited_ends(link)
     ):
         return True
-    waiting = places.find_links_waiting_for_slot(link, link.target, state)
+    waiting_links = places.find_links_waiting_for_slot(link, link.target, state)
     return link.relation is Relation.PART_OF and any(
-        wanted(one, state) and not _has_parent(one, state) for one in waiting
+        should_mirror(waiting_link, state) and not _has_parent_set_by_person(waiting_link, state)
+        for waiting_link in waiting_links
     )
 
 
-def grounds(action: Mirror, state: State) -> tuple[object, ...]:
-    """What a refusal may depend on besides both ends."""
+def collect_refusal_inputs(action: Mirror, state: State) -> tuple[object, ...]:
+    """Return the parts of the state, besides both ends of the link, on which a refusal by GitHub may depend."""
     link = action.link
-    return _stamp(link, state), _beside(link, state), _is_unexplained(link, state)
+    return (
+        _fingerprint_statements(link, state),
+        _fingerprint_neighboring_relations(link, state),
+        _has_unexplained_refusal(link, state),
+    )
 
 
-def _is_unexplained(link: Link, state: State) -> bool:
-    """Whether an older ecos stored a refusal without GitHub's message. It may have been a temporary one."""
+def _has_unexplained_refusal(link: Link, state: State) -> bool:
+    """Return whether an older ecos stored a refusal without GitHub's message. Such a refusal may have been
+    temporary.
+    """
     native = state.links[link].native if link in state.links else NO_NATIVE_RELATION
     return native.end is MirrorEnd.REFUSED and not native.refusal
 
 
-def _stamp(link: Link, state: State) -> object:
-    """The words and commands that state ``link``: if somebody states it again, it is tried again."""
+def _fingerprint_statements(link: Link, state: State) -> object:
+    """Return a value that identifies the texts and commands that state ``link``.
+
+    The value changes if somebody states the link again, so that mirroring is then tried again.
+    """
     record = state.links.get(link)
     return record and (
         record.declaration,
         record.vouched,
-        [one.words.text for one in record.active_proofs],
+        [proof.words.text for proof in record.active_proofs],
     )
 
 
-def _beside(link: Link, state: State) -> object:
-    """GitHub's other relations of this kind at both ends, existing or removed. They matter since it allows one parent,
-    8 levels and no cycles. Relations with the same target do not.
+def _fingerprint_neighboring_relations(link: Link, state: State) -> object:
+    """Return a value that describes GitHub's other relations of the same kind at both ends, existing or removed.
+
+    They matter since GitHub allows one parent, 8 levels and no cycles. Relations with the same target do not
+    matter.
     """
-    if _homes(link, state) is None:
+    if _find_writable_repositories(link, state) is None:
         return None
-    seen = _seen(link, state)
-    every = {*state.links_of.get(link.source, ()), *state.links_of.get(link.target, ())} - {link}
-    known = ((one, state.links[one].native) for one in sorted(every))
+    is_visible = _make_visibility_test(link, state)
+    other_links = {*state.links_of.get(link.source, ()), *state.links_of.get(link.target, ())} - {
+        link
+    }
+    native_records = (
+        (other_link, state.links[other_link].native) for other_link in sorted(other_links)
+    )
     return [
-        (one, native.heard_at, native.by is not None or native.is_made_by_ecos)
-        for one, native in known
-        if one.relation is link.relation
-        and one.target != link.target
+        (other_link, native.heard_at, native.by is not None or native.is_made_by_ecos)
+        for other_link, native in native_records
+        if other_link.relation is link.relation
+        and other_link.target != link.target
         and (native.heard_at or native.is_made_by_ecos)
-        and seen(one.source)
-        and seen(one.target)
+        and is_visible(other_link.source)
+        and is_visible(other_link.target)
     ]
 
 
-def _steps(link: Link, state: State) -> SuccessorFunction:
-    """The links of this relation as a step function, through visible items only."""
-    steps = make_successor_function(state, link.relation)
-    seen = _seen(link, state)
-    return lambda item: filter(seen, steps(item))
+def _make_successor_function(link: Link, state: State) -> SuccessorFunction:
+    """Return a function that gives the visible items to which an item has links of the same relation as ``link``."""
+    successors = make_successor_function(state, link.relation)
+    is_visible = _make_visibility_test(link, state)
+    return lambda item: filter(is_visible, successors(item))
 
 
-def _seen(link: Link, state: State) -> Callable[[IssueId], bool]:
-    """A test for whether the readers of both ends may know an item: hidden ones must not affect the result."""
+def _make_visibility_test(link: Link, state: State) -> Callable[[IssueId], bool]:
+    """Return a test for whether the readers of both ends of ``link`` may know of an item.
 
-    def seen(item: IssueId) -> bool:
+    Hidden items must not affect what is mirrored.
+    """
+
+    def is_visible(item: IssueId) -> bool:
         return all(
             may_readers_know(state, item.repo, end.repo) for end in (link.source, link.target)
         )
 
-    return seen
+    return is_visible
 
 
-def _homes(link: Link, state: State) -> tuple[Repository, Repository] | None:
-    """Both repositories, if ecos may write in both."""
-    found = (state.repositories.get(end.repo) for end in (link.source, link.target))
-    homes = tuple(
-        home
-        for home in found
-        if home is not None and home.installation is not None
-        if not home.snapshot.archived and not home.is_out_of_reach
+def _find_writable_repositories(link: Link, state: State) -> tuple[Repository, Repository] | None:
+    """Return the repositories of both ends of ``link``, or ``None`` unless ecos may write in both."""
+    candidates = (state.repositories.get(end.repo) for end in (link.source, link.target))
+    writable = tuple(
+        repository
+        for repository in candidates
+        if repository is not None and repository.installation is not None
+        if not repository.snapshot.archived and not repository.is_out_of_reach
     )
-    return (homes[0], homes[1]) if len(homes) == 2 else None
+    return (writable[0], writable[1]) if len(writable) == 2 else None
 
 
 def _is_pull_request(item: IssueId, state: State) -> bool:
-    """GitHub has no such relations for pull requests. Unknown items are tried as issues, and may be refused."""
-    known = state.items.get(item)
-    return known is not None and known.kind is ItemKind.PULL_REQUEST
+    """Return whether ``item`` is known to be a pull request, for which GitHub has no native relations.
+
+    Unknown items are tried as issues, and GitHub may refuse them.
+    """
+    snapshot = state.items.get(item)
+    return snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST

@@ -16,8 +16,8 @@ from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, RepoId, TextId
 
 
-class Gap(StrEnum):
-    """Why a list may lack files."""
+class ListGapReason(StrEnum):
+    """The reason why a repository's list of plan files may be incomplete."""
 
     REFUSED = "refused"
     """The token or the App may not read the repository's contents."""
@@ -27,31 +27,33 @@ class Gap(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class FileList:
-    """The plan files on a default branch. ``pushed_at``: GitHub's time of the last push before they were listed.
-
-    ``paths``: a text with their list as JSON, which is erased with the repository; ``None`` if there is no file.
-    """
+    """The list of the plan files on a repository's default branch."""
 
     pushed_at: Instant
+    """GitHub's time of the last push before the files were listed."""
     paths: TextId | None = None
-    gap: Gap | None = None
+    """The id of a text with the paths as a JSON list, or ``None`` if there is no file. It is erased with the
+    repository.
+    """
+    gap: ListGapReason | None = None
 
     def read_paths(self, words: TextLookup) -> list[str]:
-        """Return the paths; none once they are erased."""
+        """Return the paths of the plan files, or an empty list once their text is erased."""
         text = words(self.paths) if self.paths else None
         paths: list[str] = json.loads(text or "[]")
         return paths
 
 
 FILE_LISTS = FeatureTable("plan-file-lists", RepoId, FileList, whole=True)
-"""No rule reads it, so changing it supersedes no decision."""
+"""The plan files of each repository. No rule reads this table, so changing it supersedes no decision."""
 
 
 @kind("plan-files-listed")
 class PlanFilesListed(FeatureInbound):
-    """``item`` has the number 0: it stands for the repository."""
+    """The inbound that brings a newly fetched list of a repository's plan files."""
 
     item: IssueId
+    """An item with the number 0, which stands for the repository."""
     files: FileList
 
 
@@ -61,25 +63,26 @@ class PlanFilesObserved(Fact):
     files: FileList
 
 
-def record_list(inbound: Inbound, situation: Situation) -> Decision:
+def record_plan_files(inbound: Inbound, situation: Situation) -> Decision:
+    """Turn a fetched list of plan files into the fact that stores it in the state."""
     if not isinstance(inbound, PlanFilesListed):
         return EMPTY_DECISION
     return Decision((PlanFilesObserved(inbound.item.repo, inbound.files),))
 
 
-def _store_list(branch: State, fact: PlanFilesObserved, index: Index, now: Instant) -> None:
+def _store_plan_files(branch: State, fact: PlanFilesObserved, index: Index, now: Instant) -> None:
     FILE_LISTS.put(branch, fact.repo, fact.files, None)
 
 
-def _describe_inbound(inbound: PlanFilesListed, say: LogFormatter) -> str:
-    return f"the files of {say.format_repository(inbound.item.repo)} were listed"
+def _describe_inbound(inbound: PlanFilesListed, log: LogFormatter) -> str:
+    return f"the files of {log.format_repository(inbound.item.repo)} were listed"
 
 
-def _describe_fact(fact: PlanFilesObserved, say: LogFormatter) -> str:
-    return f"the plan files of {say.format_repository(fact.repo)} are known"
+def _describe_fact(fact: PlanFilesObserved, log: LogFormatter) -> str:
+    return f"the plan files of {log.format_repository(fact.repo)} are known"
 
 
-FOLD = Fold(PlanFilesObserved, _store_list)
+FOLD = Fold(PlanFilesObserved, _store_plan_files)
 DESCRIPTIONS = (
     LogDescription(PlanFilesListed, _describe_inbound),
     LogDescription(PlanFilesObserved, _describe_fact),

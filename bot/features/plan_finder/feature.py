@@ -1,6 +1,6 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the feature that finds the plan files of repositories."""
 
-from bot.features.plan_finder.facts import DESCRIPTIONS, FILE_LISTS, FOLD, record_list
+from bot.features.plan_finder.facts import DESCRIPTIONS, FILE_LISTS, FOLD, record_plan_files
 from bot.features.plan_finder.worker import PlanFinder
 from bot.orchestrator.feature import Feature
 
@@ -8,6 +8,6 @@ PLAN_FINDER = Feature(
     folds=(FOLD,),
     tables=(FILE_LISTS,),
     log_descriptions=DESCRIPTIONS,
-    rules=(record_list,),
+    rules=(record_plan_files,),
     workers=(PlanFinder,),
 )

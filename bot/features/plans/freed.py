@@ -26,113 +26,140 @@ from bot.work.references import is_text_waived
 from bot.work.status import Work
 
 TEXTS = Texts(__file__)
-WAITING = FeatureTable("waiting-items", IssueId, tuple[IssueId, ...], carried=prefer_new_item_row)
+WAITING_ITEMS = FeatureTable(
+    "waiting-items", IssueId, tuple[IssueId, ...], carried=prefer_new_item_row
+)
+"""The blockers of each item that waits."""
 
 
 @kind("wait-seen")
 class WaitSeen(FeatureInbound):
-    """The blockers of ``item`` changed to ``waits``. ``free``: it is open and unblocked, so people are notified."""
+    """The inbound that reports that the blockers of ``item`` have changed."""
 
     item: IssueId
     waits: tuple[IssueId, ...]
+    """The blockers that the item has now."""
     free: bool = False
+    """Whether the item is open and unblocked, so that people are notified."""
 
 
 @kind("wait-noted")
 class WaitNoted(Fact):
+    """The fact that ``item`` now waits for the items in ``waits``, or for nothing if that is empty."""
+
     item: IssueId
     waits: tuple[IssueId, ...]
 
 
 @kind("freed-told")
 class FreedNotice(Message):
+    """The comment that tells people that ``item`` is no longer blocked."""
+
     item: IssueId
 
 
-def due(item: IssueId, audience: Audience) -> WaitSeen | None:
+def detect_blocker_change(item: IssueId, audience: Audience) -> WaitSeen | None:
+    """Return the inbound to log if the blockers of ``item`` differ from the recorded ones, or else ``None``."""
     state = audience.state
     work = audience.work
-    wanted = should_notify_when_unblocked(state, state.repositories[item.repo].snapshot)
-    wanted = wanted and work.is_open(item)
-    waits = _awaited(item, work) if wanted else ()
-    waited = WAITING.of(state).get(item, ())
-    if waits == waited:
+    should_notify = should_notify_when_unblocked(state, state.repositories[item.repo].snapshot)
+    should_notify = should_notify and work.is_open(item)
+    blockers = _list_blockers(item, work) if should_notify else ()
+    recorded_blockers = WAITING_ITEMS.of(state).get(item, ())
+    if blockers == recorded_blockers:
         return None
-    hidden = any(one not in state.items or not work.sees(one.repo) for one in waited)
-    free = wanted and not waits and not hidden and work.get_status(item) is not Status.ON_HOLD
-    return WaitSeen(item, waits, free)
+    has_hidden_blocker = any(
+        blocker not in state.items or not work.sees(blocker.repo) for blocker in recorded_blockers
+    )
+    is_unblocked = (
+        should_notify
+        and not blockers
+        and not has_hidden_blocker
+        and work.get_status(item) is not Status.ON_HOLD
+    )
+    return WaitSeen(item, blockers, is_unblocked)
 
 
-def _awaited(item: IssueId, work: Work) -> tuple[IssueId, ...]:
-    """The items that ``item`` waits for. A pull request waits as long as its check does.
+def _list_blockers(item: IssueId, work: Work) -> tuple[IssueId, ...]:
+    """Return the items that ``item`` waits for. A pull request waits as long as its check does.
 
-    The item itself stands for its unresolved references.
+    The item itself is in the result if it has unresolved references or lost blockers.
     """
     is_pull = work.state.items[item].is_open_pull
-    needed = (
-        (one for one, _ in work.find_merge_dependencies(item))
+    dependencies = (
+        (dependency for dependency, _ in work.find_merge_dependencies(item))
         if is_pull
         else work.find_blockers(item)
     )
-    awaited = {dependency.item for dependency in needed if work.is_blocked_by(item, dependency)}
+    blockers = {
+        dependency.item for dependency in dependencies if work.is_blocked_by(item, dependency)
+    }
     references = (
         work.list_unresolved_merge_references(item)
         if is_pull
         else work.list_unresolved_references(item)
     )
     if not all(is_text_waived(item, reference.origin, work.state) for reference in references):
-        awaited.add(item)
+        blockers.add(item)
     if (
         work.has_unreachable_merge_blocker(item)
         if is_pull
         else work.list_unreachable_blockers(item)
     ):
-        awaited.add(item)
-    return tuple(sorted(awaited))
+        blockers.add(item)
+    return tuple(sorted(blockers))
 
 
-def noted(inbound: Inbound, situation: Situation) -> Decision:
+def record_blocker_change(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the new blockers of an item, and post the notice if it is unblocked now and ecos may write there."""
     state = situation.known
     if not isinstance(inbound, WaitSeen) or (item := inbound.item) not in state.items:
         return EMPTY_DECISION
-    if inbound.waits == WAITING.of(state).get(item, ()):
+    if inbound.waits == WAITING_ITEMS.of(state).get(item, ()):
         return EMPTY_DECISION
     may_write = (
         adoption.is_adopted(item.repo, state) and get_silence_end(item, state) <= situation.now
     )
-    tells = inbound.free and may_write and reply_limit.has_room_for_reply(item, situation)
-    replies = (Reply(item, (FreedNotice(item),)),) if tells else ()
+    should_notify = inbound.free and may_write and reply_limit.has_room_for_reply(item, situation)
+    replies = (Reply(item, (FreedNotice(item),)),) if should_notify else ()
     return Decision((WaitNoted(item, inbound.waits),), replies)
 
 
-def _fold(branch: State, fact: WaitNoted, index: Index, now: Instant) -> None:
+def _store_blockers(branch: State, fact: WaitNoted, index: Index, now: Instant) -> None:
     if fact.waits:
-        WAITING.put(branch, fact.item, fact.waits, index)
+        WAITING_ITEMS.put(branch, fact.item, fact.waits, index)
     else:
-        WAITING.drop(branch, fact.item, index)
+        WAITING_ITEMS.drop(branch, fact.item, index)
 
 
-def _render(message: FreedNotice, audience: Audience) -> str:
-    """The notice. It mentions the assignees, else the author, so that GitHub notifies them."""
-    known = audience.state.items.get(message.item)
-    author = () if known is None or known.author.bot else (known.author.login,)
+def _render_unblocked_notice(message: FreedNotice, audience: Audience) -> str:
+    """Render the notice that an item is unblocked. It mentions the assignees, or else the author, to notify them."""
+    snapshot = audience.state.items.get(message.item)
+    author = () if snapshot is None or snapshot.author.bot else (snapshot.author.login,)
     logins = get_stored_marks(message.item, audience.state).marks.assignees or author
-    people = (one for one in logins if LOGIN_PATTERN.fullmatch(one) and not one.endswith("]"))
+    people = (
+        login for login in logins if LOGIN_PATTERN.fullmatch(login) and not login.endswith("]")
+    )
     return TEXTS[audience.language].freed(
-        people=Markdown(" ").join(Markdown(f"@{one}") for one in people),
-        pull=known is not None and known.is_open_pull,
+        people=Markdown(" ").join(Markdown(f"@{login}") for login in people),
+        pull=snapshot is not None and snapshot.is_open_pull,
     )
 
 
-def _change(one: WaitSeen | WaitNoted) -> str:
-    return "waits" if one.waits else "waits no longer"
+def _describe_waiting(change: WaitSeen | WaitNoted) -> str:
+    return "waits" if change.waits else "waits no longer"
 
 
-FOLD = Fold(WaitNoted, _fold)
-WORDING = MessageRenderer(FreedNotice, _render)
-SENTENCES = (
+FOLD = Fold(WaitNoted, _store_blockers)
+MESSAGE_RENDERER = MessageRenderer(FreedNotice, _render_unblocked_notice)
+LOG_DESCRIPTIONS = (
     LogDescription(
-        WaitSeen, lambda one, log: f"ecos found that {log.format_item(one.item)} {_change(one)}"
+        WaitSeen,
+        lambda inbound, log: (
+            f"ecos found that {log.format_item(inbound.item)} {_describe_waiting(inbound)}"
+        ),
     ),
-    LogDescription(WaitNoted, lambda one, log: f"{log.format_item(one.item)} {_change(one)}"),
+    LogDescription(
+        WaitNoted, lambda fact, log: f"{log.format_item(fact.item)} {_describe_waiting(fact)}"
+    ),
 )

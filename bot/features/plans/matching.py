@@ -1,6 +1,6 @@
-"""Logs which parts of a plan do the work of entries that name no issue.
+"""Logs which parts of a plan do the work of those entries that name no issue.
 
-That takes the words of entries and titles, which the state does not have. So a worker compares them.
+Matching them takes the words of entries and titles, which the state does not have, so a worker compares them.
 """
 
 from bot.orchestrator.decide.gather import GatherDependencies
@@ -27,24 +27,29 @@ from bot.work.changes import find_touched_items
 
 @kind("parts-matched")
 class PartsMatched(Fact):
+    """The fact that records which entries of the plan ``item`` stand for which of its parts."""
+
     item: IssueId
     matches: PartMatches
 
 
 class PartMatcher(FeatureWorker):
-    """Compares all plans at the start of a term, and then those whose description or parts changed."""
+    """The worker that matches the entries of plans with the titles of their parts.
+
+    It compares all plans at the start of a term, and then those whose description or parts changed.
+    """
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._due = set[IssueId]()
-        self._compared: dict[IssueId, object] = {}
+        self._plans_to_compare = set[IssueId]()
+        self._last_compared_texts: dict[IssueId, object] = {}
         """For each plan, the texts that were compared last."""
         self._is_comparing = False
-        self._news = Signal(context.scheduler)
+        self._wake = Signal(context.scheduler)
 
     @property
     def busy(self) -> bool:
-        return self._is_comparing or bool(self._due)
+        return self._is_comparing or bool(self._plans_to_compare)
 
     def on_decision(self, decided: Decided) -> None:
         state = self._context.state
@@ -52,40 +57,46 @@ class PartMatcher(FeatureWorker):
         touched_items = find_touched_items(state, decided) if plans else ()
         for item in touched_items:
             links = state.links_of.get(item, ())
-            self._due.update(
+            self._plans_to_compare.update(
                 link.target
                 for link in links
                 if link.relation is Relation.PART_OF and link.target in plans
             )
-        if self._due:
-            self._news.set()
+        if self._plans_to_compare:
+            self._wake.set()
 
     async def run(self) -> None:
         context = self._context
-        self._due.update(
+        self._plans_to_compare.update(
             plan for plan in PLAN_ENTRIES.of(context.state) if plan in context.state.links_of
         )
         while True:
             self._is_comparing = True
             try:
-                for plan in sorted(self._due):
-                    self._due.remove(plan)
-                    await self._compare(plan)
+                for plan in sorted(self._plans_to_compare):
+                    self._plans_to_compare.remove(plan)
+                    await self._match_plan_if_changed(plan)
             finally:
                 self._is_comparing = False
-            if not self._due:
-                await self._news.wait()
+            if not self._plans_to_compare:
+                await self._wake.wait()
 
-    async def _compare(self, plan: IssueId) -> None:
+    async def _match_plan_if_changed(self, plan: IssueId) -> None:
+        """Match the entries of ``plan`` with its parts and log the result, unless the same texts were
+        compared last time.
+        """
         state = self._context.state
         titles = collect_unnamed_part_titles(plan, state)
         texts = (PLAN_ENTRIES.of(state).get(plan), titles)
-        if (titles or plan in MATCHED_PARTS.of(state)) and self._compared.get(plan) != texts:
+        if (titles or plan in MATCHED_PARTS.of(state)) and self._last_compared_texts.get(
+            plan
+        ) != texts:
             await log_part_matches(plan, self._context)
-            self._compared[plan] = texts
+            self._last_compared_texts[plan] = texts
 
 
-def note_matches(inbound: Inbound, situation: Situation) -> Decision:
+def record_part_matches(inbound: Inbound, situation: Situation) -> Decision:
+    """Turn the result of comparing a plan's entries with its parts into a fact, if the plan is still known."""
     if isinstance(inbound, PartsCompared) and inbound.item in situation.known.items:
         return Decision((PartsMatched(inbound.item, inbound.matches),))
     return EMPTY_DECISION

@@ -1,4 +1,4 @@
-"""The commands ``/ecos track`` and ``/ecos untrack``."""
+"""The commands ``/ecos track`` and ``/ecos untrack``, which make an issue a master issue or an ordinary one again."""
 
 from collections.abc import Iterator
 from enum import StrEnum
@@ -36,7 +36,7 @@ from bot.vocabulary import Index, Instant, IssueId, ItemKind, Permission, RepoId
 from bot.work.plan import compute_progress
 
 TEXTS = Texts(__file__)
-RIGHT = Permission.TRIAGE
+REQUIRED_PERMISSION = Permission.TRIAGE
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,88 +49,106 @@ class Untrack(Command):
     target: Mention | None = None
 
 
-class Outcome(StrEnum):
+class TrackingOutcome(StrEnum):
+    """The result of ``/ecos track`` or ``/ecos untrack``."""
+
     TRACKED = "tracked"
     UNTRACKED = "untracked"
     ALREADY = "already"
+    """The issue is a master issue already."""
     NEVER = "never"
+    """The issue is not tracked, so there is nothing to untrack."""
     IN_A_FILE = "in-a-file"
+    """A file names the issue as a master issue, so a command cannot untrack it."""
     NO_ISSUE = "no-issue"
+    """The item is not a known issue of a served repository."""
 
 
 @kind("tracking-told")
 class TrackingReply(Message):
     item: IssueId
-    outcome: Outcome
+    outcome: TrackingOutcome
 
 
-def _row(value: Any) -> CommandSpec[Any]:
-    typed = f"/ecos {value.__name__.lower()}"
+def _build_command_spec(command_type: Any) -> CommandSpec[Any]:
+    command_text = f"/ecos {command_type.__name__.lower()}"
     return CommandSpec(
-        value=value,
+        value=command_type,
         group=CommandGroup.WORK,
-        permission=RIGHT,
+        permission=REQUIRED_PERMISSION,
         acting=True,
         slots=(ArgumentSlot.TARGET,),
-        build=lambda filled: value(filled.target),
+        build=lambda filled: command_type(filled.target),
         words=lambda command: item_words(command.target),
-        usage=f"{typed} [<item>]",
-        examples=(typed, f"{typed} WAZAA#29"),
-        common=value is Track,
+        usage=f"{command_text} [<item>]",
+        examples=(command_text, f"{command_text} WAZAA#29"),
+        common=command_type is Track,
     )
 
 
-def _answer(command: Track | Untrack, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_tracking_command(
+    command: Track | Untrack, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    """Carry out ``/ecos track`` or ``/ecos untrack``, if the speaker has the right in the item's repository."""
     item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
-    if not get_speaker_right(item.repo, speaker, situation).is_at_least(RIGHT):
+    if not get_speaker_right(item.repo, speaker, situation).is_at_least(REQUIRED_PERMISSION):
         name = type(command).__name__.lower()
         return CommandAnswer(
-            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, RIGHT.name.lower())
+            MistakeNoted(
+                MistakeKind.NOT_PERMITTED_THERE, None, name, REQUIRED_PERMISSION.name.lower()
+            )
         )
-    outcome = _outcome(item, situation.known, wanted=isinstance(command, Track))
-    changes = outcome in (Outcome.TRACKED, Outcome.UNTRACKED)
+    outcome = _decide_outcome(item, situation.known, should_track=isinstance(command, Track))
+    has_changed = outcome in (TrackingOutcome.TRACKED, TrackingOutcome.UNTRACKED)
     facts = (
-        (TrackingChanged(item, isinstance(command, Track), speaker.provenance),) if changes else ()
+        (TrackingChanged(item, isinstance(command, Track), speaker.provenance),)
+        if has_changed
+        else ()
     )
-    failed = outcome in (Outcome.IN_A_FILE, Outcome.NO_ISSUE)
+    failed = outcome in (TrackingOutcome.IN_A_FILE, TrackingOutcome.NO_ISSUE)
     return CommandAnswer(TrackingReply(item, outcome), facts, failed=failed)
 
 
-def _outcome(item: IssueId, state: State, *, wanted: bool) -> Outcome:
+def _decide_outcome(item: IssueId, state: State, *, should_track: bool) -> TrackingOutcome:
+    """Return the result of tracking ``item``, or of untracking it if ``should_track`` is false."""
     tracked = item in TRACKED_MASTERS.of(state)
     in_a_file = item in list_configured_masters(state)
-    if not wanted:
-        untracked = Outcome.UNTRACKED if tracked else Outcome.NEVER
-        return Outcome.IN_A_FILE if in_a_file else untracked
+    if not should_track:
+        untracked = TrackingOutcome.UNTRACKED if tracked else TrackingOutcome.NEVER
+        return TrackingOutcome.IN_A_FILE if in_a_file else untracked
     if tracked or in_a_file:
-        return Outcome.ALREADY
-    known = state.items.get(item)
-    served = state.repositories[item.repo].installation is not None
+        return TrackingOutcome.ALREADY
+    snapshot = state.items.get(item)
+    is_served = state.repositories[item.repo].installation is not None
     return (
-        Outcome.TRACKED if served and known and known.kind is ItemKind.ISSUE else Outcome.NO_ISSUE
+        TrackingOutcome.TRACKED
+        if is_served and snapshot and snapshot.kind is ItemKind.ISSUE
+        else TrackingOutcome.NO_ISSUE
     )
 
 
-def _elsewhere(
+def _list_other_repositories(
     command: Track | Untrack, where: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
+    """Yield the repository of the command's target, if it is not the one in which the command was written."""
     return find_other_repository(command.target, where, state)
 
 
-def _name_plan(command: Track | Untrack) -> tuple[Mention | None]:
+def _list_regrouped_items(command: Track | Untrack) -> tuple[Mention | None]:
+    """Return the items whose parts the command may change, which is only its target."""
     return (command.target,)
 
 
-def _fold(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> None:
+def _store_tracking(branch: State, fact: TrackingChanged, index: Index, now: Instant) -> None:
     if fact.tracked:
         TRACKED_MASTERS.put(branch, fact.item, True, index)
     else:
         TRACKED_MASTERS.drop(branch, fact.item, index)
 
 
-def _render(message: TrackingReply, audience: Audience) -> str:
+def _render_tracking_reply(message: TrackingReply, audience: Audience) -> str:
     adopted = adoption.is_adopted(message.item.repo, audience.state)
     name = audience.render_item_link(message.item)
     return TEXTS[audience.language].tracking(
@@ -141,12 +159,13 @@ def _render(message: TrackingReply, audience: Audience) -> str:
     )
 
 
-def _sentence(fact: TrackingChanged, log: LogFormatter) -> str:
+def _describe_tracking_change(fact: TrackingChanged, log: LogFormatter) -> str:
     role = "a master issue" if fact.tracked else "an ordinary issue again"
     return f"{format_provenance(fact.provenance)} made {log.format_item(fact.item)} {role}"
 
 
-def _describe_subject(command: Track | Untrack) -> CommandSubject:
+def _build_command_subject(command: Track | Untrack) -> CommandSubject:
+    """Return what the command refers to, which decides whether it still runs if it is read late."""
     if isinstance(command, Untrack):
         return CommandSubject((command.target,), matter="tracking", undoes=True)
     return CommandSubject(
@@ -154,25 +173,25 @@ def _describe_subject(command: Track | Untrack) -> CommandSubject:
     )
 
 
-ROWS = (_row(Track), _row(Untrack))
-MEANINGS = (
+COMMAND_SPECS = (_build_command_spec(Track), _build_command_spec(Untrack))
+COMMAND_HANDLERS = (
     CommandHandler(
         Track,
-        _answer,
-        elsewhere=_elsewhere,
+        _handle_tracking_command,
+        elsewhere=_list_other_repositories,
         in_order=True,
-        regroups=_name_plan,
-        subject=_describe_subject,
+        regroups=_list_regrouped_items,
+        subject=_build_command_subject,
     ),
     CommandHandler(
         Untrack,
-        _answer,
-        elsewhere=_elsewhere,
+        _handle_tracking_command,
+        elsewhere=_list_other_repositories,
         in_order=True,
-        regroups=_name_plan,
-        subject=_describe_subject,
+        regroups=_list_regrouped_items,
+        subject=_build_command_subject,
     ),
 )
-FOLD = Fold(TrackingChanged, _fold)
-WORDING = MessageRenderer(TrackingReply, _render)
-SENTENCE = LogDescription(TrackingChanged, _sentence)
+FOLD = Fold(TrackingChanged, _store_tracking)
+MESSAGE_RENDERER = MessageRenderer(TrackingReply, _render_tracking_reply)
+LOG_DESCRIPTION = LogDescription(TrackingChanged, _describe_tracking_change)

@@ -14,6 +14,8 @@ from bot.vocabulary import Index, Instant, RepoId, UserId
 
 @kind("readers-observed")
 class ReadersObserved(Fact):
+    """The fact that these accounts can read ``repo``. An empty list means that the readers are unknown."""
+
     repo: RepoId
     readers: tuple[UserId, ...]
 
@@ -23,21 +25,21 @@ def record_readers(inbound: Inbound, situation: Situation) -> Decision:
     if not isinstance(inbound, RepositoryChanged) or inbound.readers is None:
         return EMPTY_DECISION
     listed = inbound.source.repository
-    home = situation.known.repositories.get(listed.id) if listed else None
-    if home is None or home.snapshot != listed or home.installation is None:
+    repository = situation.known.repositories.get(listed.id) if listed else None
+    if repository is None or repository.snapshot != listed or repository.installation is None:
         return EMPTY_DECISION
-    return Decision((ReadersObserved(home.snapshot.id, inbound.readers),))
+    return Decision((ReadersObserved(repository.snapshot.id, inbound.readers),))
 
 
 def _store_readers(branch: State, fact: ReadersObserved, index: Index, now: Instant) -> None:
-    if (home := branch.repositories.get(fact.repo)) is not None:
-        home = replace(home, readers=fact.readers)
-        branch.repositories = branch.repositories.set(fact.repo, home)
+    if (repository := branch.repositories.get(fact.repo)) is not None:
+        repository = replace(repository, readers=fact.readers)
+        branch.repositories = branch.repositories.set(fact.repo, repository)
         graph.bump_version(branch, keys.REPOSITORIES, index)
 
 
-def _describe_readers(fact: ReadersObserved, say: LogFormatter) -> str:
-    return f"accounts that can read {say.format_repository(fact.repo)}: {len(fact.readers) or 'unknown'}"
+def _describe_readers(fact: ReadersObserved, log: LogFormatter) -> str:
+    return f"accounts that can read {log.format_repository(fact.repo)}: {len(fact.readers) or 'unknown'}"
 
 
 FOLD = Fold(ReadersObserved, _store_readers)

@@ -1,4 +1,4 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the feature that learns who can read private repositories."""
 
 from bot.features.readers.facts import DESCRIPTION, FOLD, record_readers
 from bot.features.readers.worker import ReaderWatcher

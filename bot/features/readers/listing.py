@@ -13,36 +13,40 @@ from bot.record.inbound import RepositoryChange, RepositoryChanged
 from bot.state.model import Repository
 from bot.vocabulary import UserId
 
-FULL_PAGE = 100
+PAGE_SIZE = 100
 
 
-async def fetch_change(home: Repository, send: Send) -> RepositoryChanged | None:
-    """Return the event to log if the readers of ``home`` are not the known ones. Raises Outage."""
+async def fetch_reader_change(repository: Repository, send: Send) -> RepositoryChanged | None:
+    """Fetch the readers of ``repository``, and return the event to log if they are not the known ones. Raises
+    Outage.
+    """
     try:
-        collaborators = await _fetch_collaborators(home, send)
+        collaborators = await _fetch_collaborators(repository, send)
     except reader.NotOffered:
-        assert home.installation is not None, "only served repositories are asked"
-        if home.readers and await may_be_out_of_reach(send, home.installation, home.snapshot.name):
+        assert repository.installation is not None, "only served repositories are asked"
+        if repository.readers and await may_be_out_of_reach(
+            send, repository.installation, repository.snapshot.name
+        ):
             raise  # the survey decides
         collaborators = set()
     # Only a personal account is in its own list. That of an organization may lack members.
-    readers = tuple(sorted(collaborators)) if home.snapshot.owner in collaborators else ()
-    if readers == home.readers:
+    readers = tuple(sorted(collaborators)) if repository.snapshot.owner in collaborators else ()
+    if readers == repository.readers:
         return None
     return RepositoryChanged(
-        build_import_source(home, NOBODY), RepositoryChange.CHANGED, readers=readers
+        build_import_source(repository, NOBODY), RepositoryChange.CHANGED, readers=readers
     )
 
 
-async def _fetch_collaborators(home: Repository, send: Send) -> set[UserId]:
-    """Read all pages of the list. The client makes each request conditional."""
-    assert home.installation is not None, "only served repositories are asked"
+async def _fetch_collaborators(repository: Repository, send: Send) -> set[UserId]:
+    """Fetch all pages of the repository's collaborators. The client makes each request conditional."""
+    assert repository.installation is not None, "only served repositories are asked"
     collaborators: set[UserId] = set()
-    call: Call | None = reader.collaborators_call(home.installation, home.snapshot.name)
+    call: Call | None = reader.collaborators_call(repository.installation, repository.snapshot.name)
     while call is not None:
         outcome = await send(call)
         is_cached = isinstance(outcome, Answer) and not outcome.counts
-        if is_cached and len(reader.read_collaborators(outcome)) >= FULL_PAGE:
+        if is_cached and len(reader.read_collaborators(outcome)) >= PAGE_SIZE:
             # An ETag does not cover the link to a next page, which may be new.
             outcome = await send(replace(call, etag=""))
         if isinstance(outcome, NoToken):

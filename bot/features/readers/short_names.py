@@ -20,29 +20,35 @@ from bot.state.repo_settings import list_all_aliases
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import Index, IssueId, RepoId, Visibility
 
-SINCE = 9
-"""The first rules version that reads such texts again."""
+FIRST_REREADING_RULES_VERSION = 9
+"""The first version of the rules that reads texts with short names again."""
 _SHORT_NAME = re.compile(r"(?<![\w./-])([\w.-]{1,100})[`* \u00a0\u202f]{0,4}#([1-9][0-9]{0,9})")
 
 
-def find_short_named(text: str, where: RepoId, state: State) -> set[IssueId]:
-    """Find the items of other repositories, except public ones, that ``text`` in ``where`` calls by a short name."""
-    all_names = replace(build_name_resolver(state.repositories[where].snapshot, state), where=None)
+def find_short_name_references(text: str, written_in: RepoId, state: State) -> set[IssueId]:
+    """Find the items of other, non-public repositories to which ``text`` refers by a short name such as ``vault#7``."""
+    all_names = replace(
+        build_name_resolver(state.repositories[written_in].snapshot, state), where=None
+    )
     items = set()
     for word, number in _SHORT_NAME.findall(text):
         name = all_names.resolve_name(word.casefold())
-        home = state.resolve_repository_name(name) if name else None
-        if home and home.snapshot.id != where and home.snapshot.visibility is not Visibility.PUBLIC:
-            items.add(IssueId(home.snapshot.id, int(number)))
+        repository = state.resolve_repository_name(name) if name else None
+        if (
+            repository
+            and repository.snapshot.id != written_in
+            and repository.snapshot.visibility is not Visibility.PUBLIC
+        ):
+            items.add(IssueId(repository.snapshot.id, int(number)))
     return items
 
 
 def find_revealed_texts(
     before: State, state: State, history: Reading
 ) -> Iterator[tuple[str, TextDue] | None]:
-    """Find the texts whose short names resolve in ``state`` and did not ``before``, each with a cause for the log.
+    """Yield the texts whose short names resolve in ``state`` and did not in ``before``, each with a cause for the log.
 
-    At each ``None``, yield to other tasks.
+    It also yields ``None`` in between, at which the caller should let other tasks run.
     """
     known_words = {name.name for name in (*state.names, *state.former)}
     known_words.update(row.alias.casefold() for row in list_all_aliases(state))
@@ -53,32 +59,38 @@ def find_revealed_texts(
             text = history.text(text_id) or ""
             if known_words.isdisjoint(word.casefold() for word, _ in _SHORT_NAME.findall(text)):
                 continue
-            due = build_reread_from_entry(text_id, index, state, history)
-            if due is None or due.written_in.id not in state.repositories:
+            text_due = build_reread_from_entry(text_id, index, state, history)
+            if text_due is None or text_due.written_in.id not in state.repositories:
                 continue
-            where = due.written_in.id
+            written_in = text_due.written_in.id
             revealed = sorted(
                 item.repo
-                for item in find_short_named(text, where, state) - _find_linked(due.origin, state)
-                if may_readers_know(state, item.repo, where)
-                and not may_readers_know(before, item.repo, where)
+                for item in find_short_name_references(text, written_in, state)
+                - _find_linked_items(text_due.origin, state)
+                if may_readers_know(state, item.repo, written_in)
+                and not may_readers_know(before, item.repo, written_in)
             )
             if revealed:
-                source = replace(due.source, delivery=REVEALED_DELIVERY)
-                yield f"{REVEALED_DELIVERY}:{text_id}:{revealed[0]}", replace(due, source=source)
+                source = replace(text_due.source, delivery=REVEALED_DELIVERY)
+                yield (
+                    f"{REVEALED_DELIVERY}:{text_id}:{revealed[0]}",
+                    replace(text_due, source=source),
+                )
 
 
 def is_policy_inherited(state: State, history: Reading) -> bool:
-    """Whether an earlier release already followed this policy. An upgrade alone must make no new links."""
+    """Return whether an earlier release of ecos already followed this policy. An upgrade alone must make no
+    new links.
+    """
     adoptions = history.by_key(state.policy_hash)
-    later = history.read(adoptions[-1].entry.index) if adoptions else ()
-    for committed in later:
+    later_entries = history.read(adoptions[-1].entry.index) if adoptions else ()
+    for committed in later_entries:
         if isinstance(payload := codec.decode(committed.entry), Decided):
-            return payload.rules < SINCE
+            return payload.rules < FIRST_REREADING_RULES_VERSION
     return False
 
 
-def _find_linked(origin: Origin, state: State) -> set[IssueId]:
+def _find_linked_items(origin: Origin, state: State) -> set[IssueId]:
     """Find the items that the text at ``origin`` links already."""
     statement = state.statements.get(origin)
     links = [evidence.link for evidence in statement.evidence] if statement else []

@@ -1,12 +1,12 @@
 """Keeps the readers of private repositories up to date, and has writes wait until they are.
 
-It asks GitHub also beside webhooks, since ecos does not subscribe to the event ``member``.
+It asks GitHub even if webhooks arrive, since ecos does not subscribe to the event ``member``.
 """
 
 from collections.abc import Iterable
 
 from bot.errors import Outage
-from bot.features.readers.listing import fetch_change
+from bot.features.readers.listing import fetch_reader_change
 from bot.features.readers.short_names import find_revealed_texts, is_policy_inherited
 from bot.frozen import dataclass
 from bot.github.limits import MINUTE
@@ -20,21 +20,27 @@ from bot.record.payload import Received
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, RepoId, Visibility
 
-GAP = Duration(3_000)
-"""The least time between two requests of the rotation. With few repositories, each is asked once a minute."""
-FRESH = Duration(2_000)
-"""Before a write, the list of its repository is read again if it is older than this."""
-RETRY = Duration(30_000)
-"""After a failure, only a write in the repository or the rotation has its list asked for sooner than this."""
+MIN_ROTATION_GAP = Duration(3_000)
+"""The least time between two of the routine requests that go round all repositories.
+
+With few repositories, each is asked once a minute.
+"""
+MAX_AGE_BEFORE_WRITE = Duration(2_000)
+"""Before a write, the list of its repository's readers is fetched again if it is older than this."""
+RETRY_DELAY = Duration(30_000)
+"""The time after which a failed request for a list of readers is retried.
+
+Only a write in the repository, or its turn in the rotation, has the list fetched sooner.
+"""
 DECISION_TIMEOUT = Duration(30_000)
 """How long the worker waits for texts to be read again."""
-DECISION_PAUSE = Duration(100)
-AT_ONCE = 4
+DECISION_CHECK_INTERVAL = Duration(100)
+MAX_CONCURRENT_FETCHES = 4
 
 
 @dataclass(slots=True)
-class _Reading:
-    """When the list of one repository was last asked for, and when GitHub last answered."""
+class _FetchTimes:
+    """When the readers of one repository were last asked for, and when GitHub last answered."""
 
     repository: RepositorySnapshot
     asked_at: Instant = Instant(0)
@@ -42,153 +48,177 @@ class _Reading:
 
 
 class ReaderWatcher(FeatureWorker):
-    """Reads one list after another, all of them after a start, a sleep or a change, and one before each write."""
+    """The worker that keeps the list of readers of each private repository up to date.
+
+    It fetches one list after another in a rotation, all lists after a start, a sleep or a change, and a
+    repository's list before each write there.
+    """
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._readings: dict[RepoId, _Reading] = {}
+        self._fetch_times: dict[RepoId, _FetchTimes] = {}
         self._wake = Signal(context.scheduler)
-        self._writes: list[tuple[set[RepoId], Signal]] = []
-        """The writes that wait, each with its repositories."""
-        self._next_turn = Instant(0)
+        self._waiting_writes: list[tuple[set[RepoId], Signal]] = []
+        """The writes that wait for fresh lists of readers, each with its repositories and the signal that
+        releases it.
+        """
+        self._next_rotation_at = Instant(0)
         self._changed_at = Instant(0)
         """The start of the last pass that found a change."""
-        self._searched = State()
+        self._last_searched_state = State()
         """The state in which texts were last searched for short names."""
-        self._working = False
+        self._is_working = False
 
     @property
     def busy(self) -> bool:
-        return self._working
+        return self._is_working
 
     async def run(self) -> None:
         context = self._context
-        context.check_readers = self._check_before_write
+        context.check_readers = self._await_fresh_readers
         context.watch_state(lambda state: state.repositories, self._wake)
         context.watch_state(lambda state: state.policy_hash, self._wake)
         while True:
-            writes = [*self._writes]
-            self._working = True
+            writes = [*self._waiting_writes]
+            self._is_working = True
             try:
-                await self._read_lists({repo for repos, _ in writes for repo in repos})
-                await self._reread_texts()
+                await self._refresh_due_lists({repo for repos, _ in writes for repo in repos})
+                await self._reread_revealed_texts()
             finally:
-                self._working = False
-            del self._writes[: len(writes)]
+                self._is_working = False
+            del self._waiting_writes[: len(writes)]
             for _, signal in writes:
                 signal.set()
-            await self._wake.wait(self._next_turn if self._readings else None)
+            await self._wake.wait(self._next_rotation_at if self._fetch_times else None)
 
-    async def _check_before_write(self, repos: Iterable[RepoId]) -> None:
+    async def _await_fresh_readers(self, repos: Iterable[RepoId]) -> None:
         """Return once the readers of ``repos`` are up to date, or GitHub has failed to list them."""
-        if followed := set(filter(self._is_followed, repos)):
+        if followed := set(filter(self._needs_reader_list, repos)):
             signal = Signal(self._context.scheduler)
-            self._writes.append((followed, signal))
+            self._waiting_writes.append((followed, signal))
             self._wake.set()
             await signal.wait()
 
-    def _is_followed(self, repo: RepoId) -> bool:
+    def _needs_reader_list(self, repo: RepoId) -> bool:
+        """Return whether ``repo`` is private, served and not cut off, and the policy has ``trust_same_readers``."""
         state = self._context.state
-        home = state.repositories.get(repo)
-        if not state.policy.trust_same_readers or home is None or home.installation is None:
+        repository = state.repositories.get(repo)
+        if (
+            not state.policy.trust_same_readers
+            or repository is None
+            or repository.installation is None
+        ):
             return False
-        is_private = home.snapshot.visibility is Visibility.PRIVATE
-        return is_private and not state.is_inaccessible(home)
+        is_private = repository.snapshot.visibility is Visibility.PRIVATE
+        return is_private and not state.is_inaccessible(repository)
 
-    async def _read_lists(self, written_in: set[RepoId]) -> None:
-        """Read the lists that are due, each at most once. Stops early in an outage."""
+    async def _refresh_due_lists(self, written_in: set[RepoId]) -> None:
+        """Fetch the lists of readers that are due, each at most once, and stop early in an outage.
+
+        ``written_in`` holds the repositories in which writes are waiting.
+        """
         context = self._context
-        began = context.now
-        self._follow_repositories()
+        started_at = context.now
+        self._update_watched_repositories()
         due = [
             repo
-            for repo in sorted(written_in & self._readings.keys())
-            if self._readings[repo].answered_at + FRESH <= began
+            for repo in sorted(written_in & self._fetch_times.keys())
+            if self._fetch_times[repo].answered_at + MAX_AGE_BEFORE_WRITE <= started_at
         ]
         # The rotation lets writes go first, or the number of hidden repositories would affect their order.
-        if self._readings and self._next_turn <= began and not written_in:
-            self._next_turn = Instant(began + self._rotation // len(self._readings))
-            due.append(min(self._readings, key=lambda repo: self._readings[repo].asked_at))
-        asked: set[RepoId] = set()
+        if self._fetch_times and self._next_rotation_at <= started_at and not written_in:
+            self._next_rotation_at = Instant(
+                started_at + self._rotation_period_ms // len(self._fetch_times)
+            )
+            due.append(min(self._fetch_times, key=lambda repo: self._fetch_times[repo].asked_at))
+        requested: set[RepoId] = set()
         while not context.contact.is_offline:
-            wanted = dict.fromkeys((*due, *self._find_outdated()))
-            batch = [repo for repo in wanted if repo not in asked][:AT_ONCE]
+            candidates = dict.fromkeys((*due, *self._find_outdated_lists()))
+            batch = [repo for repo in candidates if repo not in requested][:MAX_CONCURRENT_FETCHES]
             if not batch:
                 return
-            asked.update(batch)
-            reads = [self._read_list(repo, began) for repo in batch]
-            if (await context.scheduler.run_concurrently(reads)).count(False) == AT_ONCE:
+            requested.update(batch)
+            reads = [self._refresh_list(repo, started_at) for repo in batch]
+            if (await context.scheduler.run_concurrently(reads)).count(
+                False
+            ) == MAX_CONCURRENT_FETCHES:
                 return
 
     @property
-    def _rotation(self) -> int:
-        """The time in which each list is read once."""
-        return max(MINUTE, GAP * len(self._readings))
+    def _rotation_period_ms(self) -> int:
+        """The time in which the rotation fetches each list of readers once."""
+        return max(MINUTE, MIN_ROTATION_GAP * len(self._fetch_times))
 
-    def _follow_repositories(self) -> None:
-        """Keep a reading for each followed repository. One that was renamed or moved counts as unread."""
+    def _update_watched_repositories(self) -> None:
+        """Keep fetch times for just the repositories whose readers are needed. A renamed or moved one counts
+        as unread.
+        """
         repositories = self._context.state.repositories
-        known = {reading.repository: reading for reading in self._readings.values()}
-        self._readings = {}
-        for repo in sorted(filter(self._is_followed, repositories)):
+        previous = {times.repository: times for times in self._fetch_times.values()}
+        self._fetch_times = {}
+        for repo in sorted(filter(self._needs_reader_list, repositories)):
             snapshot = repositories[repo].snapshot
-            self._readings[repo] = known.get(snapshot) or _Reading(snapshot)
+            self._fetch_times[repo] = previous.get(snapshot) or _FetchTimes(snapshot)
 
-    def _find_outdated(self) -> list[RepoId]:
-        """Find the lists that were not read since the last start, absence or change."""
+    def _find_outdated_lists(self) -> list[RepoId]:
+        """Find the repositories whose readers were not fetched since the last start, absence or change, or
+        for too long.
+        """
         now = self._context.now
-        valid_from = max(self._context.active_since, self._changed_at, now - 2 * self._rotation)
+        valid_from = max(
+            self._context.active_since, self._changed_at, now - 2 * self._rotation_period_ms
+        )
         return [
             repo
-            for repo, reading in self._readings.items()
-            if reading.answered_at < valid_from
-            if reading.asked_at <= max(reading.answered_at, now - RETRY)
+            for repo, times in self._fetch_times.items()
+            if times.answered_at < valid_from
+            if times.asked_at <= max(times.answered_at, now - RETRY_DELAY)
         ]
 
-    async def _read_list(self, repo: RepoId, began: Instant) -> bool:
-        """Read one list, and log a change. Returns false if GitHub gave no answer."""
+    async def _refresh_list(self, repo: RepoId, pass_started_at: Instant) -> bool:
+        """Fetch the readers of one repository, and log them if they changed. Return false if GitHub gave no answer."""
         context = self._context
-        if not self._is_followed(repo):
+        if not self._needs_reader_list(repo):
             return True
-        home = context.state.repositories[repo]
-        reading = self._readings[repo]
-        reading.asked_at = context.now
+        repository = context.state.repositories[repo]
+        times = self._fetch_times[repo]
+        times.asked_at = context.now
         try:
-            change = await fetch_change(home, context.send)
+            change = await fetch_reader_change(repository, context.send)
         except Outage:
             return False
         except Exception as error:  # noqa: BLE001 whatever it is, the other lists are read
             park_failed_work(context, error, "listing collaborators")
             return False
-        reading.answered_at = context.now
+        times.answered_at = context.now
         if change is not None:
             # Somebody who joins one repository has often joined or left others, too.
-            self._changed_at = began
+            self._changed_at = pass_started_at
             cause = f"readers:{repo}:{context.state.applied}"
             await context.propose(Received(change), cause)
             await context.wait_for_decision(cause)
         return True
 
-    async def _reread_texts(self) -> None:
+    async def _reread_revealed_texts(self) -> None:
         """Have the texts read again whose short names resolve now."""
         context = self._context
         state = context.state
-        before = self._searched
+        before = self._last_searched_state
         if not (state.policy.trust_same_readers or state.policy.trust):
-            self._searched = State()
+            self._last_searched_state = State()
             return
         if before.repositories is state.repositories and before.policy_hash == state.policy_hash:
             return
-        self._searched = state
+        self._last_searched_state = state
         if is_policy_inherited(state, context.history):
             return
         causes = []
-        for found in find_revealed_texts(before, state, context.history):
+        for revealed in find_revealed_texts(before, state, context.history):
             await context.scheduler.yield_control()
-            if found is not None and not context.history.by_key(found[0]):
-                cause, due = found
+            if revealed is not None and not context.history.by_key(revealed[0]):
+                cause, text_due = revealed
                 causes.append(cause)
-                await context.propose(Received(due), cause)
+                await context.propose(Received(text_due), cause)
         await self._await_decisions(causes)
 
     async def _await_decisions(self, causes: list[str]) -> None:
@@ -196,4 +226,4 @@ class ReaderWatcher(FeatureWorker):
         context = self._context
         deadline = context.now + DECISION_TIMEOUT
         while context.now < deadline and any(cause in context.state.waiting for cause in causes):
-            await context.scheduler.sleep_until(Instant(context.now + DECISION_PAUSE))
+            await context.scheduler.sleep_until(Instant(context.now + DECISION_CHECK_INTERVAL))

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from bot.features.rollup.pin import PinEnded, Pinning, pin
+from bot.features.rollup.pin import PinEnded, PinOutcome, pin_comment_if_needed
 from bot.github.writes.classify import Later
 from bot.github.writes.kept_comment import keep_comment
 from bot.github.writes.own_comments import Found
@@ -11,22 +11,26 @@ from bot.github.writes.task import Performed, Result, Task
 from bot.record.action import Aspect
 from bot.record.detail import Details
 
-ROLL_UP = Aspect("links")
+ROLL_UP_ASPECT = Aspect("links")
 
 
-async def roll_up(task: Task) -> Result:
-    return await keep_comment(task, _pinned)
+async def write_roll_up(task: Task) -> Result:
+    """Bring the roll-up comment on GitHub up to date, and then pin it if that is wanted."""
+    return await keep_comment(task, _pin_after_write)
 
 
-async def _pinned(task: Task, done: Result, found: Found) -> Result:
-    """Pin the comment and add that to ``done``. If pinning must wait, the retry finds the comment before it writes."""
-    if not isinstance(done, Performed) or done.comment is None:
-        return done
-    pinning = await pin(task, done.comment, found)
+async def _pin_after_write(task: Task, result: Result, own_comments: Found) -> Result:
+    """Pin the comment that was just written, and add the outcome of that to ``result``.
+
+    If pinning must wait, the retry finds the comment before it writes.
+    """
+    if not isinstance(result, Performed) or result.comment is None:
+        return result
+    pinning = await pin_comment_if_needed(task, result.comment, own_comments)
     match pinning:
         case Later(uncertain=uncertain):
-            unsure = replace(pinning, uncertain=uncertain or not done.already)
-            return slow_retry(task, unsure)
-        case Pinning(end, refusal):
+            postponement = replace(pinning, uncertain=uncertain or not result.already)
+            return slow_retry(task, postponement)
+        case PinOutcome(end, refusal):
             details = Details() if end is None else Details(PinEnded(end))
-            return replace(done, details=details, refusal=refusal)
+            return replace(result, details=details, refusal=refusal)

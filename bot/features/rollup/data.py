@@ -1,4 +1,6 @@
-"""What a roll-up shows: the progress of a plan, its open items by status, and what is only related. Pure."""
+"""Computes what a roll-up shows: a plan's progress, its open items by status, and related items. This module
+is pure.
+"""
 
 import re
 from collections import Counter
@@ -23,7 +25,7 @@ Pieces = tuple[tuple[IssueId, ...], ...]
 
 @dataclass(frozen=True, slots=True)
 class Wait:
-    """A blocked item, what blocks it, and since when."""
+    """A blocked item, with the items that block it and the time since which it has been waiting."""
 
     item: IssueId
     blockers: tuple[IssueId, ...]
@@ -31,10 +33,7 @@ class Wait:
 
 
 class PlanSummary:
-    """The progress of a plan, and its open items. ``waits``: the longest first. ``ready``: the best first.
-
-    ``in_progress`` includes what is in review. ``awaited``: how many items wait for each one.
-    """
+    """The progress of a plan, and its open items grouped by status."""
 
     def __init__(self, item: IssueId, audience: Audience) -> None:
         self.item = item
@@ -43,17 +42,36 @@ class PlanSummary:
         self.progress = compute_progress(item, work)
         self.open_tasks = list_open_tasks(item, work)
         by_status = group_by_status(find_remaining_items(item, work), work)
-        waits = [_wait(one, audience) for one in by_status.list_with_status(Status.BLOCKED)]
-        self.waits = tuple(sorted(waits, key=lambda wait: (wait.since, wait.item)))
+        blocked = [
+            _build_blocked_item(blocked_item, audience)
+            for blocked_item in by_status.list_with_status(Status.BLOCKED)
+        ]
+        self.waits = tuple(
+            sorted(blocked, key=lambda blocked_item: (blocked_item.since, blocked_item.item))
+        )
+        """The blocked items, with the one that has waited longest first."""
         self.in_progress = tuple(sorted(by_status.list_with_status(*TAKEN_STATUSES)))
+        """The items that are in progress or in review."""
         self.on_hold = tuple(sorted(by_status.list_with_status(Status.ON_HOLD)))
-        self.ready = tuple(one.item for one in by_status.ready)
-        direct = Counter(blocker for wait in waits for blocker in wait.blockers)
-        self.awaited = direct | Counter({one.item: one.frees for one in by_status.ready})
+        self.ready = tuple(rank.item for rank in by_status.ready)
+        """The items that are ready to be worked on, the best first."""
+        direct_dependents = Counter(
+            blocker for blocked_item in blocked for blocker in blocked_item.blockers
+        )
+        self.awaited = direct_dependents | Counter(
+            {rank.item: rank.frees for rank in by_status.ready}
+        )
+        """For each item, how many items wait for it."""
 
     @property
     def open(self) -> tuple[IssueId, ...]:
-        return *(one.item for one in self.waits), *self.in_progress, *self.on_hold, *self.ready
+        """All open items: the blocked ones, those in progress, those on hold, and the ready ones."""
+        return (
+            *(blocked_item.item for blocked_item in self.waits),
+            *self.in_progress,
+            *self.on_hold,
+            *self.ready,
+        )
 
     @property
     def indirect(self) -> bool:
@@ -61,11 +79,14 @@ class PlanSummary:
         if any(tasks for plan, tasks in self.open_tasks.items() if plan != self.item):
             return True
         return len(self.open) > sum(
-            bool(one.items) for one in self.progress.list_pieces_with_status(None)
+            bool(piece.items) for piece in self.progress.list_pieces_with_status(None)
         )
 
-    def counts(self) -> dict[str, int]:
-        """``tasks``: the unticked entries that stand for no item, also those of inner plans."""
+    def count_by_status(self) -> dict[str, int]:
+        """Return the numbers for the heading of a roll-up, by name.
+
+        ``tasks`` counts the unticked entries that stand for no item, including those of inner plans.
+        """
         return {
             "done": self.progress.done,
             "total": self.progress.total,
@@ -79,94 +100,119 @@ class PlanSummary:
             "criteria_met": self.progress.criteria_met,
         }
 
-    def task_words(self, audience: Audience) -> tuple[list[str], list[str]]:
-        """The words of the entries that stand for no item: the ticked ones, and the others."""
+    def list_task_texts(self, audience: Audience) -> tuple[list[str], list[str]]:
+        """Return the texts of the entries that stand for no item, as two lists: the ticked ones and the
+        unticked ones.
+        """
         ticked = [task for task in self.progress.tasks if task.ticked]
         unticked = (
             audience.get_entry_texts(plan, tasks) for plan, tasks in self.open_tasks.items()
         )
         return audience.get_entry_texts(self.item, ticked), [*chain.from_iterable(unticked)]
 
-    def ended(self, end: Status) -> Pieces:
-        """The pieces that ended as ``end``, the newest first, each with only its items that have this status."""
+    def list_ended_pieces(self, end: Status) -> Pieces:
+        """Return the pieces that ended with the status ``end``, newest first, each with only its items that
+        have this status.
+        """
         work = self._audience.work
         since = self._audience.get_state_change_time
         pieces = (
-            tuple(item for item in one.items if work.get_final_status(item) is end)
-            for one in self.progress.list_pieces_with_status(end)
-            if one.items
+            tuple(item for item in piece.items if work.get_final_status(item) is end)
+            for piece in self.progress.list_pieces_with_status(end)
+            if piece.items
         )
         return tuple(sorted(pieces, key=lambda items: (-max(map(since, items)), items)))
 
 
 class RollupData(PlanSummary):
-    """``mentions``: items of unconfirmed links. ``crowded``: how many relations there are where GitHub allows fewer.
-
-    ``list_latest_failed_runs``: linked pull requests, and default branches (number 0), with the workflows that fail there.
-    """
+    """Everything that a roll-up shows: the plan's summary, and related items, mentions and failing workflows."""
 
     def __init__(self, item: IssueId, audience: Audience) -> None:
         super().__init__(item, audience)
         links = audience.list_visible_links(item)
-        counted = self.progress.items
-        near = {get_other_end(link, item): link for link in reversed(links)}
+        counted_items = self.progress.items
+        links_by_item = {get_other_end(link, item): link for link in reversed(links)}
         mentions = {
             get_other_end(link, item) for link in audience.list_visible_links(item, confirmed=False)
         }
-        listed = counted.union(self.open)
-        native = _native(item, links)
-        self.related = {one: link for one, link in near.items() if one not in listed}
-        self.mentions = tuple(sorted(mentions - near.keys()))
-        self.failing = _failing(counted & near.keys(), near, audience)
-        self.crowded = {
-            one: count for one, count in native.items() if count > MAX_RELATIONS_PER_ISSUE[one]
+        listed_items = counted_items.union(self.open)
+        relation_counts = _count_mirrorable_links(item, links)
+        self.related = {
+            linked_item: link
+            for linked_item, link in links_by_item.items()
+            if linked_item not in listed_items
         }
+        """The linked items that are not shown as the plan's work, each with its link."""
+        self.mentions = tuple(sorted(mentions - links_by_item.keys()))
+        """The items that only unconfirmed links join to the plan."""
+        self.failing = _find_failed_runs(
+            counted_items & links_by_item.keys(), links_by_item, audience
+        )
+        """The linked pull requests and the default branches (number 0) where workflows fail, each with the
+        failed runs.
+        """
+        self.crowded = {
+            relation: count
+            for relation, count in relation_counts.items()
+            if count > MAX_RELATIONS_PER_ISSUE[relation]
+        }
+        """For each relation of which the plan has more links than GitHub allows, the number of those links."""
 
     @property
-    def empty(self) -> bool:
+    def is_empty(self) -> bool:
         has_entries = self.progress.pieces or self.progress.criteria
         return not (has_entries or self.open or self.related or self.mentions)
 
 
-def _native(item: IssueId, links: Iterable[Link]) -> Counter[Relation]:
-    """How many parts and dependencies of ``item`` GitHub could show."""
-    shown = {(Relation.PART_OF, False), (Relation.DEPENDS_ON, True)}  # and whether it is the source
-    return Counter(one.relation for one in links if (one.relation, one.source == item) in shown)
+def _count_mirrorable_links(item: IssueId, links: Iterable[Link]) -> Counter[Relation]:
+    """Count the parts and the dependencies of ``item`` that GitHub could show as native relations."""
+    mirrorable = {
+        (Relation.PART_OF, False),
+        (Relation.DEPENDS_ON, True),
+    }  # and whether it is the source
+    return Counter(
+        link.relation for link in links if (link.relation, link.source == item) in mirrorable
+    )
 
 
-def _failing(
-    work: Collection[IssueId], linked: Collection[IssueId], audience: Audience
+def _find_failed_runs(
+    work_items: Collection[IssueId], linked: Collection[IssueId], audience: Audience
 ) -> dict[IssueId, tuple[RunSnapshot, ...]]:
-    branches = {make_repository_item_id(one.repo) for one in work}
-    found = (
+    """Return the failed workflow runs of the ``linked`` items and of the default branches where ``work_items`` are."""
+    branches = {make_repository_item_id(item.repo) for item in work_items}
+    runs_by_item = (
         (
-            one,
+            item,
             tuple(
                 run
-                for run in list_latest_failed_runs(audience.state, one)
-                if not _is_update(run, audience)
+                for run in list_latest_failed_runs(audience.state, item)
+                if not _is_dependabot_run(run, audience)
             ),
         )
-        for one in sorted({*branches, *linked})
+        for item in sorted({*branches, *linked})
     )
-    return {one: runs for one, runs in found if runs}
+    return {item: runs for item, runs in runs_by_item if runs}
 
 
-def _is_update(run: RunSnapshot, audience: Audience) -> bool:
-    """Whether it is a run of Dependabot that an older ecos stored. Only its name shows that."""
+def _is_dependabot_run(run: RunSnapshot, audience: Audience) -> bool:
+    """Return whether ``run`` is a workflow run of Dependabot that an older ecos stored. Only its name shows that."""
     name = audience.words(run.name) if run.name else None
     return re.search(r" - Update #\d+$", name or "") is not None
 
 
-def _wait(item: IssueId, audience: Audience) -> Wait:
-    blockers = sorted(audience.work.find_blockers(item), key=lambda one: one.item)
+def _build_blocked_item(item: IssueId, audience: Audience) -> Wait:
+    """Return the blocked ``item`` with its blockers and the time since which it has been waiting."""
+    blockers = sorted(audience.work.find_blockers(item), key=lambda blocker: blocker.item)
     links = audience.state.links
     times = [
-        max(links[one.link].began_at, audience.get_state_change_time(one.item)) for one in blockers
+        max(links[blocker.link].began_at, audience.get_state_change_time(blocker.item))
+        for blocker in blockers
     ]
     unresolved = audience.work.list_unresolved_references(item)
     times += (get_text_edit_time(reference.origin, audience.state) for reference in unresolved)
     since = min(times, default=Instant(0))  # none, if it waits for what is out of reach
     return Wait(
-        item, tuple(one.item for one in blockers), max(since, audience.get_state_change_time(item))
+        item,
+        tuple(blocker.item for blocker in blockers),
+        max(since, audience.get_state_change_time(item)),
     )

@@ -1,4 +1,4 @@
-"""The event that the progress of a master issue changed: how many pieces of its work are done, of how many."""
+"""Produces the event that the progress of a master issue changed: how many pieces of its work are done, of how many."""
 
 from collections import Counter
 from collections.abc import Collection, Iterator
@@ -11,76 +11,96 @@ from bot.work.plan import PlanProgress, compute_progress, find_items_tied_to_pul
 from bot.work.reasons import Status
 from bot.work.status import Work
 
-PROGRESSED = "plan.progressed"
+PLAN_PROGRESSED_EVENT = "plan.progressed"
 
 
-def _progressed(step: Transition) -> Iterator[Change]:
-    """One change for each repository whose numbers changed; a reader gets the first that it may see."""
-    found = compute_work_transition(step)
-    for item in _plans(found.items, found.after):
-        before = _counts(item, found.before)
-        sums = _counts(item, found.after)
-        changed = [
+def _list_progress_changes(step: Transition) -> Iterator[Change]:
+    """Yield a progress event for each plan and each repository whose counts in that plan changed.
+
+    A reader gets the first of a plan's events that it may see.
+    """
+    work_change = compute_work_transition(step)
+    for item in _find_affected_plans(work_change.items, work_change.after):
+        before = _count_pieces_by_repository(item, work_change.before)
+        sums = _count_pieces_by_repository(item, work_change.after)
+        changed_repos = [
             repo
             for repo in sorted({*before["total"], *sums["total"]})
             if any(before[name][repo] != sums[name][repo] for name in sums)
         ]
-        for nth, repo in enumerate(changed):
-            yield Change(PROGRESSED, item, through=repo, unless=frozenset(changed[:nth]), sums=sums)
+        for position, repo in enumerate(changed_repos):
+            yield Change(
+                PLAN_PROGRESSED_EVENT,
+                item,
+                through=repo,
+                unless=frozenset(changed_repos[:position]),
+                sums=sums,
+            )
 
 
-def _plans(items: Collection[IssueId], work: Work) -> list[IssueId]:
-    """The master issues among ``items``, and those in which a pull request may now solve another piece."""
-    pulls = (one for one in items if find_items_tied_to_pull(one, work))
-    near = {*items}.union(*map(work.find_containing_items, pulls))
-    return sorted(one for one in near & work.masters if one in work.state.items) if near else []
+def _find_affected_plans(items: Collection[IssueId], work: Work) -> list[IssueId]:
+    """Return the master issues among ``items``, and those in which a pull request may now solve another piece."""
+    pulls = (item for item in items if find_items_tied_to_pull(item, work))
+    candidates = {*items}.union(*map(work.find_containing_items, pulls))
+    return (
+        sorted(item for item in candidates & work.masters if item in work.state.items)
+        if candidates
+        else []
+    )
 
 
-def _counts(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
-    """The counts by repository. A piece that all readers see counts under its own, which may be hidden later.
+def _count_pieces_by_repository(plan: IssueId, work: Work) -> dict[str, Counter[RepoId]]:
+    """Count the done pieces and all pieces of ``plan`` by repository.
 
-    A repository that is hidden now gets the difference that seeing it makes.
+    A piece that all readers see counts under its own repository, which may be hidden later. A repository that
+    is hidden now gets the difference that seeing it makes.
     """
     state = work.state
-    found = compute_progress(plan, work)
-    known = {one.repo for one in work.consulted_items} & {*state.repositories}
-    others = (state.repositories[one].snapshot for one in known - {plan.repo})
-    hidden = {one.id for one in others if one.visibility is not Visibility.PUBLIC}
+    seen_progress = compute_progress(plan, work)
+    known_repos = {item.repo for item in work.consulted_items} & {*state.repositories}
+    other_repos = (state.repositories[repo].snapshot for repo in known_repos - {plan.repo})
+    hidden_repos = {
+        snapshot.id for snapshot in other_repos if snapshot.visibility is not Visibility.PUBLIC
+    }
 
-    def counted(*more: RepoId) -> PlanProgress:
+    def compute_progress_seeing(*extra_repos: RepoId) -> PlanProgress:
+        """Compute the progress as a reader who sees the public repositories, the plan's own, and ``extra_repos``."""
         return compute_progress(
-            plan, Work(state, (known - hidden).union(more, (plan.repo,)).__contains__)
+            plan,
+            Work(state, (known_repos - hidden_repos).union(extra_repos, (plan.repo,)).__contains__),
         )
 
-    apart = not hidden or _is_apart(plan, work)
-    common = found if apart else counted()
-    done, total = (Counter(dict.fromkeys((plan.repo, *hidden), 0)) for _ in range(2))
-    for piece in common.pieces:
-        home = piece.items[0].repo if piece.items else plan.repo
-        done[home] += piece.end is Status.DONE
-        total[home] += piece.end is not Status.DROPPED
-    if not apart:
-        for repo in hidden:
-            found = counted(repo)
-            done[repo] = found.done - common.done
-            total[repo] = found.total - common.total
+    are_independent = not hidden_repos or _are_pieces_independent(plan, work)
+    common_progress = seen_progress if are_independent else compute_progress_seeing()
+    done, total = (Counter(dict.fromkeys((plan.repo, *hidden_repos), 0)) for _ in range(2))
+    for piece in common_progress.pieces:
+        piece_repo = piece.items[0].repo if piece.items else plan.repo
+        done[piece_repo] += piece.end is Status.DONE
+        total[piece_repo] += piece.end is not Status.DROPPED
+    if not are_independent:
+        for repo in hidden_repos:
+            seen_progress = compute_progress_seeing(repo)
+            done[repo] = seen_progress.done - common_progress.done
+            total[repo] = seen_progress.total - common_progress.total
     return {"done": done, "total": total}
 
 
-def _is_apart(plan: IssueId, work: Work) -> bool:
-    """Whether each piece depends on its own repository alone. Then one count serves all readers."""
+def _are_pieces_independent(plan: IssueId, work: Work) -> bool:
+    """Return whether each piece of ``plan`` depends on its own repository alone, so that one count serves all
+    readers.
+    """
     if plan in PLAN_ENTRIES.of(work.state):
         return False
-    others = (
-        one
-        for one in work.consulted_items
-        if work.get_final_status(one) is Status.DROPPED or is_pull_request(one, work)
+    dropped_or_pulls = (
+        item
+        for item in work.consulted_items
+        if work.get_final_status(item) is Status.DROPPED or is_pull_request(item, work)
     )
     return all(
         other.repo == item.repo
-        for item in others
+        for item in dropped_or_pulls
         for other in (*work.get_neighbours(item).originals, *find_items_tied_to_pull(item, work))
     )
 
 
-EVENTS = (EventSource((PROGRESSED,), _progressed),)
+EVENTS = (EventSource((PLAN_PROGRESSED_EVENT,), _list_progress_changes),)

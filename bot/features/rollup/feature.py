@@ -1,12 +1,17 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the feature that keeps a roll-up comment on each master issue."""
 
 from bot.features.rollup import layout
-from bot.features.rollup.comment import ROLL_UP, roll_up
-from bot.features.rollup.due import due
+from bot.features.rollup.comment import ROLL_UP_ASPECT, write_roll_up
+from bot.features.rollup.due import list_roll_up_refreshes
 from bot.features.rollup.events import EVENTS
 from bot.features.rollup.runs import NEEDS
-from bot.features.rollup.texts import SENTENCES
-from bot.features.rollup.wanted import outdated, preview, rested, worded
+from bot.features.rollup.texts import LOG_DESCRIPTIONS
+from bot.features.rollup.wanted import (
+    compute_earliest_write_time,
+    detect_outdated_roll_up,
+    prepare_roll_up_task,
+    render_roll_up_preview,
+)
 from bot.github.writes.kept_comment import settle_comment
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
@@ -18,27 +23,27 @@ ROLLUP = Feature(
     write_kinds=(
         WriteKind(
             action=Refresh,
-            aspect=ROLL_UP,
+            aspect=ROLL_UP_ASPECT,
             target=make_item_target("links"),
             urgency=Urgency.KEPT,
             late_duplicate=LateWriteHarm.TWIN,
-            perform=roll_up,
+            perform=write_roll_up,
             settle=settle_comment,
             describe=lambda action, log: f"update the roll-up of {log.format_item(action.item)}",
-            worded=worded,
+            worded=prepare_roll_up_task,
             shown=lambda action, audience: (
-                layout.roll_up(action.item, audience) or "(no link to show)"
+                layout.render_roll_up(action.item, audience) or "(no link to show)"
             ),
-            rested=rested,
+            rested=compute_earliest_write_time,
         ),
     ),
     maintained_aspects=(
-        MaintainedAspect(ROLL_UP, lambda done: done.comment is not None, comment=True),
+        MaintainedAspect(ROLL_UP_ASPECT, lambda done: done.comment is not None, comment=True),
     ),
     decision_inputs=(NEEDS,),
-    final_rules=(due,),
-    follow_ups=(FollowUp(outdated, ROLL_UP),),
-    adoption_previews=(preview,),
-    log_descriptions=SENTENCES,
+    final_rules=(list_roll_up_refreshes,),
+    follow_ups=(FollowUp(detect_outdated_roll_up, ROLL_UP_ASPECT),),
+    adoption_previews=(render_roll_up_preview,),
+    log_descriptions=LOG_DESCRIPTIONS,
     event_sources=EVENTS,
 )

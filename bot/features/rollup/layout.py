@@ -1,7 +1,8 @@
-"""The layout of the roll-up comment; its words are in ``texts``.
+"""Lays out the roll-up comment, whose wording is in ``texts``. This module is pure.
 
-Pure, and limited in size for any issue: each list has a share of the comment and says how much it left out. It shows
-only what its readers may read, and no time except those of its contents, so that it changes only when these do.
+The comment is limited in size for any issue: each list has a share of it and says how much it left out. It
+shows only what its readers may read, and no time except those of its contents, so that it changes only when
+these do.
 """
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -26,317 +27,397 @@ from bot.work.plan import compute_progress, is_work_done, list_unfinished_entrie
 from bot.work.reasons import STATUS_BY_REASON, ReasonKind, Status
 from bot.work.texts import render_reason, render_reasons, render_status, render_taken
 
-ROWS = 10
-"""Rows of each list that are shown at once; the others are folded."""
-SHARE = 3_500
-"""Code points of the folded rows of each list, at most; all together stay below the 65,536 that GitHub allows."""
-TITLE = 80
-SHORT_TITLE = 50
-"""Code points of a title or task, at most; the short ones are for the table, so that it is no wider than a comment."""
-WORKFLOW = 30
-"""Code points of a workflow's name, at most."""
-BLOCKERS = 3
-"""The most blockers that are named for one item."""
-MENTIONS = 10
+MAX_VISIBLE_ROWS = 10
+"""The most rows of each list that are shown at once. The others are in a collapsed section."""
+MAX_COLLAPSED_LENGTH = 3_500
+"""The most code points in the collapsed rows of each list. Together they stay below the 65,536 that GitHub allows."""
+MAX_TITLE_LENGTH = 80
+"""The most code points of a title or a task."""
+MAX_TABLE_TITLE_LENGTH = 50
+"""The most code points of a title in the table, so that the table is no wider than a comment."""
+MAX_WORKFLOW_NAME_LENGTH = 30
+"""The most code points of a workflow's name."""
+MAX_NAMES_PER_ROW = 3
+"""The most blockers, failed workflows or items of one piece that a row names."""
+MAX_MENTIONS = 10
 """The most unconfirmed mentions that are listed."""
-DRAWN = 16
-"""Nodes of the graph, at most, so that it is no higher than a screen or two."""
-IN_CYCLE = 6
+MAX_GRAPH_NODES = 16
+"""The most nodes in the dependency graph, so that it is no higher than a screen or two."""
+MAX_CYCLE_ITEMS = 6
 """The most items of a cycle that are named."""
-BAR = 12
+PROGRESS_BAR_WIDTH = 12
 
 
-def roll_up(
-    item: IssueId, audience: Audience, changed: Instant | None = None, proposal: str | None = None
+def render_roll_up(
+    item: IssueId,
+    audience: Audience,
+    changed_at: Instant | None = None,
+    proposal: str | None = None,
 ) -> str | None:
-    """The roll-up of ``item``, dated ``changed`` or now; ``None`` if there is nothing to show.
+    """Render the roll-up comment of ``item``, dated ``changed_at`` or now. Return ``None`` if there is nothing to show.
 
     ``proposal`` replaces its last line.
     """
-    shown = RollupData(item, audience)
-    if shown.empty:
+    data = RollupData(item, audience)
+    if data.is_empty:
         return proposal
-    say = TEXTS[audience.language]
-    ticked = audience.get_entry_texts(item, [task for task in shown.progress.tasks if task.ticked])
-    done = shown.progress.done
-    dropped = shown.progress.dropped
+    texts = TEXTS[audience.language]
+    ticked = audience.get_entry_texts(item, [task for task in data.progress.tasks if task.ticked])
+    done = data.progress.done
+    dropped = data.progress.dropped
     parts = (
-        _head(shown, audience, say, changed or audience.now or audience.state.recorded_at),
-        _own_status(item, audience, say),
-        _with_reasons(say.in_progress(), shown.in_progress, audience, say),
-        _waits(shown, audience, say),
-        _with_reasons(say.on_hold(), shown.on_hold, audience, say),
-        _failing(shown, audience, say),
-        _cycles(shown, audience, say),
-        _ready(shown, audience, say),
-        _listed(say.tasks(), _list_open_tasks(shown, audience, say), shown.counts()["tasks"], say),
-        _fold(
-            say.done(count=done), chain(_done(shown, audience, say), _tasks(ticked, say)), done, say
+        _render_heading(
+            data, audience, texts, changed_at or audience.now or audience.state.recorded_at
         ),
-        _fold(say.dropped(count=dropped), _dropped(shown, audience), dropped, say),
-        _fold(
-            say.related(count=len(shown.related)),
-            _related(shown, audience, say),
-            len(shown.related),
-            say,
+        _render_master_status(item, audience, texts),
+        _render_items_with_remarks(texts.in_progress(), data.in_progress, audience, texts),
+        _render_blocked_table(data, audience, texts),
+        _render_items_with_remarks(texts.on_hold(), data.on_hold, audience, texts),
+        _render_failing_workflows(data, audience, texts),
+        _render_cycles(data, audience, texts),
+        _render_ready_items(data, audience, texts),
+        _render_titled_list(
+            texts.tasks(),
+            _render_open_task_rows(data, audience, texts),
+            data.count_by_status()["tasks"],
+            texts,
         ),
-        _mentions(shown, audience, say),
+        _render_collapsed_section(
+            texts.done(count=done),
+            chain(_render_done_rows(data, audience, texts), _render_task_rows(ticked, texts)),
+            done,
+            texts,
+        ),
+        _render_collapsed_section(
+            texts.dropped(count=dropped), _render_dropped_rows(data, audience), dropped, texts
+        ),
+        _render_collapsed_section(
+            texts.related(count=len(data.related)),
+            _render_related_rows(data, audience, texts),
+            len(data.related),
+            texts,
+        ),
+        _render_mentions(data, audience, texts),
         *(
-            say.crowded(
+            texts.crowded(
                 relation=relation.value, most=MAX_RELATIONS_PER_ISSUE[relation], count=count
             )
-            for relation, count in shown.crowded.items()
+            for relation, count in data.crowded.items()
         ),
-        _graph(shown, audience, say),
-        f"---\n\n{proposal}" if proposal else f"<sub>{say.foot(indirect=shown.indirect)}</sub>",
+        _render_dependency_graph(data, audience, texts),
+        f"---\n\n{proposal}" if proposal else f"<sub>{texts.foot(indirect=data.indirect)}</sub>",
     )
     return "\n\n".join(part for part in parts if part)
 
 
-def _head(shown: RollupData, audience: Audience, say: Macros, changed: Instant) -> str:
-    counts = shown.counts()
-    filled = counts["done"] * BAR // max(1, counts["total"])
-    return say.head(
-        name=audience.render_item_link(shown.item),
-        bar="█" * filled + "░" * (BAR - filled) if any(counts.values()) else "",
+def _render_heading(
+    data: RollupData, audience: Audience, texts: Macros, changed_at: Instant
+) -> str:
+    """Render the top of the roll-up: the plan's name, the progress bar, the counts and the date."""
+    counts = data.count_by_status()
+    filled = counts["done"] * PROGRESS_BAR_WIDTH // max(1, counts["total"])
+    return texts.head(
+        name=audience.render_item_link(data.item),
+        bar="█" * filled + "░" * (PROGRESS_BAR_WIDTH - filled) if any(counts.values()) else "",
         **counts,
-        changed=format_day(changed).replace("-", "\u2011"),  # no line breaks there
+        changed=format_day(changed_at).replace("-", "\u2011"),  # no line breaks there
     )
 
 
-def _own_status(item: IssueId, audience: Audience, say: Macros) -> str:
+def _render_master_status(item: IssueId, audience: Audience, texts: Macros) -> str:
+    """Render the status of the master issue itself: that it can be closed, what keeps it open, or what blocks it."""
     work = audience.work
     if is_work_done(item, work):
         entries = list_unfinished_entries(item, work)
         if not entries:
-            return say.closable()
+            return texts.closable()
         rows = (
-            say.loose_end(
-                words=shortened(words, TITLE),
+            texts.loose_end(
+                words=shortened(words, MAX_TITLE_LENGTH),
                 unresolved=entry.unresolved,
                 criterion=entry.ticked is False,
             )
             for entry, words in zip(entries, audience.get_entry_texts(item, entries), strict=True)
         )
-        return _listed(say.loose_ends(), rows, len(entries), say)
+        return _render_titled_list(texts.loose_ends(), rows, len(entries), texts)
     reasons = [
-        one
-        for one in work.explain_status(item).reasons
-        if STATUS_BY_REASON[one.why] is Status.BLOCKED
+        reason
+        for reason in work.explain_status(item).reasons
+        if STATUS_BY_REASON[reason.why] is Status.BLOCKED
     ]
     if reasons:
-        return say.blocked(
+        return texts.blocked(
             reasons=render_reasons(reasons, audience.render_item_link, audience.language)
         )
     return ""
 
 
-def _waits(shown: RollupData, audience: Audience, say: Macros) -> str:
-    head = f"{say.waits_head()}\n|---|---|---|"
-    return _first_rows(
-        (_wait(one, audience, say) for one in shown.waits), len(shown.waits), say, head
+def _render_blocked_table(data: RollupData, audience: Audience, texts: Macros) -> str:
+    table_header = f"{texts.waits_head()}\n|---|---|---|"
+    return _render_rows_with_overflow(
+        (_render_blocked_row(blocked_item, audience, texts) for blocked_item in data.waits),
+        len(data.waits),
+        texts,
+        table_header,
     )
 
 
-def _wait(wait: Wait, audience: Audience, say: Macros) -> str:
+def _render_blocked_row(blocked_item: Wait, audience: Audience, texts: Macros) -> str:
     names = [
-        say.blocker(name=audience.render_item_link(one), dropped=is_dropped(one, audience.state))
-        for one in wait.blockers[:BLOCKERS]
+        texts.blocker(
+            name=audience.render_item_link(blocker), dropped=is_dropped(blocker, audience.state)
+        )
+        for blocker in blocked_item.blockers[:MAX_NAMES_PER_ROW]
     ]
-    causes = say.some(names=Markdown(", ").join(names), more=len(wait.blockers) - len(names))
-    item = _item(wait.item, audience, SHORT_TITLE) + _remarks(wait.item, audience, say)
-    return f"| {item} | {causes or '?'} | {format_day(wait.since)} |"
+    causes = texts.some(
+        names=Markdown(", ").join(names), more=len(blocked_item.blockers) - len(names)
+    )
+    item = _render_item(blocked_item.item, audience, MAX_TABLE_TITLE_LENGTH) + _render_remarks(
+        blocked_item.item, audience, texts
+    )
+    return f"| {item} | {causes or '?'} | {format_day(blocked_item.since)} |"
 
 
-def _failing(shown: RollupData, audience: Audience, say: Macros) -> str:
-    def rows() -> Iterator[str]:
-        for item, runs in shown.failing.items():
-            names = Markdown(", ").join(_run(one, item.repo, audience) for one in runs[:BLOCKERS])
-            more = max(0, len(runs) - BLOCKERS)
-            where = (
-                _item(item, audience, SHORT_TITLE)
-                if item.number
-                else say.default_branch(repo=audience.render_repo_name(item.repo))
+def _render_failing_workflows(data: RollupData, audience: Audience, texts: Macros) -> str:
+    def render_rows() -> Iterator[str]:
+        for item, runs in data.failing.items():
+            names = Markdown(", ").join(
+                _render_workflow_link(run, item.repo, audience) for run in runs[:MAX_NAMES_PER_ROW]
             )
-            yield f"- {where} · {say.some(names=names, more=more)}"
+            more = max(0, len(runs) - MAX_NAMES_PER_ROW)
+            location = (
+                _render_item(item, audience, MAX_TABLE_TITLE_LENGTH)
+                if item.number
+                else texts.default_branch(repo=audience.render_repo_name(item.repo))
+            )
+            yield f"- {location} · {texts.some(names=names, more=more)}"
 
-    if not shown.failing:
+    if not data.failing:
         return ""
-    kept = take_rows_that_fit(islice(rows(), ROWS), SHARE)
-    left_out = len(shown.failing) - len(kept)
-    body = "\n".join((f"{say.failing()}\n", *kept))
-    return f"{body}\n\n{say.more(count=left_out)}" if left_out else body
+    shown_rows = take_rows_that_fit(islice(render_rows(), MAX_VISIBLE_ROWS), MAX_COLLAPSED_LENGTH)
+    left_out = len(data.failing) - len(shown_rows)
+    body = "\n".join((f"{texts.failing()}\n", *shown_rows))
+    return f"{body}\n\n{texts.more(count=left_out)}" if left_out else body
 
 
-def _run(run: RunSnapshot, repo: RepoId, audience: Audience) -> Markdown:
-    """The name of the workflow, with a link to the run."""
+def _render_workflow_link(run: RunSnapshot, repo: RepoId, audience: Audience) -> Markdown:
+    """Render the name of the workflow, with a link to the workflow run."""
     words = audience.words(run.name) if run.name else None
-    name = TEXTS[audience.language].workflow(name=shortened((words or "").strip(), WORKFLOW))
+    name = TEXTS[audience.language].workflow(
+        name=shortened((words or "").strip(), MAX_WORKFLOW_NAME_LENGTH)
+    )
     if audience.where is None:
         return name
-    home = audience.state.repositories[repo].snapshot.name
-    return Markdown(f"[{name}]({audience.pages}/{home}/{run.page_path})")
+    repo_name = audience.state.repositories[repo].snapshot.name
+    return Markdown(f"[{name}]({audience.pages}/{repo_name}/{run.page_path})")
 
 
-def _cycles(shown: RollupData, audience: Audience, say: Macros) -> str:
-    """The cycles among the items shown here: whatever changes them changes the roll-up, too."""
-    inside = {shown.item, *shown.open, *shown.related}
+def _render_cycles(data: RollupData, audience: Audience, texts: Macros) -> str:
+    """Render the cycles of dependencies and of parts among the items that the roll-up shows.
+
+    Only these items count, since whatever changes them changes the roll-up too.
+    """
+    shown_items = {data.item, *data.open, *data.related}
     work = audience.work
 
-    def names(path: ItemPath) -> str:
-        names = Markdown(" → ").join(map(audience.render_item_link, path[:IN_CYCLE]))
-        return say.some(names=names, more=max(0, len(path) - IN_CYCLE))
+    def render_path(path: ItemPath) -> str:
+        names = Markdown(" → ").join(map(audience.render_item_link, path[:MAX_CYCLE_ITEMS]))
+        return texts.some(names=names, more=max(0, len(path) - MAX_CYCLE_ITEMS))
 
     paths = [
         path
-        for onward in (
-            lambda item: (one.item for one in work.find_blockers(item)),
+        for successors in (
+            lambda item: (blocker.item for blocker in work.find_blockers(item)),
             work.find_parents,
         )
-        for path in find_cycles(inside, partial(_steps, onward, inside))
+        for path in find_cycles(
+            shown_items, partial(_list_successors_within, successors, shown_items)
+        )
     ]
-    rows = (f"- {names(path)}" for path in paths)
-    return f"{say.circles()}\n\n{_first_rows(rows, len(paths), say)}" if paths else ""
-
-
-def _steps(
-    onward: SuccessorFunction, inside: Collection[IssueId], item: IssueId
-) -> Iterator[IssueId]:
-    return (one for one in sorted(onward(item)) if one in inside)
-
-
-def _with_reasons(title: str, items: Sequence[IssueId], audience: Audience, say: Macros) -> str:
-    rows = (f"- {_item(one, audience)}{_remarks(one, audience, say)}" for one in items)
-    return _listed(title, rows, len(items), say)
-
-
-def _remarks(item: IssueId, audience: Audience, say: Macros) -> Markdown:
-    """The progress of an inner plan, and the reasons that the row does not show otherwise."""
-    work = audience.work
-    lines = list[Markdown]()
-    if work.find_work_items(item) or item in work.masters:
-        inner = compute_progress(item, work)
-        lines += [say.inner(done=inner.done, total=inner.total)] if inner.total else []
-    for one in work.explain_status(item).reasons:
-        if one.taken is not None:
-            lines += (
-                render_taken(one.taken, audience.language),
-                *map(audience.render_item_link, one.items),
-            )
-        elif one.why is ReasonKind.OPEN_PULL:
-            lines.append(render_status(Status.IN_REVIEW, audience.language))
-        elif one.why is ReasonKind.ORDER and one.plan:
-            lines.append(say.by_order(plan=audience.render_item_link(one.plan)))
-        elif one.why not in (ReasonKind.WAITS, ReasonKind.WAITS_FOR_DROPPED, ReasonKind.OPEN_PARTS):
-            lines.append(render_reason(one, audience.render_item_link, audience.language))
-    return Markdown("").join(Markdown(" · ") + one for one in lines)
-
-
-def _ready(shown: RollupData, audience: Audience, say: Macros) -> str:
-    def rows() -> Iterator[str]:
-        for one in shown.ready:
-            awaited = say.awaited(count=shown.awaited[one])
-            yield f"- {_item(one, audience)}{' · ' if awaited else ''}{awaited}"
-
-    return _listed(say.ready(), rows(), len(shown.ready), say)
-
-
-def _done(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
-    for items in shown.ended(Status.DONE):
-        last = max(items, key=audience.get_state_change_time)
-        merged = audience.get_item_state(last) is ItemState.MERGED
-        at = audience.get_state_change_time(last)
-        yield f"- {_piece(items, audience, say)} · {say.ended(merged=merged, at=format_day(at) if at else '')}"
-
-
-def _dropped(shown: RollupData, audience: Audience) -> Iterator[str]:
-    for items in shown.ended(Status.DROPPED):
-        reasons = audience.work.explain_status(items[0]).reasons
-        why = render_reasons(reasons, audience.render_item_link, audience.language)
-        yield f"- {_piece(items, audience, TEXTS[audience.language])} · {why}"
-
-
-def _piece(items: Sequence[IssueId], audience: Audience, say: Macros) -> str:
-    names = [_item(items[0], audience), *map(audience.render_item_link, items[1:BLOCKERS])]
-    return say.some(names=Markdown(", ").join(names), more=len(items) - len(names))
-
-
-def _list_open_tasks(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
-    for plan, tasks in shown.open_tasks.items():
-        for task, words in zip(tasks, audience.get_entry_texts(plan, tasks), strict=True):
-            row = say.not_found if task.unresolved else say.task
-            inner_plan = "" if plan == shown.item else f" · {audience.render_item_link(plan)}"
-            yield f"- {row(words=shortened(words, TITLE))}{inner_plan}"
-
-
-def _tasks(tasks: Iterable[str], say: Macros) -> Iterator[str]:
-    return (f"- {say.task(words=shortened(words, TITLE))}" for words in tasks)
-
-
-def _related(shown: RollupData, audience: Audience, say: Macros) -> Iterator[str]:
-    for one, link in sorted(shown.related.items(), key=lambda pair: (pair[1].relation, pair[0])):
-        known = audience.get_item_state(one)
-        suffix = f" · {CORE[audience.language].state(value=known.value)}" if known else ""
-        title = shortened((audience.get_title_text(one) or "").strip(), TITLE)
-        yield f"- {say.item(name=render_link_phrase(shown.item, link, audience), title=title)}{suffix}"
-
-
-def _mentions(shown: RollupData, audience: Audience, say: Macros) -> str:
-    """Names only: the words of people without the right are not repeated."""
-    if not shown.mentions:
-        return ""
-    names = Markdown(", ").join(map(audience.render_item_link, shown.mentions[:MENTIONS]))
-    return say.mentions(
-        names=say.some(names=names, more=max(0, len(shown.mentions) - MENTIONS)),
-        first=str(audience.render_short_name(shown.mentions[0])),
+    rows = (f"- {render_path(path)}" for path in paths)
+    return (
+        f"{texts.circles()}\n\n{_render_rows_with_overflow(rows, len(paths), texts)}"
+        if paths
+        else ""
     )
 
 
-def _graph(shown: RollupData, audience: Audience, say: Macros) -> str:
-    """The items that wait, with what they wait for; as many as fit."""
+def _list_successors_within(
+    successors: SuccessorFunction, allowed_items: Collection[IssueId], item: IssueId
+) -> Iterator[IssueId]:
+    """Return the successors of ``item`` that are among ``allowed_items``, in sorted order."""
+    return (successor for successor in sorted(successors(item)) if successor in allowed_items)
+
+
+def _render_items_with_remarks(
+    title: str, items: Sequence[IssueId], audience: Audience, texts: Macros
+) -> str:
+    rows = (
+        f"- {_render_item(item, audience)}{_render_remarks(item, audience, texts)}"
+        for item in items
+    )
+    return _render_titled_list(title, rows, len(items), texts)
+
+
+def _render_remarks(item: IssueId, audience: Audience, texts: Macros) -> Markdown:
+    """Render the end of an item's row: the progress of an inner plan, and the reasons that the row does not
+    show yet.
+    """
+    work = audience.work
+    remarks = list[Markdown]()
+    if work.find_work_items(item) or item in work.masters:
+        inner = compute_progress(item, work)
+        remarks += [texts.inner(done=inner.done, total=inner.total)] if inner.total else []
+    for reason in work.explain_status(item).reasons:
+        if reason.taken is not None:
+            remarks += (
+                render_taken(reason.taken, audience.language),
+                *map(audience.render_item_link, reason.items),
+            )
+        elif reason.why is ReasonKind.OPEN_PULL:
+            remarks.append(render_status(Status.IN_REVIEW, audience.language))
+        elif reason.why is ReasonKind.ORDER and reason.plan:
+            remarks.append(texts.by_order(plan=audience.render_item_link(reason.plan)))
+        elif reason.why not in (
+            ReasonKind.WAITS,
+            ReasonKind.WAITS_FOR_DROPPED,
+            ReasonKind.OPEN_PARTS,
+        ):
+            remarks.append(render_reason(reason, audience.render_item_link, audience.language))
+    return Markdown("").join(Markdown(" · ") + remark for remark in remarks)
+
+
+def _render_ready_items(data: RollupData, audience: Audience, texts: Macros) -> str:
+    def render_rows() -> Iterator[str]:
+        for item in data.ready:
+            awaited = texts.awaited(count=data.awaited[item])
+            yield f"- {_render_item(item, audience)}{' · ' if awaited else ''}{awaited}"
+
+    return _render_titled_list(texts.ready(), render_rows(), len(data.ready), texts)
+
+
+def _render_done_rows(data: RollupData, audience: Audience, texts: Macros) -> Iterator[str]:
+    for items in data.list_ended_pieces(Status.DONE):
+        last = max(items, key=audience.get_state_change_time)
+        merged = audience.get_item_state(last) is ItemState.MERGED
+        ended_at = audience.get_state_change_time(last)
+        yield f"- {_render_piece(items, audience, texts)} · {texts.ended(merged=merged, at=format_day(ended_at) if ended_at else '')}"
+
+
+def _render_dropped_rows(data: RollupData, audience: Audience) -> Iterator[str]:
+    for items in data.list_ended_pieces(Status.DROPPED):
+        reasons = audience.work.explain_status(items[0]).reasons
+        explanation = render_reasons(reasons, audience.render_item_link, audience.language)
+        yield f"- {_render_piece(items, audience, TEXTS[audience.language])} · {explanation}"
+
+
+def _render_piece(items: Sequence[IssueId], audience: Audience, texts: Macros) -> str:
+    """Render the items of one piece of work: the first with its title, and a few more by name."""
+    names = [
+        _render_item(items[0], audience),
+        *map(audience.render_item_link, items[1:MAX_NAMES_PER_ROW]),
+    ]
+    return texts.some(names=Markdown(", ").join(names), more=len(items) - len(names))
+
+
+def _render_open_task_rows(data: RollupData, audience: Audience, texts: Macros) -> Iterator[str]:
+    for plan, tasks in data.open_tasks.items():
+        for task, words in zip(tasks, audience.get_entry_texts(plan, tasks), strict=True):
+            render_task = texts.not_found if task.unresolved else texts.task
+            inner_plan = "" if plan == data.item else f" · {audience.render_item_link(plan)}"
+            yield f"- {render_task(words=shortened(words, MAX_TITLE_LENGTH))}{inner_plan}"
+
+
+def _render_task_rows(tasks: Iterable[str], texts: Macros) -> Iterator[str]:
+    return (f"- {texts.task(words=shortened(words, MAX_TITLE_LENGTH))}" for words in tasks)
+
+
+def _render_related_rows(data: RollupData, audience: Audience, texts: Macros) -> Iterator[str]:
+    for related_item, link in sorted(
+        data.related.items(), key=lambda pair: (pair[1].relation, pair[0])
+    ):
+        item_state = audience.get_item_state(related_item)
+        suffix = f" · {CORE[audience.language].state(value=item_state.value)}" if item_state else ""
+        title = shortened((audience.get_title_text(related_item) or "").strip(), MAX_TITLE_LENGTH)
+        yield f"- {texts.item(name=render_link_phrase(data.item, link, audience), title=title)}{suffix}"
+
+
+def _render_mentions(data: RollupData, audience: Audience, texts: Macros) -> str:
+    """Render the items of unconfirmed links by name only, so as not to repeat the words of people without the right."""
+    if not data.mentions:
+        return ""
+    names = Markdown(", ").join(map(audience.render_item_link, data.mentions[:MAX_MENTIONS]))
+    return texts.mentions(
+        names=texts.some(names=names, more=max(0, len(data.mentions) - MAX_MENTIONS)),
+        first=str(audience.render_short_name(data.mentions[0])),
+    )
+
+
+def _render_dependency_graph(data: RollupData, audience: Audience, texts: Macros) -> str:
+    """Render a collapsed Mermaid graph of the blocked items and their blockers, with as many of them as fit."""
     nodes: dict[IssueId, None] = {}
-    drawn = 0
-    for wait in shown.waits:
-        more = {**nodes, wait.item: None, **dict.fromkeys(wait.blockers[:BLOCKERS])}
-        if len(more) > DRAWN:
+    drawn_count = 0
+    for blocked_item in data.waits:
+        extended_nodes = {
+            **nodes,
+            blocked_item.item: None,
+            **dict.fromkeys(blocked_item.blockers[:MAX_NAMES_PER_ROW]),
+        }
+        if len(extended_nodes) > MAX_GRAPH_NODES:
             break
-        nodes = more
-        drawn = drawn + 1
+        nodes = extended_nodes
+        drawn_count = drawn_count + 1
     if not nodes:
         return ""
-    needed = ((one, by.item) for one in nodes for by in audience.work.find_blockers(one))
-    links = [Link(one, Relation.DEPENDS_ON, blocker) for one, blocker in needed]
+    edges = (
+        (item, dependency.item)
+        for item in nodes
+        for dependency in audience.work.find_blockers(item)
+    )
+    links = [Link(item, Relation.DEPENDS_ON, blocker) for item, blocker in edges]
     block = mermaid.render_item_flowchart([*nodes], links, audience)
-    left_out = len(shown.waits) - drawn
-    more_waits = f"\n\n{say.more(count=left_out)}" if left_out else ""
-    return f"<details><summary>{say.graph()}</summary>\n\n{block}{more_waits}\n\n</details>"
+    left_out = len(data.waits) - drawn_count
+    more_waits = f"\n\n{texts.more(count=left_out)}" if left_out else ""
+    return f"<details><summary>{texts.graph()}</summary>\n\n{block}{more_waits}\n\n</details>"
 
 
-def _item(item: IssueId, audience: Audience, most: int = TITLE) -> Markdown:
-    """The name with the title, which is missing once it is erased."""
-    title = shortened((audience.get_title_text(item) or "").strip(), most)
+def _render_item(
+    item: IssueId, audience: Audience, max_title_length: int = MAX_TITLE_LENGTH
+) -> Markdown:
+    """Render the name of ``item`` with its title. The title is missing once it is erased."""
+    title = shortened((audience.get_title_text(item) or "").strip(), max_title_length)
     return TEXTS[audience.language].item(name=audience.render_item_link(item), title=title)
 
 
-def _listed(title: str, rows: Iterator[str], count: int, say: Macros) -> str:
-    return f"{title}\n\n{_first_rows(rows, count, say)}" if count else ""
+def _render_titled_list(title: str, rows: Iterator[str], count: int, texts: Macros) -> str:
+    """Render ``title`` above a list of ``count`` rows, or nothing if there are no rows."""
+    return f"{title}\n\n{_render_rows_with_overflow(rows, count, texts)}" if count else ""
 
 
-def _first_rows(rows: Iterator[str], count: int, say: Macros, head: str = "") -> str:
-    """The first of ``count`` rows, and the others folded below them."""
-    first = [*islice(rows, ROWS)]
-    if not first:
+def _render_rows_with_overflow(
+    rows: Iterator[str], count: int, texts: Macros, table_header: str = ""
+) -> str:
+    """Render the first of the ``count`` rows, and the others in a collapsed section below them."""
+    visible_rows = [*islice(rows, MAX_VISIBLE_ROWS)]
+    if not visible_rows:
         return ""
-    left = count - len(first)
-    folded = _fold(say.more(count=left), rows, left, say, head)
-    return "\n".join(filter(None, (head, *first))) + (f"\n\n{folded}" if folded else "")
+    remaining_count = count - len(visible_rows)
+    collapsed = _render_collapsed_section(
+        texts.more(count=remaining_count), rows, remaining_count, texts, table_header
+    )
+    return "\n".join(filter(None, (table_header, *visible_rows))) + (
+        f"\n\n{collapsed}" if collapsed else ""
+    )
 
 
-def _fold(title: str, rows: Iterable[str], count: int, say: Macros, head: str = "") -> str:
+def _render_collapsed_section(
+    title: str, rows: Iterable[str], count: int, texts: Macros, table_header: str = ""
+) -> str:
+    """Render as many of the ``count`` rows as fit in a ``<details>`` element, and say how many were left out."""
     if not count:
         return ""
-    kept = take_rows_that_fit(rows, SHARE)
-    body = "\n".join(filter(None, (head, *kept)))
-    left_out = count - len(kept)
-    more = f"\n\n{say.more(count=left_out)}" if left_out else ""
+    shown_rows = take_rows_that_fit(rows, MAX_COLLAPSED_LENGTH)
+    body = "\n".join(filter(None, (table_header, *shown_rows)))
+    left_out = count - len(shown_rows)
+    more = f"\n\n{texts.more(count=left_out)}" if left_out else ""
     return f"<details><summary>{title}</summary>\n\n{body}{more}\n\n</details>"

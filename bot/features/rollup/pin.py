@@ -1,8 +1,8 @@
 """Pins the roll-up once, unless a person pinned another comment. If somebody unpins it, it stays unpinned.
 
-If a GitHub server cannot pin comments, only the pin is missing. ecos unpins nothing: a pin disappears with its comment.
-Whether somebody unpinned it is read from the comment. If ecos stops after it deleted that comment and before the
-receipt, this is lost, and the new comment is pinned.
+If a GitHub server cannot pin comments, only the pin is missing. ecos unpins nothing, since a pin disappears
+with its comment. Whether somebody unpinned the roll-up is read from the comment. If ecos stops after it
+deleted that comment and before the receipt, this knowledge is lost, and the new comment is pinned.
 
 https://docs.github.com/rest/issues/comments#pin-an-issue-comment
 """
@@ -23,86 +23,105 @@ from bot.vocabulary import CommentId
 
 
 class PinEnd(StrEnum):
-    """The result of pinning a roll-up. ``LEFT``: a person pinned another comment, or unpinned the roll-up."""
+    """The result of pinning a roll-up."""
 
     PINNED = "pinned"
     LEFT = "left"
+    """A person pinned another comment, or unpinned the roll-up."""
     REFUSED = "refused"
 
 
 @kind("pin-ended")
 class PinEnded(WriteDetail):
-    """Absent from a receipt: the pin is as before."""
+    """The detail of a receipt that records the result of pinning. If a receipt lacks it, the pin is as before."""
 
     end: PinEnd
 
 
 @dataclass(frozen=True, slots=True)
-class Pin:
-    """``wanted``: the comment should be pinned. ``known``: the last result for the known comment."""
+class PinPlan:
+    """What a write of the roll-up needs to know in order to pin the comment."""
 
     wanted: bool = False
+    """Whether the comment should be pinned."""
     known: PinEnd | None = None
+    """The last result of pinning the known comment, if there is one."""
 
 
 @dataclass(frozen=True, slots=True)
-class Pinning:
-    """``end`` absent: as in earlier receipts. ``refusal``: why GitHub refused."""
+class PinOutcome:
+    """The outcome of the pinning step of one write."""
 
     end: PinEnd | None = None
+    """The result, or ``None`` if the pin is as in earlier receipts."""
     refusal: str | None = None
+    """The reason why GitHub refused to pin the comment."""
 
 
-_AS_IT_WAS = Pinning()
+_PIN_UNCHANGED = PinOutcome()
 
 
-async def pin(task: Task, comment: CommentId, seen: Found) -> Pinning | Later:
-    """Pin ``comment``, which is up to date. ``seen``: ecos's comments as they were before it was written."""
-    plan = task.plan if isinstance(task.plan, Pin) else Pin()
+async def pin_comment_if_needed(
+    task: Task, comment: CommentId, own_comments: Found
+) -> PinOutcome | Later:
+    """Pin the up-to-date ``comment``, if the task asks for that and no earlier result stands against it.
+
+    ``own_comments`` holds ecos's comments as they were before this one was written.
+    """
+    plan = task.plan if isinstance(task.plan, PinPlan) else PinPlan()
     if not plan.wanted:
-        return _AS_IT_WAS
-    before = {one.id: one for one in seen.comments}
-    if plan.known is not None and not _went(plan, task, comment):
-        return _AS_IT_WAS
-    if plan.known is not None and _taken_off(task, before):
-        return Pinning(PinEnd.LEFT)
-    if comment in before and before[comment].pinned:
-        return Pinning(PinEnd.PINNED)
-    return await _place(task, comment)
+        return _PIN_UNCHANGED
+    comments_before = {own_comment.id: own_comment for own_comment in own_comments.comments}
+    if plan.known is not None and not _replaces_pinned_comment(plan, task, comment):
+        return _PIN_UNCHANGED
+    if plan.known is not None and _was_unpinned(task, comments_before):
+        return PinOutcome(PinEnd.LEFT)
+    if comment in comments_before and comments_before[comment].pinned:
+        return PinOutcome(PinEnd.PINNED)
+    return await _pin_unless_another_is_pinned(task, comment)
 
 
-def _went(plan: Pin, task: Task, comment: CommentId) -> bool:
-    """Whether ``comment`` replaced a pinned comment, and so must be pinned."""
+def _replaces_pinned_comment(plan: PinPlan, task: Task, comment: CommentId) -> bool:
+    """Return whether ``comment`` replaced a pinned comment, and so must be pinned."""
     return plan.known is PinEnd.PINNED and comment != task.comment
 
 
-def _taken_off(task: Task, before: Mapping[CommentId, SeenComment]) -> bool:
-    """Whether somebody unpinned the comment before it was deleted."""
-    return task.comment is not None and task.comment in before and not before[task.comment].pinned
+def _was_unpinned(task: Task, comments_before: Mapping[CommentId, SeenComment]) -> bool:
+    """Return whether somebody unpinned the previous roll-up comment before it was deleted."""
+    return (
+        task.comment is not None
+        and task.comment in comments_before
+        and not comments_before[task.comment].pinned
+    )
 
 
-async def _place(task: Task, comment: CommentId) -> Pinning | Later:
-    """Check first: GitHub pins one comment of an issue, and this must not replace a person's pin."""
-    seen = await ask(task, Call(task.installation, "GET", thread_path(task)), _read_pinned)
-    if isinstance(seen, Success) and seen.body is not None and seen.body != comment:
-        return Pinning(PinEnd.LEFT)
-    if isinstance(seen, Success):
+async def _pin_unless_another_is_pinned(task: Task, comment: CommentId) -> PinOutcome | Later:
+    """Pin ``comment`` on GitHub, after checking that no other comment is pinned.
+
+    GitHub pins only one comment of an issue, and ecos must not replace a person's pin.
+    """
+    response = await ask(
+        task, Call(task.installation, "GET", thread_path(task)), _parse_pinned_comment_id
+    )
+    if isinstance(response, Success) and response.body is not None and response.body != comment:
+        return PinOutcome(PinEnd.LEFT)
+    if isinstance(response, Success):
         path = f"{comment_path(task, comment)}/pin"
-        seen = await ask(task, Call(task.installation, "PUT", path))
-    match seen:
+        response = await ask(task, Call(task.installation, "PUT", path))
+    match response:
         case Success():
-            return Pinning(PinEnd.PINNED)
+            return PinOutcome(PinEnd.PINNED)
         case Denied(reason=reason):
-            return Pinning(PinEnd.REFUSED, f"the comment is not pinned: {reason}")
+            return PinOutcome(PinEnd.REFUSED, f"the comment is not pinned: {reason}")
         case Later():
-            return seen
+            return response
 
 
-class _Issue(Shape):
+class _IssueWithPin(Shape):
     pinned_comment: Named | None = None
 
 
-def _read_pinned(body: Any) -> int | None:
-    """The comment that is pinned on an issue. Raises Outage if ``body`` is no issue."""
-    pinned = parse(body, _Issue, "an issue").pinned_comment
+def _parse_pinned_comment_id(body: Any) -> int | None:
+    """Return the id of the comment that is pinned on the issue in ``body``, if any. Raises Outage if it is no issue."""
+    pinned = parse(body, _IssueWithPin, "an issue").pinned_comment
     return pinned.id if pinned else None

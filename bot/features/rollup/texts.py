@@ -1,4 +1,4 @@
-"""The words of a roll-up, and how `ecos why` describes its pin."""
+"""The wording of a roll-up, and how `ecos why` describes the result of pinning it."""
 
 from bot.features.rollup.pin import PinEnd, PinEnded
 from bot.orchestrator.say.log_text import LogDescription
@@ -6,10 +6,10 @@ from bot.text.templates import Texts
 
 TEXTS = Texts(__file__)
 
-PIN_ENDS = {
+PIN_RESULT_DESCRIPTIONS = {
     PinEnd.PINNED: "pinned",
     PinEnd.LEFT: "not pinned: a person chose otherwise",
     PinEnd.REFUSED: "not pinned: this GitHub does not pin it",
 }
 
-SENTENCES = (LogDescription(PinEnded, lambda ended, _: PIN_ENDS[ended.end]),)
+LOG_DESCRIPTIONS = (LogDescription(PinEnded, lambda ended, _: PIN_RESULT_DESCRIPTIONS[ended.end]),)

@@ -1,4 +1,6 @@
-"""One writer: of two installations with one account in one repository, one stands back until ``ecos takeover``.
+"""Ensures that only one installation of ecos writes in a repository.
 
-``github/own/lookout.py`` finds the other's comments, ``worker.py`` checks who wrote them, and ``rules.py`` decides.
+If two installations use one account in one repository, one of them stands back (stops writing) until ``ecos
+takeover``. ``github/own/lookout.py`` finds the other's comments, ``worker.py`` checks who wrote them, and
+``rules.py`` decides.
 """

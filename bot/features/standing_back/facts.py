@@ -1,4 +1,4 @@
-"""What the log says about standing back and taking over, and how that changes the state."""
+"""The inbounds and facts about standing back and taking over, and how they change the state."""
 
 from bot.record.inbound import FeatureInbound
 from bot.record.kind import Fact, kind
@@ -17,16 +17,23 @@ from bot.vocabulary import Index, Instant, IssueId
 
 @kind("rival-seen")
 class RivalSeen(FeatureInbound):
-    """An installation that goes before this one has commented on ``item``. The rest is from its mark."""
+    """The inbound that says that an installation with priority over this one has commented on ``item``.
+
+    The other fields come from the mark in that comment.
+    """
 
     item: IssueId
     took_over: Instant
+    """When the other installation took over."""
     lot: int = 0
+    """The number that identifies the start of the other installation."""
 
 
 @kind("take-over-found")
 class TakeOverFound(FeatureInbound):
-    """A comment on ``item`` shows a take-over by this installation that its restored ledger lacks."""
+    """The inbound that says that a comment on ``item`` shows a take-over by this installation that its
+    restored ledger lacks.
+    """
 
     item: IssueId
     at: Instant
@@ -35,13 +42,16 @@ class TakeOverFound(FeatureInbound):
 
 @kind("take-over-asked")
 class TakeOverAsked(FeatureInbound):
-    """The operator wants this installation to go on. ``item``: where the other one was seen."""
+    """The inbound that says that the operator wants this installation to take over the writing."""
 
     item: IssueId
+    """The item where the other installation was seen."""
 
 
 @kind("stood-back")
 class StoodBack(Fact):
+    """The fact that this installation stops writing, in favour of another that was seen at ``item``."""
+
     item: IssueId
     took_over: Instant
     lot: int = 0
@@ -49,19 +59,26 @@ class StoodBack(Fact):
 
 @kind("took-over")
 class TookOver(Fact):
+    """The fact that this installation took over the writing from another."""
+
     at: Instant
     displaced: int = 0
+    """The lot of the installation that was displaced."""
 
 
-def _stand_back(branch: State, fact: StoodBack, index: Index, now: Instant) -> None:
+def _store_rival(branch: State, fact: StoodBack, index: Index, now: Instant) -> None:
     RIVAL.put(branch, SINGLE_ROW_KEY, Rival(fact.item, fact.took_over, fact.lot), index)
 
 
-def _take_over(branch: State, fact: TookOver, index: Index, now: Instant) -> None:
-    """Waiting writes are dropped only if it stood back: otherwise no other installation has done them."""
+def _store_take_over(branch: State, fact: TookOver, index: Index, now: Instant) -> None:
+    """Record a take-over in the state, and forget the rival.
+
+    Waiting writes are dropped only if this installation had stood back, since otherwise no other installation
+    has done them.
+    """
     since = index if SINGLE_ROW_KEY in RIVAL.of(branch) else find_take_over(branch).index
     RIVAL.discard(branch, SINGLE_ROW_KEY)
     TAKE_OVER.put(branch, SINGLE_ROW_KEY, TakeOver(fact.at, since, fact.displaced), index)
 
 
-FOLDS = (Fold(StoodBack, _stand_back), Fold(TookOver, _take_over))
+FOLDS = (Fold(StoodBack, _store_rival), Fold(TookOver, _store_take_over))

@@ -29,7 +29,9 @@ from bot.vocabulary import Index, Instant, IssueId
 
 @kind("kept-answer-due")
 class KeptAnswerDue(FeatureInbound):
-    """The other installation has had time enough to give the answer that is kept for ``cause``."""
+    """The inbound that says that the other installation has had enough time to give the answer that is kept
+    for ``cause``.
+    """
 
     item: IssueId
     cause: str
@@ -37,74 +39,97 @@ class KeptAnswerDue(FeatureInbound):
 
 @kind("kept-answer-ended")
 class KeptAnswerEnded(Fact):
+    """The fact that the answer for ``cause`` is no longer kept, since it has been dealt with."""
+
     cause: str
 
 
 class KeptAnswerWorker(FeatureWorker):
-    """Offers each kept answer once in a term, oldest first."""
+    """The worker that has each kept answer decided after a take-over, once per term and oldest first."""
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(lambda state: state.applied if _list_due(state) else None)
+        changed = context.watch_state(
+            lambda state: state.applied if _list_answerable_kept_answers(state) else None
+        )
         offered: set[str] = set()
         while True:
-            due = [answer for answer in _list_due(context.state) if answer[1] not in offered]
-            if not due:
+            pending = [
+                answer
+                for answer in _list_answerable_kept_answers(context.state)
+                if answer[1] not in offered
+            ]
+            if not pending:
                 await changed.wait()
                 continue
-            decided, cause, item = min(due)
-            ripe_at = Instant(get_entry_time(context.history, decided) + LATE_COMMAND_AGE)
-            if context.now < ripe_at:
-                await changed.wait(ripe_at)
+            decided_index, cause, item = min(pending)
+            due_at = Instant(get_entry_time(context.history, decided_index) + LATE_COMMAND_AGE)
+            if context.now < due_at:
+                await changed.wait(due_at)
                 continue
-            offer = f"kept-answer:{context.state.applied}"
-            await context.propose(Received(KeptAnswerDue(item, cause)), offer)
-            await context.wait_for_decision(offer)
-            if _may_answer(item, context.state):
+            offer_cause = f"kept-answer:{context.state.applied}"
+            await context.propose(Received(KeptAnswerDue(item, cause)), offer_cause)
+            await context.wait_for_decision(offer_cause)
+            if _may_answer_in_thread(item, context.state):
                 offered.add(cause)
 
 
-def _may_answer(item: IssueId, state: State) -> bool:
+def _may_answer_in_thread(item: IssueId, state: State) -> bool:
+    """Return whether this installation does not stand back and can reach the repository of ``item``."""
     return not is_standing_back(state) and not state.is_out_of_reach(item.repo)
 
 
-def _list_due(state: State) -> list[tuple[Index, str, IssueId]]:
+def _list_answerable_kept_answers(state: State) -> list[tuple[Index, str, IssueId]]:
+    """Return the kept answers that this installation may give now, each as the index of its decision, its
+    cause and its item.
+    """
     if is_standing_back(state):
         return []
     return [
-        (kept.decided, cause, kept.origin.item)
-        for cause, kept in KEPT_ANSWERS.of(state).items()
-        if _may_answer(kept.origin.item, state)
+        (kept_answer.decided, cause, kept_answer.origin.item)
+        for cause, kept_answer in KEPT_ANSWERS.of(state).items()
+        if _may_answer_in_thread(kept_answer.origin.item, state)
     ]
 
 
 async def _look_for_rivals_answer(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """Ask GitHub whether the other installation has given the kept answer that is due."""
     if not isinstance(asked.inbound, KeptAnswerDue):
         return (), ()
-    kept = KEPT_ANSWERS.of(asked.state).get(asked.inbound.cause)
-    seen = await look_up_earlier_answer(kept, asked, asking) if kept else None
-    return (seen,) if seen else (), ()
+    kept_answer = KEPT_ANSWERS.of(asked.state).get(asked.inbound.cause)
+    observation = await look_up_earlier_answer(kept_answer, asked, asking) if kept_answer else None
+    return (observation,) if observation else (), ()
 
 
 def give_kept_answer(inbound: Inbound, situation: Situation) -> Decision:
-    if not isinstance(inbound, KeptAnswerDue) or not _may_answer(inbound.item, situation.known):
+    """Stop keeping an answer that is due, and carry out those of its actions that GitHub does not show yet."""
+    if not isinstance(inbound, KeptAnswerDue) or not _may_answer_in_thread(
+        inbound.item, situation.known
+    ):
         return EMPTY_DECISION
-    kept = KEPT_ANSWERS.of(situation.known).get(inbound.cause)
-    if kept is None:
+    kept_answer = KEPT_ANSWERS.of(situation.known).get(inbound.cause)
+    if kept_answer is None:
         return EMPTY_DECISION
-    return Decision((KeptAnswerEnded(inbound.cause),), tuple(_list_missing(kept, situation)))
+    return Decision(
+        (KeptAnswerEnded(inbound.cause),), tuple(_list_missing_actions(kept_answer, situation))
+    )
 
 
-def _list_missing(kept: KeptAnswer, situation: Situation) -> Iterator[Action]:
-    """List the actions that GitHub lacks. A thread that is muted or has had its replies gets none."""
-    seen = situation.observed.details.get(ReadLate)
-    item = kept.origin.item
-    if seen is None or (seen.earlier is not EarlierAnswer.NONE and not seen.lacks_reaction):
+def _list_missing_actions(kept_answer: KeptAnswer, situation: Situation) -> Iterator[Action]:
+    """Yield the actions of a kept answer that GitHub lacks.
+
+    A thread that is muted, or has reached its limit of replies, gets no reply.
+    """
+    observation = situation.observed.details.get(ReadLate)
+    item = kept_answer.origin.item
+    if observation is None or (
+        observation.earlier is not EarlierAnswer.NONE and not observation.lacks_reaction
+    ):
         return
     is_muted = get_silence_end(item, situation.known) > situation.now
     may_reply = not is_muted and reply_limit.has_room_for_reply(item, situation)
-    for action in kept.actions:
-        if seen.lacks_reaction and not isinstance(action, React):
+    for action in kept_answer.actions:
+        if observation.lacks_reaction and not isinstance(action, React):
             continue
         if may_reply or not isinstance(action, Reply):
             yield action
@@ -117,7 +142,7 @@ def _drop_answer(branch: State, fact: KeptAnswerEnded, index: Index, now: Instan
 
 NEEDS = DecisionNeeds(lambda *_: (), ask=_look_for_rivals_answer)
 FOLD = Fold(KeptAnswerEnded, _drop_answer)
-SENTENCES = (
+LOG_DESCRIPTIONS = (
     LogDescription(
         KeptAnswerDue,
         lambda due, log: (

@@ -6,11 +6,13 @@ from bot.api.operation import Effect, Handler, Operation, Parts
 from bot.messaging.jsonrpc import Nothing
 
 
-def _make_handler(parts: Parts) -> Handler[Nothing, bool]:
+def _make_take_over_handler(parts: Parts) -> Handler[Nothing, bool]:
     from bot.api.calls import Calls
     from bot.features.standing_back.tools.service import ask_to_take_over
 
     return partial(ask_to_take_over, parts[Calls])
 
 
-TAKE_OVER = Operation("operator.takeover", Nothing, bool, _make_handler, Effect.IDEMPOTENT)
+TAKE_OVER = Operation(
+    "operator.takeover", Nothing, bool, _make_take_over_handler, Effect.IDEMPOTENT
+)

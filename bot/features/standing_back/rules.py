@@ -17,15 +17,19 @@ from bot.state.feature_tables.standing_back import find_rival, find_take_over
 from bot.vocabulary import Instant
 
 
-def stand_back(inbound: Inbound, situation: Situation) -> Decision:
-    """Stand back, unless this installation has taken over since the other one was seen."""
+def decide_stand_back(inbound: Inbound, situation: Situation) -> Decision:
+    """Decide to stop writing when a rival is seen, unless this installation has taken over more recently than
+    the rival.
+    """
     if not isinstance(inbound, RivalSeen) or inbound.took_over < find_take_over(situation.known).at:
         return EMPTY_DECISION
     return Decision((StoodBack(inbound.item, inbound.took_over, inbound.lot),))
 
 
 def recognise_take_over(inbound: Inbound, situation: Situation) -> Decision:
-    """Go on after a take-over from before a restore, unless the other installation has taken over since."""
+    """Record again a take-over that a restore of the ledger has lost, unless the other installation has taken
+    over since.
+    """
     if not isinstance(inbound, TakeOverFound) or inbound.at <= find_take_over(situation.known).at:
         return EMPTY_DECISION
     rival = find_rival(situation.known)
@@ -34,8 +38,10 @@ def recognise_take_over(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((TookOver(inbound.at, inbound.displaced),))
 
 
-def take_over(inbound: Inbound, situation: Situation) -> Decision:
-    """Take over, and say so in a comment: its mark makes the other installation stand back."""
+def decide_take_over(inbound: Inbound, situation: Situation) -> Decision:
+    """Take over at the operator's request, and say so in a comment, whose mark makes the other installation
+    stand back.
+    """
     if not isinstance(inbound, TakeOverAsked):
         return EMPTY_DECISION
     answered = OperatorAnswered(())
@@ -43,7 +49,8 @@ def take_over(inbound: Inbound, situation: Situation) -> Decision:
     if rival is None:
         return Decision((answered,))
     this_second = situation.now - situation.now % 1_000  # as GitHub dates a command
-    at = Instant(max(this_second, rival.took_over + 1))
+    took_over_at = Instant(max(this_second, rival.took_over + 1))
     return Decision(
-        (TookOver(at, rival.lot), answered), (Reply(inbound.item, (TakeOverAnnounced(),)),)
+        (TookOver(took_over_at, rival.lot), answered),
+        (Reply(inbound.item, (TakeOverAnnounced(),)),),
     )

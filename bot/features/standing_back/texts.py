@@ -1,4 +1,4 @@
-"""The comment about a take-over, and the sentences of `ecos why`."""
+"""The comment that announces a take-over, and the descriptions of this feature's log entries for `ecos why`."""
 
 from bot.features.standing_back.facts import (
     RivalSeen,
@@ -21,19 +21,20 @@ class TakeOverAnnounced(Message):
     pass
 
 
-WORDING = MessageRenderer(
+MESSAGE_RENDERER = MessageRenderer(
     TakeOverAnnounced, lambda _, audience: TEXTS[audience.language].take_over_announced()
 )
-SENTENCES = (
+LOG_DESCRIPTIONS = (
     LogDescription(
-        RivalSeen, lambda seen, log: f"another installation wrote in {log.format_item(seen.item)}"
+        RivalSeen,
+        lambda inbound, log: f"another installation wrote in {log.format_item(inbound.item)}",
     ),
     LogDescription(StoodBack, lambda *_: "this installation stands back"),
     LogDescription(TakeOverAsked, lambda *_: "the operator asked this installation to take over"),
     LogDescription(
         TakeOverFound,
-        lambda found, log: (
-            f"a comment in {log.format_item(found.item)} shows that this installation had taken over"
+        lambda inbound, log: (
+            f"a comment in {log.format_item(inbound.item)} shows that this installation had taken over"
         ),
     ),
     LogDescription(TookOver, lambda *_: "this installation took over"),

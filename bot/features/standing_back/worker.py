@@ -1,4 +1,6 @@
-"""Checks each comment that the lookout has found, and logs it if this account wrote it."""
+"""Checks each comment in which the lookout has found another installation's mark, and logs it if this account
+wrote it.
+"""
 
 from bot.errors import Outage
 from bot.features.standing_back.facts import RivalSeen, StoodBack, TakeOverFound, TookOver
@@ -16,14 +18,20 @@ from bot.state.feature_tables.standing_back import (
 )
 from bot.vocabulary import Duration, Index, InstallationId, Instant, IssueId, UserId
 
-SAME_EDIT = Duration(1_000)
-"""GitHub's two APIs may date one edit this far apart."""
+EDIT_TIME_TOLERANCE = Duration(1_000)
+"""How far apart the times may be that GitHub's two APIs give for one edit."""
 LOTS_PER_ENTRY = 1_000_000
-"""A lot is the index of the last entry at a start, followed by the last six digits of that entry's time."""
+"""The factor by which a log index is multiplied in a lot, the number that identifies one start of an installation.
+
+A lot is the index of the last entry at that start, followed by the last six digits of that entry's time.
+"""
 
 
 class RivalWatcher(FeatureWorker):
-    """It needs polling, so the executor of a PBFT group has none."""
+    """The worker that checks comments that seem to come from another installation, and logs the genuine ones.
+
+    It needs polling, so the executor of a PBFT group has none.
+    """
 
     async def run(self) -> None:
         context = self._context
@@ -38,12 +46,12 @@ class RivalWatcher(FeatureWorker):
         while True:
             while not lookout.unchecked:
                 await sighted.wait()
-            sighting = max(lookout.unchecked.values(), key=lambda seen: seen.mark.rank)
+            sighting = max(lookout.unchecked.values(), key=lambda candidate: candidate.mark.rank)
             try:
-                await self._check(sighting)
+                await self._check_sighting(sighting)
             except Outage as outage:
-                work = "checking a comment of another installation"
-                await context.wait_for_retry(context.postpone_work(work, str(outage), failures))
+                activity = "checking a comment of another installation"
+                await context.wait_for_retry(context.postpone_work(activity, str(outage), failures))
                 failures += 1
             else:
                 lookout.finish(sighting)
@@ -59,57 +67,71 @@ class RivalWatcher(FeatureWorker):
                 context.scheduler.start(context.propose(Received(sweep), cause))
 
     def _make_identity(self) -> Identity:
+        """Return this installation's identity, which the lookout compares with the marks in comments."""
         context = self._context
-        first = context.history.entry(Index(1))
+        first_entry = context.history.entry(Index(1))
         return Identity(
             took_over=lambda: find_take_over(context.state).at,
             displaced=lambda: find_take_over(context.state).displaced,
             has_started=lambda lot: self._compute_lot(Index(lot // LOTS_PER_ENTRY)) == lot,
             lot=self._compute_lot(context.state.applied) or 0,
-            founded=first.entry.recorded_at if first else Instant(0),
+            founded=first_entry.entry.recorded_at if first_entry else Instant(0),
         )
 
     def _compute_lot(self, index: Index) -> int | None:
-        """Name a start so that only the ledgers that have it can tell: copies differ from their first start on."""
-        found = self._context.history.entry(index) if index else None
-        if found is None:
-            return None
-        return index * LOTS_PER_ENTRY + found.entry.recorded_at % LOTS_PER_ENTRY
+        """Return the number that identifies a start after the log entry ``index``, or ``None`` if there is no
+        such entry.
 
-    async def _check(self, sighting: Sighting) -> None:
-        """Raises Outage."""
+        Only the ledgers that contain that start can recognise the number, since copies of a ledger differ
+        from their first start on.
+        """
+        committed = self._context.history.entry(index) if index else None
+        if committed is None:
+            return None
+        return index * LOTS_PER_ENTRY + committed.entry.recorded_at % LOTS_PER_ENTRY
+
+    async def _check_sighting(self, sighting: Sighting) -> None:
+        """Log the rival or the forgotten take-over that a comment shows, if this account wrote it last.
+        Raises Outage.
+        """
         context = self._context
-        home = context.state.resolve_repository_name(sighting.item.repo)
-        if home is None or home.installation is None:
+        repository = context.state.resolve_repository_name(sighting.item.repo)
+        if repository is None or repository.installation is None:
             return
-        item = IssueId(home.snapshot.id, sighting.item.number)
+        item = IssueId(repository.snapshot.id, sighting.item.number)
         mark = sighting.mark
-        news: TakeOverFound | RivalSeen
+        inbound: TakeOverFound | RivalSeen
         if context.lookout.is_forgotten_take_over(mark):
-            news = TakeOverFound(item, mark.took_over, mark.displaced)
+            inbound = TakeOverFound(item, mark.took_over, mark.displaced)
         elif context.lookout.must_give_way(mark) and self._is_new_rival(mark.took_over):
-            news = RivalSeen(item, mark.took_over, mark.lot)
+            inbound = RivalSeen(item, mark.took_over, mark.lot)
         else:
             return
-        if await self._find_last_writer(sighting, home.installation) != sighting.account:
+        if await self._find_last_writer(sighting, repository.installation) != sighting.account:
             return
         cause = f"rival:{context.state.applied}"
-        await context.propose(Received(news), cause)
+        await context.propose(Received(inbound), cause)
         await context.wait_for_decision(cause)
 
     def _is_new_rival(self, took_over: Instant) -> bool:
+        """Return whether no rival is known yet, or the known one took over before ``took_over``."""
         rival = find_rival(self._context.state)
         return rival is None or rival.took_over < took_over
 
-    async def _find_last_writer(self, sighting: Sighting, access: InstallationId) -> UserId | None:
-        """Ask who wrote the text that was seen: collaborators can edit anybody's comments. Raises Outage."""
-        answer = await self._context.send(changes.editors_call(access, [sighting.node]))
+    async def _find_last_writer(
+        self, sighting: Sighting, installation: InstallationId
+    ) -> UserId | None:
+        """Ask GitHub who last wrote the comment's text as it was seen, and return ``None`` if that cannot be told.
+
+        The author is not enough, since collaborators can edit anybody's comments. Raises Outage.
+        """
+        answer = await self._context.send(changes.editors_call(installation, [sighting.node]))
         edits = changes.read_editors(answer)
         if sighting.node not in edits:
             return sighting.author if sighting.updated == sighting.created else None
         edit = edits[sighting.node]
         if edit is None:
             return sighting.author
-        if edit.by is None or edit.at > sighting.updated + SAME_EDIT:
+        if edit.by is None or edit.at > sighting.updated + EDIT_TIME_TOLERANCE:
             return None
         return UserId(edit.by["id"])

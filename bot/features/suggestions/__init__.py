@@ -1,4 +1,5 @@
-"""Says where an issue belongs: its most similar items and its likely master issue.
+"""Suggests where an issue belongs: its most similar items and its likely master issue.
 
-``/ecos related`` and the dashboard show them. There a person can link or reject a pair; only that is in the log.
+``/ecos related`` and the dashboard show the suggestions. In the dashboard a person can link or reject a pair,
+and only that verdict is in the log.
 """

@@ -2,7 +2,7 @@
 
 from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
-from bot.features.suggestions.search import Found, Reason, Search
+from bot.features.suggestions.search import Found, MasterReason, SuggestionSearch
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import CommandAnswer, CommandHandler, Speaker
 from bot.orchestrator.inputs.situation import Situation
@@ -18,56 +18,62 @@ TEXTS = Texts(__file__)
 
 @dataclass(frozen=True, slots=True)
 class Related(Command):
-    """It takes no item: ``/ecos related #5`` makes a link."""
+    """The command ``/ecos related``, which asks for similar items. It takes no item: ``/ecos related #5``
+    makes a link.
+    """
 
 
 @kind("related-shown")
 class RelatedShown(Message):
+    """The reply that lists the items similar to ``item`` and its likely master issue."""
+
     item: IssueId
 
 
-def _answer(_: Related, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_related_command(_: Related, speaker: Speaker, situation: Situation) -> CommandAnswer:
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="related"))
     return CommandAnswer(RelatedShown(speaker.origin.item))
 
 
-def _search(message: RelatedShown, audience: Audience) -> Found:
-    return Search(audience).find(message.item)
+def _find_suggestions(message: RelatedShown, audience: Audience) -> Found:
+    return SuggestionSearch(audience).find_suggestions(message.item)
 
 
-def _render(message: RelatedShown, audience: Audience) -> str:
-    found: Found = audience.prepared.get(message) or _search(message, audience)
-    say = TEXTS[audience.language]
+def _render_suggestions(message: RelatedShown, audience: Audience) -> str:
+    suggestions: Found = audience.prepared.get(message) or _find_suggestions(message, audience)
+    texts = TEXTS[audience.language]
     items = audience.state.items
 
-    def shown(item: IssueId) -> bool:
-        """It may have been hidden or deleted during the search."""
+    def is_still_visible(item: IssueId) -> bool:
+        """Return whether ``item`` may be shown. It may have been hidden or deleted during the search."""
         return item in items and audience.can_see_item(item)
 
     rows = [
-        say.similar_item(
-            name=audience.render_item_link(one),
-            title=audience.render_title(one),
-            state=CORE_TEXTS[audience.language].state(value=items[one].state.value),
+        texts.similar_item(
+            name=audience.render_item_link(similar_item),
+            title=audience.render_title(similar_item),
+            state=CORE_TEXTS[audience.language].state(value=items[similar_item].state.value),
         )
-        for one, _ in found.similar
-        if shown(one)
+        for similar_item, _ in suggestions.similar
+        if is_still_visible(similar_item)
     ]
-    parts = ["\n".join((say.similar(), "", *rows)) if rows else say.nothing_similar()]
-    if found.master and found.reason and shown(found.master):
-        name = audience.render_item_link(found.master)
-        title = audience.render_title(found.master)
-        if found.reason is Reason.LINKED:
-            parts.append(say.own_master(name=name, title=title))
+    parts = ["\n".join((texts.similar(), "", *rows)) if rows else texts.nothing_similar()]
+    if suggestions.master and suggestions.reason and is_still_visible(suggestions.master):
+        name = audience.render_item_link(suggestions.master)
+        title = audience.render_title(suggestions.master)
+        if suggestions.reason is MasterReason.LINKED:
+            parts.append(texts.own_master(name=name, title=title))
         else:
-            command = f"/ecos part of {audience.render_short_name(found.master)}"
-            words = found.reason is Reason.WORDS
-            parts.append(say.likely_master(name=name, title=title, by_words=words, command=command))
+            command = f"/ecos part of {audience.render_short_name(suggestions.master)}"
+            is_by_words = suggestions.reason is MasterReason.WORDS
+            parts.append(
+                texts.likely_master(name=name, title=title, by_words=is_by_words, command=command)
+            )
     return "\n\n".join(parts)
 
 
-SPEC = CommandSpec(
+COMMAND_SPEC = CommandSpec(
     value=Related,
     group=CommandGroup.VIEWS,
     permission=Permission.READ,
@@ -77,5 +83,5 @@ SPEC = CommandSpec(
     examples=("/ecos related",),
     places=IN_THREADS,
 )
-HANDLER = CommandHandler(Related, _answer)
-RENDERER = MessageRenderer(RelatedShown, _render, search=_search)
+COMMAND_HANDLER = CommandHandler(Related, _handle_related_command)
+MESSAGE_RENDERER = MessageRenderer(RelatedShown, _render_suggestions, search=_find_suggestions)

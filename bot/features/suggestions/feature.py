@@ -1,16 +1,22 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the feature that suggests similar items and a likely master issue."""
 
-from bot.features.suggestions.commands import HANDLER, RENDERER, SPEC
-from bot.features.suggestions.verdicts import FOLDS, NEEDS, SENTENCES, VERDICTS, judge
+from bot.features.suggestions.commands import COMMAND_HANDLER, COMMAND_SPEC, MESSAGE_RENDERER
+from bot.features.suggestions.verdicts import (
+    DECISION_NEEDS,
+    FOLDS,
+    LOG_DESCRIPTIONS,
+    VERDICTS,
+    decide_suggestion_answer,
+)
 from bot.orchestrator.feature import Feature
 
 SUGGESTIONS = Feature(
-    commands=(SPEC,),
-    command_handlers=(HANDLER,),
-    message_renderers=(RENDERER,),
+    commands=(COMMAND_SPEC,),
+    command_handlers=(COMMAND_HANDLER,),
+    message_renderers=(MESSAGE_RENDERER,),
     folds=FOLDS,
     tables=(VERDICTS,),
-    log_descriptions=SENTENCES,
-    rules=(judge,),
-    decision_inputs=(NEEDS,),
+    log_descriptions=LOG_DESCRIPTIONS,
+    rules=(decide_suggestion_answer,),
+    decision_inputs=(DECISION_NEEDS,),
 )

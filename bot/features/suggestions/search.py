@@ -1,4 +1,7 @@
-"""Finds the items that are most similar to one, and its likely master issue. Pure, and slow: run it in a thread."""
+"""Finds the items that are most similar to a given one, and its likely master issue.
+
+The search is pure but slow, so run it in a thread.
+"""
 
 from collections.abc import Iterator, Sequence
 from enum import StrEnum
@@ -18,101 +21,136 @@ from bot.text.tfidf import BODY, Index, Terms, terms
 from bot.vocabulary import HOUR, IssueId, ItemKind
 from bot.work.graph import find_reachable
 
-SHOWN = 5
-LIKELY = 0.17
-"""The lowest score that points to a master issue."""
-RECENT = 7 * 24 * HOUR
-"""How long an author is taken to go on with the same plan."""
-PLAN_LINES = 200
-"""Lines of a master issue that are compared."""
+MAX_SIMILAR_ITEMS = 5
+MIN_MASTER_SCORE = 0.17
+"""The lowest similarity score at which an item points to a master issue."""
+SAME_PLAN_WINDOW = 7 * 24 * HOUR
+"""For how long after opening an issue its author is assumed to go on with the same plan."""
+MAX_PLAN_LINES = 200
+"""The most lines of a master issue that are compared."""
 
 
-class Reason(StrEnum):
+class MasterReason(StrEnum):
+    """The reason why a master issue is suggested for an item."""
+
     LINKED = "linked"
-    """It is already part of the plan's work."""
+    """The item is already part of the plan's work."""
     WORDS = "words"
-    """It is similar to the plan, one of its lines, or some of its work."""
+    """The item is similar to the plan, to one of its lines, or to some of its work."""
     PREVIOUS = "previous"
     """The author's previous issue in its repository is part of the plan's work."""
 
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """``similar``: with their scores, best first. ``reason``: why it is ``master``."""
+    """The similar items and the likely master issue that a search found for one item."""
 
     similar: tuple[tuple[IssueId, float], ...] = ()
+    """The similar items with their scores, best first."""
     master: IssueId | None = None
-    reason: Reason | None = None
+    reason: MasterReason | None = None
+    """The reason why ``master`` is suggested."""
 
 
-class Search:
-    """Over all that ``audience`` may see. A pair that somebody rejected is not found."""
+class SuggestionSearch:
+    """A search for similar items and master issues among all that ``audience`` may see.
+
+    A pair that somebody has rejected is not suggested.
+    """
 
     def __init__(self, audience: Audience) -> None:
         self._audience = audience
         state = audience.state
         masters = filter(audience.can_see_item, audience.work.masters)
-        self._masters = {*filter(audience.is_open, masters)}
-        self._rejected = {one.pair for one in VERDICTS.of(state).values() if not one.accepted}
-        lines = (line for plan in sorted(self._masters) for line in self._lines(state.items[plan]))
+        self._open_masters = {*filter(audience.is_open, masters)}
+        self._rejected_pairs = {
+            verdict.pair for verdict in VERDICTS.of(state).values() if not verdict.accepted
+        }
+        lines = (
+            line
+            for plan in sorted(self._open_masters)
+            for line in self._extract_line_terms(state.items[plan])
+        )
         self._index = Index(chain(list_item_terms(audience), lines))
 
-    def find(self, item: IssueId) -> Found:
-        if (known := self._audience.state.items.get(item)) is None:
+    def find_suggestions(self, item: IssueId) -> Found:
+        """Return the items that are most similar to ``item``, and its likely master issue."""
+        if (snapshot := self._audience.state.items.get(item)) is None:
             return Found()
         scores: dict[IssueId, float] = {}
-        for other, score in self._index.search(extract_item_terms(known, self._audience)):
+        for other, score in self._index.search(extract_item_terms(snapshot, self._audience)):
             scores.setdefault(other, score)  # a master issue has the score of its best line
-        others = (one for one in scores.items() if self._is_offered(item, one[0]))
-        best = [*islice(others, 10 * SHOWN)]
-        return Found(tuple(best[:SHOWN]), *self._master(known, best))
+        candidates = (scored for scored in scores.items() if self._may_suggest(item, scored[0]))
+        best = [*islice(candidates, 10 * MAX_SIMILAR_ITEMS)]
+        return Found(tuple(best[:MAX_SIMILAR_ITEMS]), *self._choose_master(snapshot, best))
 
-    def _is_offered(self, item: IssueId, other: IssueId) -> bool:
-        return other != item and frozenset((item, other)) not in self._rejected
+    def _may_suggest(self, item: IssueId, other: IssueId) -> bool:
+        """Return whether ``other`` may be suggested for ``item``: it is another item, and nobody rejected the pair."""
+        return other != item and frozenset((item, other)) not in self._rejected_pairs
 
-    def _master(
+    def _choose_master(
         self, item: ItemSnapshot, best: Sequence[tuple[IssueId, float]]
-    ) -> tuple[IssueId | None, Reason | None]:
-        """Of the plans with similar words, the one that the author used last comes first."""
-        if own := self._above(item.id):
-            return own, Reason.LINKED
-        if item.id in self._masters:
+    ) -> tuple[IssueId | None, MasterReason | None]:
+        """Return the likely master issue of ``item`` and the reason for it, or ``None`` for both.
+
+        Of the plans with similar words, the one that the author used last comes first.
+        """
+        if current_master := self._find_master_above(item.id):
+            return current_master, MasterReason.LINKED
+        if item.id in self._open_masters:
             return None, None
-        plans = [self._plan(one) for one, score in best if score >= LIKELY]
-        similar = [plan for plan in plans if plan and self._is_offered(item.id, plan)]
-        previous = self._previous(item)
-        last = self._plan(previous) if previous else None
-        if similar:
-            return last if last in similar else similar[0], Reason.WORDS
-        return (last, Reason.PREVIOUS) if last and self._is_offered(item.id, last) else (None, None)
-
-    def _plan(self, item: IssueId) -> IssueId | None:
-        return item if item in self._masters else self._above(item)
-
-    def _above(self, item: IssueId) -> IssueId | None:
-        """The nearest open master issue of whose work ``item`` is a part."""
-        wholes = find_reachable(
-            item, lambda one: sorted(self._audience.work.find_containing_items(one))
+        plans = [
+            self._find_plan_of(candidate) for candidate, score in best if score >= MIN_MASTER_SCORE
+        ]
+        similar_plans = [plan for plan in plans if plan and self._may_suggest(item.id, plan)]
+        previous_issue = self._find_authors_previous_issue(item)
+        previous_plan = self._find_plan_of(previous_issue) if previous_issue else None
+        if similar_plans:
+            return previous_plan if previous_plan in similar_plans else similar_plans[
+                0
+            ], MasterReason.WORDS
+        return (
+            (previous_plan, MasterReason.PREVIOUS)
+            if previous_plan and self._may_suggest(item.id, previous_plan)
+            else (None, None)
         )
-        return next(filter(self._masters.__contains__, wholes), None)
 
-    def _previous(self, item: ItemSnapshot) -> IssueId | None:
-        """The issue that the author opened last before ``item``, in its repository."""
+    def _find_plan_of(self, item: IssueId) -> IssueId | None:
+        """Return ``item`` if it is an open master issue, and otherwise the nearest one above it, if any."""
+        return item if item in self._open_masters else self._find_master_above(item)
+
+    def _find_master_above(self, item: IssueId) -> IssueId | None:
+        """Return the nearest open master issue of whose work ``item`` is a part, if any."""
+        wholes = find_reachable(
+            item, lambda part: sorted(self._audience.work.find_containing_items(part))
+        )
+        return next(filter(self._open_masters.__contains__, wholes), None)
+
+    def _find_authors_previous_issue(self, item: ItemSnapshot) -> IssueId | None:
+        """Return the issue that the author opened last before ``item`` in its repository, if that was recently."""
         items = self._audience.state.items
         order = get_creation_sort_key(item)
         for number in range(item.id.number - 1, max(0, item.id.number - 1_000), -1):
-            one = items.get(IssueId(item.id.repo, number))
-            if one and one.kind is ItemKind.ISSUE and one.author.id == item.author.id:
-                recent = (
-                    item.created_at - one.created_at < RECENT and get_creation_sort_key(one) < order
+            candidate = items.get(IssueId(item.id.repo, number))
+            if (
+                candidate
+                and candidate.kind is ItemKind.ISSUE
+                and candidate.author.id == item.author.id
+            ):
+                is_recent = (
+                    item.created_at - candidate.created_at < SAME_PLAN_WINDOW
+                    and get_creation_sort_key(candidate) < order
                 )
-                return one.id if recent else None
+                return candidate.id if is_recent else None
         return None
 
-    def _lines(self, plan: ItemSnapshot) -> Iterator[tuple[IssueId, Terms]]:
-        """Its title and each line: a plan may be old, and an issue is about a small part of it."""
+    def _extract_line_terms(self, plan: ItemSnapshot) -> Iterator[tuple[IssueId, Terms]]:
+        """Return the search terms of a plan's title and of each of its lines, each paired with the plan's id.
+
+        The lines are indexed separately, since a plan may be old, and an issue is about a small part of it.
+        """
         title, body = (text and self._audience.words(text) for text in (plan.title, plan.body))
         lines = (title or "", *without_hidden(body or "").splitlines())
-        found = (terms(line[:BODY]) for line in lines)
-        usable_lines = (one for one in found if len(one) > 1)
-        return ((plan.id, one) for one in islice(usable_lines, PLAN_LINES))
+        terms_by_line = (terms(line[:BODY]) for line in lines)
+        usable_lines = (line_terms for line_terms in terms_by_line if len(line_terms) > 1)
+        return ((plan.id, line_terms) for line_terms in islice(usable_lines, MAX_PLAN_LINES))

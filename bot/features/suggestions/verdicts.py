@@ -1,4 +1,4 @@
-"""A person's answer to a suggestion, from the form to the state."""
+"""Handles a person's acceptance or rejection of a suggested link, from the dashboard's form to the state."""
 
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import build_submitter_provenance
@@ -22,6 +22,8 @@ from bot.vocabulary import Index, Instant, IssueId, Permission
 
 @dataclass(frozen=True, slots=True)
 class Verdict:
+    """A person's decision to accept or reject a suggested link between two items."""
+
     item: IssueId
     other: IssueId
     accepted: bool
@@ -29,14 +31,16 @@ class Verdict:
 
     @property
     def pair(self) -> frozenset[IssueId]:
+        """The two items, regardless of the direction of the link."""
         return frozenset((self.item, self.other))
 
 
 @kind("suggestion-answered")
 class SuggestionAnswered(FeatureInbound):
-    """``item``: the end of ``link`` in whose repository the person's right counts."""
+    """The event that a person accepted or rejected a suggested link on the dashboard."""
 
     item: IssueId
+    """The end of ``link`` in whose repository the person's permission is checked."""
     link: Link
     accepted: bool
     by: Actor
@@ -44,63 +48,76 @@ class SuggestionAnswered(FeatureInbound):
 
 @kind("suggestion-judged")
 class SuggestionJudged(Fact):
+    """The fact that a person with the necessary permission accepted or rejected a suggested link."""
+
     link: Link
     accepted: bool
     provenance: Provenance
 
 
-def _moved(verdict: Verdict, item: IssueId, to: IssueId) -> Verdict:
-    if verdict.item == item:
-        return replace(verdict, item=to)
-    return replace(verdict, other=to) if verdict.other == item else verdict
+def _update_transferred_item(verdict: Verdict, old_id: IssueId, new_id: IssueId) -> Verdict:
+    """Return ``verdict`` with the ID of a transferred item replaced by its new ID."""
+    if verdict.item == old_id:
+        return replace(verdict, item=new_id)
+    return replace(verdict, other=new_id) if verdict.other == old_id else verdict
 
 
-VERDICTS = FeatureTable("verdicts", str, Verdict, lambda _, one: one.item, moved=_moved)
-"""The last verdict on each pair of items. Its key stays when one of them is transferred."""
+VERDICTS = FeatureTable(
+    "verdicts", str, Verdict, lambda _, verdict: verdict.item, moved=_update_transferred_item
+)
+"""The latest verdict on each pair of items. A verdict keeps its key when one of its items is transferred."""
 
 
-def judge(inbound: Inbound, situation: Situation) -> Decision:
+def decide_suggestion_answer(inbound: Inbound, situation: Situation) -> Decision:
+    """Record a person's verdict on a suggestion, and declare the link if they accepted it.
+
+    The answer is refused if the two items may not be linked, or if the person lacks triage permission.
+    """
     if not isinstance(inbound, SuggestionAnswered):
         return EMPTY_DECISION
     item = inbound.item
     link = inbound.link
-    by = inbound.by
-    provenance = build_submitter_provenance(by, item.repo, situation)
+    actor = inbound.by
+    provenance = build_submitter_provenance(actor, item.repo, situation)
     if not may_link_items(situation.known, item, get_other_end(link, item)):
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     if not provenance.right.is_at_least(Permission.TRIAGE):
-        refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "link", "triage")
-        return Decision((OperatorAnswered((refused,)),))
-    judged = SuggestionJudged(link, inbound.accepted, provenance)
-    declared = (LinkDeclared(link, None, provenance, situation.now),) if inbound.accepted else ()
-    return Decision((judged, *declared, OperatorAnswered(())))
+        refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "link", "triage")
+        return Decision((OperatorAnswered((refusal,)),))
+    verdict_fact = SuggestionJudged(link, inbound.accepted, provenance)
+    link_facts = (LinkDeclared(link, None, provenance, situation.now),) if inbound.accepted else ()
+    return Decision((verdict_fact, *link_facts, OperatorAnswered(())))
 
 
-def _keys(link: Link) -> list[str]:
+def _list_item_keys(link: Link) -> list[str]:
+    """Return the state keys of both ends of ``link``, sorted."""
     return sorted(map(make_item_key, (link.source, link.target)))
 
 
-def _keep(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> None:
+def _store_verdict(branch: State, fact: SuggestionJudged, index: Index, now: Instant) -> None:
     verdict = Verdict(fact.link.source, fact.link.target, fact.accepted, now)
-    VERDICTS.put(branch, " ".join(_keys(fact.link)), verdict, index)
+    VERDICTS.put(branch, " ".join(_list_item_keys(fact.link)), verdict, index)
 
 
-def _describe(verdict: SuggestionAnswered | SuggestionJudged, log: LogFormatter) -> str:
+def _describe_verdict(verdict: SuggestionAnswered | SuggestionJudged, log: LogFormatter) -> str:
     return f"{'accepted' if verdict.accepted else 'rejected'} the suggestion {log.format_link(verdict.link)}"
 
 
-NEEDS = DecisionNeeds(
-    keys=lambda one, _: _keys(one.link) if isinstance(one, SuggestionAnswered) else (),
-    people=lambda one, _: (one.by,) if isinstance(one, SuggestionAnswered) else (),
+DECISION_NEEDS = DecisionNeeds(
+    keys=lambda inbound, _: (
+        _list_item_keys(inbound.link) if isinstance(inbound, SuggestionAnswered) else ()
+    ),
+    people=lambda inbound, _: (inbound.by,) if isinstance(inbound, SuggestionAnswered) else (),
 )
-FOLDS = (Fold(SuggestionJudged, _keep),)
-SENTENCES = (
+"""Declares what the decision on an answer needs: both items of the link, and the permission of the person."""
+FOLDS = (Fold(SuggestionJudged, _store_verdict),)
+LOG_DESCRIPTIONS = (
     LogDescription(
         SuggestionAnswered,
-        lambda one, log: f"on the dashboard, {one.by.login} {_describe(one, log)}",
+        lambda answer, log: f"on the dashboard, {answer.by.login} {_describe_verdict(answer, log)}",
     ),
     LogDescription(
         SuggestionJudged,
-        lambda one, log: f"{format_provenance(one.provenance)} {_describe(one, log)}",
+        lambda fact, log: f"{format_provenance(fact.provenance)} {_describe_verdict(fact, log)}",
     ),
 )

@@ -1,4 +1,5 @@
-"""Undo: people revert ecos's last act in a thread, within a day.
+"""Lets people revert ecos's latest act in a thread, within a day.
 
-Each feature lists its own acts from the state, and reverts them (``reversals``). This feature only picks the act.
+Each feature lists its own acts from the state and reverts them (see ``reversals``). This feature only chooses
+the act.
 """

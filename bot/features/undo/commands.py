@@ -1,4 +1,4 @@
-"""The command ``/ecos undo``, and its replies when nothing was taken back."""
+"""Defines the command ``/ecos undo``, and its replies for when nothing was undone."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -34,79 +34,88 @@ from bot.vocabulary import DAY, IssueId, Permission
 
 @kind("nothing-undone")
 class NothingUndone(Message):
-    """``late``: what was meant, if it is too old. ``others``: what can be taken back at ``item`` instead."""
+    """The reply to an ``/ecos undo`` that found no act to revert."""
 
     failed: ClassVar[bool] = True
 
     item: IssueId
     late: UndoableAct | None = None
+    """The act that the command meant, if that act is too old to undo."""
     others: tuple[UndoableAct, ...] = ()
+    """The acts at ``item`` that can be undone instead."""
 
 
 TEXTS = Texts(__file__)
 
 
-def _nothing(message: NothingUndone, audience: Audience) -> str:
-    say = TEXTS[audience.language]
+def _render_nothing_undone(message: NothingUndone, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
     if message.late is not None:
         link = message.late.link
-        return say.late(
+        return texts.late(
             by_hand=render_unlink_command(link, audience) if link else "", what=message.late.what
         )
     if message.others:
-        rows = [*_choices(message.others, message.item, audience)]
-        return say.others(rows=[*map(Markdown, truncate_list(rows, audience))])
-    return say.nothing()
+        rows = [*_render_undo_choices(message.others, message.item, audience)]
+        return texts.others(rows=[*map(Markdown, truncate_list(rows, audience))])
+    return texts.nothing()
 
 
-def _choices(
+def _render_undo_choices(
     acts: tuple[UndoableAct, ...], item: IssueId, audience: Audience
 ) -> Iterator[Markdown]:
-    """The command for each of ``acts``, and what it is about. The other item is named only where it is needed."""
-    say = TEXTS[audience.language]
-    count = Counter(act.what for act in acts)
+    """Yield, for each of ``acts``, the command that undoes it and the link that it concerns.
+
+    The command names the other item only if several acts have the same name.
+    """
+    texts = TEXTS[audience.language]
+    count_by_name = Counter(act.what for act in acts)
     for act in acts:
         command = f"/ecos undo {act.what}"
-        if act.link is not None and count[act.what] > 1:
+        if act.link is not None and count_by_name[act.what] > 1:
             command += f" {audience.render_short_name(get_other_end(act.link, item))}"
-        yield say.choice(
+        yield texts.choice(
             command=command, link=render_link_sentence(act.link, audience) if act.link else ""
         )
 
 
-WORDINGS = (MessageRenderer(NothingUndone, _nothing),)
+MESSAGE_RENDERERS = (MessageRenderer(NothingUndone, _render_nothing_undone),)
 
 
 @dataclass(frozen=True, slots=True)
 class Undo(Command):
-    """Take back the last act of ecos at ``source`` (None: the thread's item).
-
-    ``what``: the last one with this name, such as "label"; ``target``: the last one that links this item.
-    """
+    """The command that reverts ecos's latest act at an item."""
 
     what: str | None = None
+    """If set, only acts with this name, such as "label", are considered."""
     target: Mention | None = None
+    """If set, only acts that link this item are considered."""
     source: Mention | None = None
+    """The item at which ecos acted. None means the item of the thread."""
 
 
-_OF_LINKS = (None, "link", "unlink", "label", "sub-issue", "dependency")
+_LINK_ACT_NAMES = (None, "link", "unlink", "label", "sub-issue", "dependency")
+"""The values of ``Undo.what`` that can mean an act on a link, and so can be followed by the link's other item."""
 
 
-def _built(filled: Arguments) -> Undo:
-    """Only a link has another item, so ``undo split api#7`` means ``from api#7``."""
-    if filled.what not in _OF_LINKS and filled.source is None:
-        return Undo(filled.what, source=filled.target)
-    return Undo(filled.what, filled.target, filled.source)
+def _build_undo_command(arguments: Arguments) -> Undo:
+    """Build the ``Undo`` command from its parsed arguments.
+
+    Only a link has another item, so ``undo split api#7`` means ``undo split from api#7``.
+    """
+    if arguments.what not in _LINK_ACT_NAMES and arguments.source is None:
+        return Undo(arguments.what, source=arguments.target)
+    return Undo(arguments.what, arguments.target, arguments.source)
 
 
-ROWS = (
+COMMAND_SPECS = (
     CommandSpec(
         value=Undo,
         group=CommandGroup.WRITING,
         permission=Permission.TRIAGE,
         acting=True,
         slots=(ArgumentSlot.WHAT, ArgumentSlot.TARGET, ArgumentSlot.SOURCE),
-        build=_built,
+        build=_build_undo_command,
         words=lambda command: (
             command.what,
             *format_item_argument(command.target),
@@ -120,84 +129,128 @@ ROWS = (
 )
 
 
-def _undo(command: Undo, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    here = resolve_command_item(command.source, ArgumentSlot.SOURCE, command, speaker, situation)
-    if isinstance(here, MistakeNoted):
-        return CommandAnswer(here)
-    if speaker.repository is not None and speaker.repository.id != here.repo:
+def _handle_undo(command: Undo, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Revert the newest act of the last day that matches ``command``, or reply why nothing can be undone."""
+    source_item = resolve_command_item(
+        command.source, ArgumentSlot.SOURCE, command, speaker, situation
+    )
+    if isinstance(source_item, MistakeNoted):
+        return CommandAnswer(source_item)
+    if speaker.repository is not None and speaker.repository.id != source_item.repo:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="undo"))
-    other: IssueId | MistakeNoted | None = None
+    other_item: IssueId | MistakeNoted | None = None
     if command.target is not None:
-        other = resolve_command_item(
+        other_item = resolve_command_item(
             command.target, ArgumentSlot.TARGET, command, speaker, situation
         )
-    if isinstance(other, MistakeNoted):
-        return CommandAnswer(other)
-    acts = _acts(here, speaker, situation)
-    recent = [act for act in acts if speaker.at - act.at < DAY]
-    bare = command.what is None and other is None
-    meant = _causes(recent, acts, situation.known) if bare else recent
-    chosen = _last(meant, command.what, other)
-    if chosen is None:
-        made = [act for act in acts if acts[act].offered]
-        late = _last([act for act in made if act not in recent], command.what, other)
-        others = () if late else tuple(act for act in made if act in recent)
-        return CommandAnswer(NothingUndone(here, late, others))
-    reversal = acts[chosen]
-    if not speaker.provenance.right.is_at_least(reversal.needed):
-        needed = reversal.needed.name.lower()
-        return CommandAnswer(
-            MistakeNoted(MistakeKind.NOT_PERMITTED, None, f"undo {chosen.what}", needed)
+    if isinstance(other_item, MistakeNoted):
+        return CommandAnswer(other_item)
+    acts = _find_acts(source_item, speaker, situation)
+    recent_acts = [act for act in acts if speaker.at - act.at < DAY]
+    has_no_filter = command.what is None and other_item is None
+    candidates = (
+        _drop_acts_caused_by_adoption(recent_acts, acts, situation.known)
+        if has_no_filter
+        else recent_acts
+    )
+    chosen_act = _find_newest_act(candidates, command.what, other_item)
+    if chosen_act is None:
+        offered_acts = [act for act in acts if acts[act].offered]
+        expired_act = _find_newest_act(
+            [act for act in offered_acts if act not in recent_acts], command.what, other_item
         )
-    return reversal.take_back(chosen, speaker, situation)
+        alternatives = (
+            () if expired_act else tuple(act for act in offered_acts if act in recent_acts)
+        )
+        return CommandAnswer(NothingUndone(source_item, expired_act, alternatives))
+    reversal = acts[chosen_act]
+    if not speaker.provenance.right.is_at_least(reversal.needed):
+        needed_permission = reversal.needed.name.lower()
+        return CommandAnswer(
+            MistakeNoted(
+                MistakeKind.NOT_PERMITTED, None, f"undo {chosen_act.what}", needed_permission
+            )
+        )
+    return reversal.take_back(chosen_act, speaker, situation)
 
 
-def _acts(item: IssueId, speaker: Speaker, situation: Situation) -> dict[UndoableAct, UndoHandler]:
-    """Ecos's acts at ``item``, as far as they may be named there, newest first."""
-    known = situation.known
-    where = speaker.repository
-    found = {
-        act: row
-        for row in UNDO_HANDLERS.rows
-        for act in row.acts(item, known)
+def _find_acts(
+    item: IssueId, speaker: Speaker, situation: Situation
+) -> dict[UndoableAct, UndoHandler]:
+    """Return ecos's acts at ``item``, newest first, each with the reversal that undoes it.
+
+    An act is left out if it came after the command, or if its link may not be named in the speaker's
+    repository.
+    """
+    state = situation.known
+    repository = speaker.repository
+    reversal_by_act = {
+        act: reversal
+        for reversal in UNDO_HANDLERS.rows
+        for act in reversal.acts(item, state)
         if not speaker.is_late_and_written_before(
             act.at
         )  # A late command cannot mean what ecos did after it.
-        if where is None
+        if repository is None
         or act.link is None
         or all(
-            may_readers_know(known, end.repo, where.id)
+            may_readers_know(state, end.repo, repository.id)
             for end in (act.link.source, act.link.target)
         )
     }
-    return {act: found[act] for act in sorted(found, key=attrgetter("at"), reverse=True)}
+    return {
+        act: reversal_by_act[act]
+        for act in sorted(reversal_by_act, key=attrgetter("at"), reverse=True)
+    }
 
 
-def _causes(
-    recent: list[UndoableAct], rows: dict[UndoableAct, UndoHandler], state: State
+def _drop_acts_caused_by_adoption(
+    recent_acts: list[UndoableAct], reversal_by_act: dict[UndoableAct, UndoHandler], state: State
 ) -> list[UndoableAct]:
-    """``recent`` without the acts that an adoption led to: they are undone with it."""
-    began = max((act.at for act in recent if rows[act].enables), default=-1)
-    return [act for act in recent if act.link is None or state.links[act.link].began_at > began]
+    """Return ``recent_acts`` without the acts that an adoption led to, since those are undone together with
+    the adoption.
+    """
+    adopted_at = max((act.at for act in recent_acts if reversal_by_act[act].enables), default=-1)
+    return [
+        act
+        for act in recent_acts
+        if act.link is None or state.links[act.link].began_at > adopted_at
+    ]
 
 
-def _last(acts: list[UndoableAct], what: str | None, other: IssueId | None) -> UndoableAct | None:
-    """The newest matching act. Unless a kind is named, a link is undone together with all that it led to."""
+def _find_newest_act(
+    acts: list[UndoableAct], act_name: str | None, other_item: IssueId | None
+) -> UndoableAct | None:
+    """Return the newest act that has the name ``act_name`` and links ``other_item``. A filter that is None
+    matches any act.
+
+    Without ``act_name``, the act that created a link is returned in place of an act that this link led to.
+    The link is then undone together with all its results.
+    """
     for act in acts:
         ends = (act.link.source, act.link.target) if act.link else ()
-        if what in (None, act.what) and (other is None or other in ends):
-            links = (one for one in acts if one.what == "link" and one.link == act.link)
-            return act if what else next(links, act)
+        if act_name in (None, act.what) and (other_item is None or other_item in ends):
+            link_acts = (
+                candidate
+                for candidate in acts
+                if candidate.what == "link" and candidate.link == act.link
+            )
+            return act if act_name else next(link_acts, act)
     return None
 
 
-def _links(command: Undo, here: IssueId, where: RepositorySnapshot, state: State) -> Iterator[Link]:
-    """The links that ``command`` may take back."""
-    item = predict_command_item(command.source, here, where, state)
+def _list_undoable_links(
+    command: Undo, thread_item: IssueId, repository: RepositorySnapshot, state: State
+) -> Iterator[Link]:
+    """Yield the links that ``command`` may remove."""
+    item = predict_command_item(command.source, thread_item, repository, state)
     if item is not None:
         yield from (
-            act.link for row in UNDO_HANDLERS.rows for act in row.acts(item, state) if act.link
+            act.link
+            for reversal in UNDO_HANDLERS.rows
+            for act in reversal.acts(item, state)
+            if act.link
         )
 
 
-MEANINGS = (CommandHandler(Undo, _undo, removes=_links),)
+COMMAND_HANDLERS = (CommandHandler(Undo, _handle_undo, removes=_list_undoable_links),)

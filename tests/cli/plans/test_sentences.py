@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.drafts.facts import THEORY
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.sentences import LogDescriber
 from bot.record.action import BLOCKED_LABEL, Aspect, Refresh
@@ -17,7 +17,7 @@ ITEM = IssueId(RepoId(1), 29)
 @pytest.mark.parametrize(
     ("aspect", "name"),
     [
-        (ROLL_UP, "the roll-up"),
+        (ROLL_UP_ASPECT, "the roll-up"),
         (BLOCKED_LABEL, "the blocked label"),
         (THEORY, "the section"),
     ],

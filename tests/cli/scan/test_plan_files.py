@@ -85,7 +85,9 @@ def test_an_empty_repository_is_asked_once(run, hub):
 
 
 @long
-@pytest.mark.parametrize(("count", "is_truncated"), [(13, True), (listing.MOST_FILES + 1, False)])
+@pytest.mark.parametrize(
+    ("count", "is_truncated"), [(13, True), (listing.MAX_PLAN_FILES + 1, False)]
+)
 def test_a_list_that_is_cut_says_so_and_hides_no_other_repository(run, hub, count, is_truncated):
     write(hub, WEB, "ROADMAP.md")
     write(hub, LIB, "README.md", seconds_later=2)
@@ -98,7 +100,7 @@ def test_a_list_that_is_cut_says_so_and_hides_no_other_repository(run, hub, coun
 
     assert "too many files to list all plans of octo/lib." in screen
     assert "ecos split octo/web:ROADMAP.md" in screen
-    assert f"and {min(count, listing.MOST_FILES) - 11} more" in screen
+    assert f"and {min(count, listing.MAX_PLAN_FILES) - 11} more" in screen
 
 
 def test_a_split_after_a_scan_says_to_start_the_bot(run, hub):

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from bot.features.awareness.ranking import sentence, signals
+from bot.features.awareness.ranking import list_signals, render_signal
 from bot.lab.sandbox.stage import play
 from bot.lab.sandbox.stories.story import StoryAct
 from bot.orchestrator.say.audience import Audience
@@ -41,4 +41,4 @@ class Team(ReplicaHarness):
     def hears(self, rule: str, days: float = 0) -> list[str]:
         """What ``rule`` says if nothing happens for so many days."""
         audience = self.audience(days)
-        return [sentence(one, audience) for one in signals(audience) if one.rule == rule]
+        return [render_signal(one, audience) for one in list_signals(audience) if one.rule == rule]

@@ -4,7 +4,12 @@ import random
 
 import pytest
 
-from bot.features.awareness.ranking import brief, critical_path, signals, signals_of
+from bot.features.awareness.ranking import (
+    find_critical_path,
+    list_plan_signals,
+    list_signals,
+    select_brief_lines,
+)
 from bot.features.awareness.signal import Concern, Signal
 from bot.state.cycles import find_strongly_connected_components
 from bot.vocabulary import DAY, Instant, IssueId, RepoId
@@ -36,14 +41,14 @@ def test_the_critical_path_speaks_unless_its_first_item_advances() -> None:
     assert not team.hears("critical-path"), "nothing waits"
     second = team.add("B", f"Depends on {first}")
     third = team.add("C", f"Part of {PLAN}\nDepends on {second}\nDepends on #31")
-    path = critical_path(team.id(PLAN), team.audience())
+    path = find_critical_path(team.id(PLAN), team.audience())
     assert [*map(team.written, path)] == [first, second, third]
     assert team.hears("critical-path") == [
         f"{first} `A` is first on the critical path of {PLAN}, and nobody works on it. It holds up {second}, {third}."
     ]
-    found = signals(team.audience(4))
+    found = list_signals(team.audience(4))
     assert [team.written(one.item) for one in found] == [first, "WAZAA#31"], "each once"
-    assert signals_of(team.id(PLAN), team.audience(4)) == found
+    assert list_plan_signals(team.id(PLAN), team.audience(4)) == found
     team.do("assign", first)
     assert not team.hears("critical-path", 6)
     assert "has not moved for over a week" in team.hears("critical-path", 8)[0]
@@ -61,7 +66,7 @@ def test_a_dependent_that_has_not_moved_since_the_merge() -> None:
     assert team.hears("unblocked", 4) == [
         f"{item} `A` has not moved since its last dependency, WAZAA#30, was done 4 days ago."
     ]
-    assert signals(team.audience(4))[0].since == merged + 3 * DAY
+    assert list_signals(team.audience(4))[0].since == merged + 3 * DAY
     team.skip(1)
     team.do("comment", item, body="On it.")
     assert not team.hears("unblocked", 9)
@@ -83,7 +88,7 @@ def test_a_closed_parent_speaks_while_it_has_open_parts() -> None:
     assert not team.hears("closed-parent")
     team.do("close", parent)
     assert team.hears("closed-parent") == [f"{parent} `A` is closed, but has an open part: {part}."]
-    assert signals_of(team.id(PLAN), team.audience()) == signals(team.audience())
+    assert list_plan_signals(team.id(PLAN), team.audience()) == list_signals(team.audience())
     team.do("close", part)
     assert not team.hears("closed-parent")
 
@@ -152,9 +157,9 @@ def test_the_brief_has_seven_lines_and_counts_the_rest() -> None:
         for rule in (Concern.CIRCLE, Concern.SCOPE, Concern.STALE)
         for number in range(200)
     ]
-    assert [one.more for one in brief(found)] == [0, 0, 197, 0, 198, 0, 198]
-    assert [one.more for one in brief(found[:200])] == [0, 0, 197]
-    assert [one.signal for one in brief(found, Instant(199))] == found[199::200]
+    assert [one.more for one in select_brief_lines(found)] == [0, 0, 197, 0, 198, 0, 198]
+    assert [one.more for one in select_brief_lines(found[:200])] == [0, 0, 197]
+    assert [one.signal for one in select_brief_lines(found, Instant(199))] == found[199::200]
 
 
 def test_components_are_the_items_that_reach_one_another() -> None:

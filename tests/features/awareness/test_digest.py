@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.features.awareness.facts import DigestDue
-from bot.features.awareness.signal import Concern, Line, Signal
+from bot.features.awareness.signal import BriefLine, Concern, Signal
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.markup import render
 from bot.record.inbound import OperatorSpoke
@@ -131,7 +131,7 @@ def test_lines_that_were_hidden_before_the_decision_are_dropped(others: int) -> 
     team.ask("digest")
     thread, shown, hidden = map(team.id, (THREAD, PLAN, "Vault#7"))
     pairs = [(hidden, shown), (shown, hidden)] + [(shown, thread)] * others
-    lines = (Line(Signal(Concern.UNBLOCKED, one, team.now, (on,), (4,))) for one, on in pairs)
+    lines = (BriefLine(Signal(Concern.UNBLOCKED, one, team.now, (on,), (4,))) for one, on in pairs)
     team.propose(
         Received(DigestDue(thread, DIGEST_DUE_TIMES.of(team.state)[thread], (*lines,))), "digest"
     )

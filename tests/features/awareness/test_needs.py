@@ -3,7 +3,7 @@
 import pytest
 
 from bot.cli.scan.report import Report
-from bot.features.awareness.needs import describe, list_needs
+from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.claims.tools.arguments import Claim
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
@@ -34,7 +34,7 @@ def test_a_pull_request_is_not_reviewed_until_its_repair_is_done():
     shift = Shift()
     shift.deliver(draft=True)
     first = list_needs(view(shift))[0]
-    french = describe(first, view(shift), language=Language.FRENCH)
+    french = describe_entry(first, view(shift), language=Language.FRENCH)
     assert french.endswith(f"attend votre relecture : https://github.com/{WAZAA}/pull/{NUMBER}")
 
     shift.fail()
@@ -91,7 +91,7 @@ def test_a_failing_base_is_listed_while_work_waits_for_it():
     after = list_needs(view(harness))[0]
     assert (after.rule, after.key, after.since) == ("runner", before.key, before.since)
     assert after.item == harness.id(waiting)
-    assert f"ecos run logs '{closed}'" in describe(after, view(harness))
+    assert f"ecos run logs '{closed}'" in describe_entry(after, view(harness))
 
     report_base(harness, None)
     assert list_rules(harness) == []
@@ -105,7 +105,7 @@ def test_a_profile_at_its_daily_limit_is_listed_until_the_next_day():
     harness.end(job, AttemptEnding.NO_CHANGE)
 
     (entry,) = (entry for entry in list_needs(view(harness)) if entry.item is None)
-    assert f"ecos run set {PROFILE} --daily-attempts N" in describe(entry, view(harness))
+    assert f"ecos run set {PROFILE} --daily-attempts N" in describe_entry(entry, view(harness))
     assert "reached a limit for today" in Visitor(harness, "anna").html("/")
     harness.wait(DAY)
     assert list_rules(harness) == []

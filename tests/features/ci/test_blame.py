@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.awareness.ranking import sentence, signals
+from bot.features.awareness.ranking import list_signals, render_signal
 from bot.features.claims.tools.arguments import Claim, Done
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan
@@ -59,8 +59,8 @@ def list_flaws(shift):
 
 def read_brief(shift, language=None):
     audience = Audience(shift.state, shift.history.text, PAGES, None, shift.now)
-    found = (signal for signal in signals(audience) if signal.rule in RULES)
-    return [str(sentence(signal, audience, language=language)) for signal in found]
+    found = (signal for signal in list_signals(audience) if signal.rule in RULES)
+    return [str(render_signal(signal, audience, language=language)) for signal in found]
 
 
 def list_reruns(shift):

@@ -7,7 +7,7 @@ import pytest
 
 from bot.api.arguments import Status
 from bot.errors import Misconfigured
-from bot.features.awareness.ranking import sentence, signals
+from bot.features.awareness.ranking import list_signals, render_signal
 from bot.features.claims.teams.model import ProfileChange
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
@@ -162,7 +162,11 @@ def test_what_an_agent_files_waits_for_a_person(polls: bool) -> None:
 
     def asked() -> list[str]:
         audience = Audience(harness.state, harness.history.text, "", now=harness.now)
-        return [sentence(one, audience) for one in signals(audience) if one.rule == "unapproved"]
+        return [
+            render_signal(one, audience)
+            for one in list_signals(audience)
+            if one.rule == "unapproved"
+        ]
 
     refused = rest(harness).call("bob", tools.Claim(filed))
     assert (refused["reason"], refused["origin"]) == ("unapproved", "agent")
@@ -181,8 +185,8 @@ def test_nobody_is_told_to_set_a_label_that_is_there() -> None:
 
     def advice() -> str:
         audience = Audience(rest(harness).state, harness.history.text, "", now=harness.now)
-        (signal,) = (signal for signal in signals(audience) if signal.rule == "unapproved")
-        return sentence(signal, audience)
+        (signal,) = (signal for signal in list_signals(audience) if signal.rule == "unapproved")
+        return render_signal(signal, audience)
 
     assert "set the label ready" in advice()
     now(harness, acts.AddLabel, "renobot", filed, "ready")

@@ -49,7 +49,8 @@ def asked(question: str = "UUID or token?") -> AgentHarness:
 def brief(harness: AgentHarness) -> list[str]:
     audience = Audience(harness.state, harness.history.text, "https://github.com")
     return [
-        ranking.sentence(line.signal, audience) for line in ranking.brief(ranking.signals(audience))
+        ranking.render_signal(line.signal, audience)
+        for line in ranking.select_brief_lines(ranking.list_signals(audience))
     ]
 
 

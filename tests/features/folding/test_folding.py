@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.folding.replies import ANSWERED, OUTDATED
+from bot.features.folding.replies import ANSWERING_REPLIES, OUTDATED_REPLIES
 from bot.features.folding.write import Minimize
 from bot.github.writes.task import GivenUp, Performed
 from bot.lab.sandbox import acts
@@ -60,7 +60,7 @@ def test_a_reply_is_folded_once_all_of_it_was_answered_again(
 
     assert folded(harness) == wanted
     assert "comment-edited" not in kinds(harness)
-    assert not OUTDATED.of(harness.state)
+    assert not OUTDATED_REPLIES.of(harness.state)
     assert deserialize_state(serialize_state(harness.state)).tables == harness.state.tables
 
 
@@ -117,17 +117,17 @@ def test_the_replies_of_an_older_log_make_none_outdated(older: bool) -> None:
     for one in asked("status", "status").history.read():
         payload = one.entry.payload.replace(b',"folds":true', b"") if older else one.entry.payload
         state = fold_entry(state, replace(one, entry=replace(one.entry, payload=payload)))
-        marked |= bool(OUTDATED.of(state))
+        marked |= bool(OUTDATED_REPLIES.of(state))
 
     assert marked is not older
 
 
 def test_a_deleted_issue_leaves_nothing_in_the_state() -> None:
     harness = asked("status")
-    assert ANSWERED.of(harness.state)
+    assert ANSWERING_REPLIES.of(harness.state)
 
     harness.act(acts.DeleteIssue("anna", place(HERE).repo, 31))
-    assert not ANSWERED.of(harness.flow().state)
+    assert not ANSWERING_REPLIES.of(harness.flow().state)
 
 
 def test_a_comment_of_a_person_is_never_folded() -> None:

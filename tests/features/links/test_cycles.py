@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from bot.features.links.texts import LONGEST_CYCLE
+from bot.features.links.texts import MAX_NAMED_CYCLE_ITEMS
 from tests.replica.harness import ReplicaHarness
 
 
@@ -73,6 +73,6 @@ def test_of_a_long_circle_the_beginning_is_told() -> None:
 
     (reply,) = harness.said(first)
     path = told(reply)
-    assert len(path) == LONGEST_CYCLE + 1
+    assert len(path) == MAX_NAMED_CYCLE_ITEMS + 1
     assert path[0] == path[-1]
     assert " → … → " in reply

@@ -7,7 +7,7 @@ import pytest
 from bot.api.operation import Right, Tool
 from bot.errors import UserMistake
 from bot.features.merging.arguments import ListMerge, RequestMerge
-from bot.features.merging.operations import LIST, REQUEST
+from bot.features.merging.operations import LIST_OPERATION, REQUEST_OPERATION
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, TimeoutBefore
 from bot.lab.sandbox.journal import Requested
@@ -47,8 +47,8 @@ def test_merging_is_off_by_default_and_no_tool_of_agents():
     desk.settle()
     assert "Merging is off" in desk.read_thread()
     assert desk.list_merged() == []
-    assert LIST.right is REQUEST.right is Right.TERMINAL
-    assert not isinstance(REQUEST, Tool)
+    assert LIST_OPERATION.right is REQUEST_OPERATION.right is Right.TERMINAL
+    assert not isinstance(REQUEST_OPERATION, Tool)
 
 
 def retarget(desk, pull):

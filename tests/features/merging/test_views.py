@@ -2,7 +2,7 @@
 
 from bot.cli.client.ledger import Opened
 from bot.cli.plans.review import show_review
-from bot.features.awareness.needs import describe, list_needs
+from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.checks.review import describe_review
 from bot.lab.sandbox import acts
 from bot.vocabulary import Language
@@ -19,7 +19,9 @@ def test_a_request_is_shown_while_it_waits_and_when_it_has_stopped(capsys):
         audience = Opened(desk.history, desk.state).audience()
         (need,) = (entry for entry in list_needs(audience) if entry.item == desk.id(FIRST))
         show_review(describe_review(desk.id(desk.plan), audience, audience.language))
-        brief = "\n".join(describe(need, audience, language=language) for language in Language)
+        brief = "\n".join(
+            describe_entry(need, audience, language=language) for language in Language
+        )
         return need.key, brief, capsys.readouterr().out, anna.html(page)
 
     first_key, brief, plan, shown = read_views()

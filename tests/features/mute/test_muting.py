@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.mute.facts import ThreadUnmuted
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.record.action import BLOCKED_LABEL, React, Reaction, Refresh
 from bot.record.fact import Fact, ReplyWithheld
 from bot.record.payload import Decided
@@ -50,7 +50,7 @@ def test_what_ecos_keeps_there_waits_for_somebody_to_unmute(harness: ReplicaHarn
     harness.say("anna", "WAZAA#29", "/ecos unmute")
     harness.flow()
     (unmuted,) = [one for one in decisions(harness) if is_found(ThreadUnmuted, one)]
-    kept = (ROLL_UP, BLOCKED_LABEL)
+    kept = (ROLL_UP_ASPECT, BLOCKED_LABEL)
     assert {Refresh(harness.id("WAZAA#29"), aspect) for aspect in kept} <= set(unmuted.actions)
     assert {"comment-edited", "label-added"} <= set(deeds(harness))
     assert " A chore" in harness.shown("WAZAA#29")[0]

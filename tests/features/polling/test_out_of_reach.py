@@ -9,7 +9,7 @@ from bot.cli.checkup.reach import check_reach
 from bot.dashboard.view import seen_by
 from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
-from bot.features.awareness.needs import Wait, describe, list_needs
+from bot.features.awareness.needs import Wait, describe_entry, list_needs
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
 from bot.features.sessions.yjs.store import Store
 from bot.github.port import Answer
@@ -187,7 +187,7 @@ def test_the_operator_is_told_the_cause(monkeypatch):
 
     audience = Audience(laptop.state, laptop.history.text, "")
     (need,) = (entry for entry in list_needs(audience) if entry.rule is Wait.OUT_OF_REACH)
-    assert "does not reach `gerivdb/Vault`" in describe(need, audience)
+    assert "does not reach `gerivdb/Vault`" in describe_entry(need, audience)
     assert "does not reach" not in Visitor(laptop).html("/")
     home = with_key(laptop).html("/")
     assert "does not reach 1 repository" in home

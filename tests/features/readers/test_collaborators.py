@@ -5,7 +5,7 @@ from collections.abc import Callable
 
 import pytest
 
-from bot.features.readers.listing import fetch_change
+from bot.features.readers.listing import fetch_reader_change
 from bot.github.port import NOT_MODIFIED, Answer, Call
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import NO_FAULTS, FaultPlan, Rule, Status
@@ -232,7 +232,7 @@ def test_collaborator_behind_an_unchanged_full_page_is_found() -> None:
         headers = {NOT_MODIFIED: "1"} if call.etag is None else {"link": '</?page=2>; rel="next"'}
         return Answer(200, headers, page[:100])
 
-    change = asyncio.run(fetch_change(home, send))
+    change = asyncio.run(fetch_reader_change(home, send))
 
     assert change is not None
     assert len(change.readers or ()) == 101

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from bot.features.native.facts import Mirror
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.record import codec
 from bot.record.action import Action, Refresh
 from bot.record.fact import ItemObserved
@@ -66,7 +66,7 @@ def test_one_more_costs_the_same_however_many_there_are(relation: Relation) -> N
     many, found = one_more(hub(MANY, relation), relation)
 
     assert found == wanted, "and the others hear nothing of it"
-    assert Refresh(PLAN, ROLL_UP) in found
+    assert Refresh(PLAN, ROLL_UP_ASPECT) in found
     link = Link(IssueId(WAZAA.id, 7), relation, PLAN)
     assert (Mirror(link) in found) is (relation is not Relation.USES)
     assert many <= few * 1.1

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 
 from bot.config.policy import policy_hash
 from bot.features.rollup import layout as rollup
-from bot.features.rollup.layout import roll_up
+from bot.features.rollup.layout import render_roll_up
 from bot.features.rollup.texts import TEXTS
 from bot.github.writes.marker import kept_marker, marker_of, signed, text_of
 from bot.lab.sandbox import acts
@@ -84,7 +84,9 @@ class Scene:
         self.tell(LinkDeclared(Link(source, relation, target), None, ANNA, Instant(at)))
 
     def shown(self) -> str:
-        text = roll_up(PLAN, Audience(self.state, self.titles.get, "https://github.com", REPO))
+        text = render_roll_up(
+            PLAN, Audience(self.state, self.titles.get, "https://github.com", REPO)
+        )
         assert text is not None
         return text
 

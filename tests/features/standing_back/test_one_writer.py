@@ -3,7 +3,7 @@
 import pytest
 
 from bot.errors import UserMistake
-from bot.features.awareness.needs import describe, list_needs
+from bot.features.awareness.needs import describe_entry, list_needs
 from bot.features.claims.tools.arguments import Ask, Claim, Discovered, Done
 from bot.features.standing_back.facts import RivalSeen
 from bot.github.own.agent_mark import write_agent_mark
@@ -73,7 +73,7 @@ def test_one_goes_on_until_the_other_takes_over(user, copied):
     assert list_writers(first, second) == [second]
     assert STANDING_BACK_MESSAGE in first.warnings
     audience = Audience(first.state, first.history.text, "")
-    assert "`ecos takeover`" in describe(list_needs(audience)[0], audience)
+    assert "`ecos takeover`" in describe_entry(list_needs(audience)[0], audience)
 
     first.die()
     written = len(first.effects)

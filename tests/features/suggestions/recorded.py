@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from bot.features.suggestions.search import SHOWN
+from bot.features.suggestions.search import MAX_SIMILAR_ITEMS
 from bot.orchestrator.say.item_terms import extract_text_terms
 from bot.text.tfidf import Index
 from tests.text.recorded import ABSENT, recording
@@ -46,11 +46,17 @@ def main(path: Path) -> None:
     for kind, item, partner in sorted({one for it in recorded.items() for one in pairs(*it)}):
         if partner in terms and partner != item and item in terms:
             found = [one for one, _ in index.search(terms[item]) if one != item]
-            ranks.setdefault(kind, []).append(found.index(partner) if partner in found else SHOWN)
+            ranks.setdefault(kind, []).append(
+                found.index(partner) if partner in found else MAX_SIMILAR_ITEMS
+            )
     print(len(terms), "items")
     for kind, places in ranks.items():
-        first, shown = (sum(one < most for one in places) / len(places) for most in (1, SHOWN))
-        print(f"{kind}: {len(places)} pairs, first {first:.2f}, among {SHOWN} {shown:.2f}")
+        first, shown = (
+            sum(one < most for one in places) / len(places) for most in (1, MAX_SIMILAR_ITEMS)
+        )
+        print(
+            f"{kind}: {len(places)} pairs, first {first:.2f}, among {MAX_SIMILAR_ITEMS} {shown:.2f}"
+        )
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.features.drafts.facts import ASPECTS, THEORY
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.write_table import get_write_kind
 from bot.record.action import (
@@ -26,7 +26,7 @@ from tests.state.logs import START, Writer
 
 FIRST, SECOND, THIRD = items(3)
 REPLY = Reply(FIRST, (HelpShown(),))
-LINKS = Refresh(FIRST, ROLL_UP)
+LINKS = Refresh(FIRST, ROLL_UP_ASPECT)
 LATER = Instant(START + 60_000)
 
 
@@ -48,14 +48,14 @@ def actions(log: Writer, agenda: ActionQueue, now: Instant = START) -> list[Acti
 def test_replies_come_before_cosmetics_that_were_decided_earlier() -> None:
     eyes = React(THIRD, None, Reaction.EYES)
     reply = Reply(SECOND, (HelpShown(),))
-    log = owing(LINKS, Refresh(SECOND, ROLL_UP), reply, eyes, REPLY)
+    log = owing(LINKS, Refresh(SECOND, ROLL_UP_ASPECT), reply, eyes, REPLY)
 
     assert actions(log, agenda_of(log)) == [
         reply,
         REPLY,
         eyes,
         LINKS,
-        Refresh(SECOND, ROLL_UP),
+        Refresh(SECOND, ROLL_UP_ASPECT),
     ]
 
 
@@ -93,7 +93,7 @@ def test_what_failed_keeps_its_target_until_it_is_due_again() -> None:
 
 
 def test_a_few_of_a_kind_are_in_hand_at_once_and_others_do_not_wait_for_them() -> None:
-    log = owing(*(Refresh(item, ROLL_UP) for item in items(5)), REPLY)
+    log = owing(*(Refresh(item, ROLL_UP_ASPECT) for item in items(5)), REPLY)
 
     assert [type(one) for one in actions(log, agenda_of(log, most=2))] == [Reply, Refresh, Refresh]
 
@@ -128,7 +128,7 @@ def test_what_a_suspended_installation_owes_waits_without_waking_anybody_until_i
 
 
 def test_a_newer_refresh_takes_the_turn_of_the_one_whose_place_it_took() -> None:
-    log = owing(LINKS, Refresh(SECOND, ROLL_UP))
+    log = owing(LINKS, Refresh(SECOND, ROLL_UP_ASPECT))
     agenda = agenda_of(log)
     cause = f"1/{len(log.entries)}"
     log.find(do=(LINKS,))

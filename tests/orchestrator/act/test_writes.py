@@ -2,7 +2,7 @@ import pytest
 
 from bot.features.drafts.facts import THEORY
 from bot.features.native.facts import Mirror
-from bot.features.rollup.comment import ROLL_UP
+from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.writes.task import Task, Tries
 from bot.orchestrator.act.action_run import compute_earliest_repeat_time
 from bot.orchestrator.act.write_kind import LateWriteHarm
@@ -37,7 +37,7 @@ ACTIONS: list[Action] = [
     Reply(ITEM, ()),
     React(ITEM, CommentId(1), Reaction.EYES),
     Withdraw(ITEM, CommentId(1)),
-    Refresh(ITEM, ROLL_UP),
+    Refresh(ITEM, ROLL_UP_ASPECT),
     Refresh(ITEM, BLOCKED_LABEL),
     Refresh(ITEM, THEORY),
     Mirror(Link(ITEM, Relation.PART_OF, OTHER)),
@@ -59,7 +59,7 @@ def test_whatever_writes_a_body_takes_its_turn() -> None:
     ("first", "second"),
     [
         (Reply(ITEM, ()), Reply(OTHER, ())),
-        (Refresh(ITEM, ROLL_UP), Refresh(OTHER, ROLL_UP)),
+        (Refresh(ITEM, ROLL_UP_ASPECT), Refresh(OTHER, ROLL_UP_ASPECT)),
         (
             Mirror(Link(ITEM, Relation.PART_OF, OTHER)),
             Mirror(Link(OTHER, Relation.PART_OF, ITEM)),

@@ -1,1 +1,1 @@
-"""The handlers of the operations, which the dashboard uses too."""
+"""The handlers of the merge operations, which the terminal and the dashboard both use."""

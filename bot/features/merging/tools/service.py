@@ -1,14 +1,29 @@
-"""What a person sees before a merge, and their request. Terminal and dashboard share it. It raises Outage."""
+"""Lists what a merge would take, and records or cancels a person's request to merge.
+
+The terminal and the dashboard share this module. Its coroutines raise Outage.
+"""
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import UserMistake
-from bot.features.merging.arguments import OFF, ListMerge, MergeList, RequestMerge, Row, Shown
+from bot.features.merging.arguments import (
+    MERGING_OFF_MESSAGE,
+    ListMerge,
+    MergeList,
+    RequestMerge,
+    Row,
+    Shown,
+)
 from bot.features.merging.facts import MergeCalled
-from bot.features.merging.listing import Listing, fetch_listing, find_pulls, may_merge
+from bot.features.merging.listing import (
+    MergeListing,
+    fetch_merge_listing,
+    find_open_pulls,
+    may_merge,
+)
 from bot.features.merging.rules import list_cancellations
 from bot.features.merging.texts import PLAN_COMMAND, TEXTS, explain_omission
-from bot.features.merging.write import is_under_way
+from bot.features.merging.write import is_merge_under_way
 from bot.github.pulls import Send
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.orchestrator.say.audience import Audience
@@ -26,13 +41,15 @@ from bot.state.views import get_issue_ref
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, IssueRef, Language
 
-STANDS_BACK = "This installation stands back for another one. Merge there, or run `ecos takeover`."
-NO_RIGHT = "To merge, you need write rights in the repository of each pull request."
-NOTHING = "No open pull request here can be merged."
+STANDS_BACK_MESSAGE = (
+    "This installation stands back for another one. Merge there, or run `ecos takeover`."
+)
+NO_RIGHT_MESSAGE = "To merge, you need write rights in the repository of each pull request."
+NOTHING_TO_MERGE_MESSAGE = "No open pull request here can be merged."
 
 
 class ListOutdated(UserMistake):
-    """The pull requests ``changed`` are no longer as they were shown."""
+    """Raised when the pull requests ``changed`` are no longer as they were shown to the person."""
 
     def __init__(self, changed: list[str]) -> None:
         self._names = Markdown(", ".join(changed))
@@ -42,34 +59,40 @@ class ListOutdated(UserMistake):
         return str(TEXTS[language].changed_since(names=self._names))
 
 
-async def list_for_terminal(caller: Caller, asked: ListMerge) -> MergeList:
-    item = caller.item(asked.item)
+async def list_merge_for_terminal(caller: Caller, arguments: ListMerge) -> MergeList:
+    item = caller.item(arguments.item)
     audience = _make_audience(caller)
-    listing = Listing({}, ())
-    if not asked.only_request:
-        listing = await fetch_listing(item, audience, caller.ports.github.send)
+    listing = MergeListing({}, ())
+    if not arguments.only_request:
+        listing = await fetch_merge_listing(item, audience, caller.ports.github.send)
     command = f'ecos plan "{get_issue_ref(audience.state, item)}"'
     return describe_merge(item, listing, audience, Language.ENGLISH, command)
 
 
-async def request_for_terminal(calls: Calls, caller: Caller, asked: RequestMerge) -> bool:
-    """Return whether anything was requested or cancelled. Raises UserMistake."""
-    item = caller.item(asked.item)
+async def request_merge_for_terminal(calls: Calls, caller: Caller, arguments: RequestMerge) -> bool:
+    """Request or cancel a merge for the operator, and return whether anything was requested or cancelled.
+
+    Raises UserMistake.
+    """
+    item = caller.item(arguments.item)
     audience = _make_audience(caller)
-    if asked.cancel:
+    if arguments.cancel:
         return await cancel_merge(calls, item, audience)
-    await request_merge(calls, DASHBOARD_OPERATOR, item, audience, asked)
+    await request_merge(calls, DASHBOARD_OPERATOR, item, audience, arguments)
     return True
 
 
 def describe_merge(
     item: IssueId,
-    listing: Listing,
+    listing: MergeListing,
     audience: Audience,
     language: Language,
     command: str = PLAN_COMMAND,
 ) -> MergeList:
-    """Describe ``listing``, and the last request for ``item``. ``command`` shows the dependencies to this reader."""
+    """Describe ``listing``, and the last request for ``item``, for the terminal or the dashboard.
+
+    ``command`` is what this reader can run to see the dependencies.
+    """
     state = audience.state
     say = TEXTS[language]
     request = MERGE_REQUESTS.of(state).get(item)
@@ -100,10 +123,10 @@ def describe_merge(
         item=str(get_issue_ref(state, item)),
         is_on=state.policy.merge,
         is_laptop=bool(state.app and state.app.as_user),
-        pulls=tuple(_make_row(pinned, audience) for pinned in listing.pin()),
+        pulls=tuple(_make_row(pinned, audience) for pinned in listing.pin_pulls()),
         left_out=tuple(left_out),
         request=tuple(requested),
-        is_running=bool(request and request.waiting_pulls) or is_under_way(item, state),
+        is_running=bool(request and request.waiting_pulls) or is_merge_under_way(item, state),
         warnings=tuple(warnings),
         is_merged=listing.is_merged,
     )
@@ -111,38 +134,38 @@ def describe_merge(
 
 async def request_merge(
     calls: Calls,
-    by: Actor,
+    requester: Actor,
     item: IssueId,
     audience: Audience,
-    asked: RequestMerge,
+    arguments: RequestMerge,
 ) -> None:
-    """Record the request for exactly the pull requests that were shown. Raises UserMistake."""
+    """Record a request to merge exactly the pull requests that the person was shown. Raises UserMistake."""
     state = calls.replica.state
-    asked_at = calls.ports.now()
+    requested_at = calls.ports.now()
     send: Send = calls.ports.github.send
     if not state.policy.merge:
-        raise UserMistake(OFF)
+        raise UserMistake(MERGING_OFF_MESSAGE)
     if is_standing_back(state):
-        raise UserMistake(STANDS_BACK)
-    listing = await fetch_listing(item, audience, send)
+        raise UserMistake(STANDS_BACK_MESSAGE)
+    listing = await fetch_merge_listing(item, audience, send)
     current = {
         Shown(str(get_issue_ref(state, pinned.pull)), pinned.head, pinned.base): pinned
-        for pinned in listing.pin()
+        for pinned in listing.pin_pulls()
     }
-    if changed := [shown.item for shown in asked.pulls if shown not in current]:
+    if changed := [shown.item for shown in arguments.pulls if shown not in current]:
         raise ListOutdated(changed)
-    pulls = tuple(pinned for shown, pinned in current.items() if shown in asked.pulls)
+    pulls = tuple(pinned for shown, pinned in current.items() if shown in arguments.pulls)
     if not pulls:
-        raise UserMistake(NOTHING)
-    if not await may_merge(by, [pinned.pull for pinned in pulls], state, send):
-        raise UserMistake(NO_RIGHT)
-    request = MergeRequest(by, asked_at, pulls, asked.despite_checks)
+        raise UserMistake(NOTHING_TO_MERGE_MESSAGE)
+    if not await may_merge(requester, [pinned.pull for pinned in pulls], state, send):
+        raise UserMistake(NO_RIGHT_MESSAGE)
+    request = MergeRequest(requester, requested_at, pulls, arguments.despite_checks)
     await calls.decide(MergeCalled(item, request))
 
 
 async def cancel_merge(calls: Calls, item: IssueId, audience: Audience) -> bool:
-    """Return whether anything of ``item`` was waiting to merge."""
-    pulls = tuple(sorted(find_pulls(item, audience)))
+    """Cancel the waiting merges of ``item``, and return whether there were any."""
+    pulls = tuple(sorted(find_open_pulls(item, audience)))
     if not list_cancellations(item, pulls, calls.replica.state):
         return False
     await calls.decide(MergeCalled(item, None, pulls))
@@ -172,6 +195,7 @@ def _make_row(pinned: PinnedPull, audience: Audience, stage: str = "", note: str
 
 
 def _explain_stage(pinned: PinnedPull, audience: Audience, language: Language, command: str) -> str:
+    """Describe the stage of a pull request, or ask the reader to rerun its CI if only a person can do that."""
     say = TEXTS[language]
     state = audience.state
     if pinned.stage is MergeStage.WAITING:

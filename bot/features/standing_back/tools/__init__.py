@@ -1,1 +1,1 @@
-"""The handler of ``operations.py``."""
+"""The handler of the operation behind ``ecos takeover``."""

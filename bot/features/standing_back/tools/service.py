@@ -8,7 +8,7 @@ from bot.state.feature_tables.standing_back import find_rival
 
 
 async def ask_to_take_over(calls: Calls, caller: Caller, _: Nothing) -> bool:
-    """Take over, and return whether this installation stood back. Raises Outage."""
+    """Take over if this installation stands back, and return whether it did stand back. Raises Outage."""
     rival = find_rival(caller.state)
     if rival is not None:
         await calls.decide(TakeOverAsked(rival.item))
