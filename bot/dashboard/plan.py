@@ -8,7 +8,7 @@ from itertools import chain
 from bot.dashboard.forecast import Forecast, forecast, trend
 from bot.dashboard.page import Data, Viewer, iso
 from bot.features.awareness.ranking import list_plan_silences
-from bot.features.checks.verdict import report
+from bot.features.checks.verdict import render_check_run
 from bot.features.rollup.data import PlanSummary
 from bot.orchestrator.say.findings import collect_dependency_findings
 from bot.state.feature_tables.claims import find_taken_reason
@@ -157,7 +157,7 @@ class Plan:
             "free": found.can_merge,
             "fine": found.can_merge and not list_latest_failed_runs(state, pull),
             "waits_for": some([one.item for one in found.open], self.viewer, most=2),
-            "dependencies": report([found], "", level, self.audience).title,
+            "dependencies": render_check_run([found], "", level, self.audience).title,
             "level": level.value,
             "passed": sum(not run.failed for run in CI_RUNS.of(state).get(pull, ())),
             "failed": [

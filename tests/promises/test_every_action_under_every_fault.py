@@ -14,7 +14,7 @@ from typing import Any
 import pytest
 
 from bot.features.branches.closing import CloseMerged
-from bot.features.checks.facts import CHECK as DEPENDENCIES_CHECK
+from bot.features.checks.facts import HEAD_CHECK as DEPENDENCIES_CHECK
 from bot.features.checks.facts import QUEUE_CHECK
 from bot.features.ci.rerun import Rerun
 from bot.features.claims.discoveries.filing import FileIssue

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from bot.cli.output.formatting import show
-from bot.features.checks.plan import SHORT
+from bot.features.checks.plan import SHORT_SHA_LENGTH
 from bot.features.checks.review import Json
 from bot.state.feature_tables.merges import MergeStage
 
@@ -62,7 +62,7 @@ def _describe_checks(checks: Json) -> str:
 def _describe_delivery(delivery: Json) -> Iterator[str]:
     kind = "Repair" if delivery["repair"] else "Commit"
     warning = " (the agent broke off)" if delivery["broke_off"] else ""
-    yield f"    {kind} {delivery['commit'][:SHORT]}{warning}"
+    yield f"    {kind} {delivery['commit'][:SHORT_SHA_LENGTH]}{warning}"
     if delivery["agent_summary"]:
         yield "      The agent says:"
     for line in delivery["agent_summary"].splitlines():

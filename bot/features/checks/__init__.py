@@ -1,5 +1,6 @@
-"""Checks: pull requests show what they depend on, and whether that is done, so that nothing merges too early.
+"""Gives pull requests a check run that shows their dependencies and whether these are done.
 
-``verdict`` puts into words what a pull request waits for, and ``wanted`` says when to write it.
-``reruns`` answers the buttons, "re-run" and merge queues.
+The aim is that nothing merges too early. ``rendering`` puts into words what a pull request waits for, and
+``check_run_builder`` decides when to write the check. ``reruns`` handles the check's buttons, "re-run" and
+merge queues.
 """

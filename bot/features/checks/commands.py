@@ -1,4 +1,4 @@
-"""The commands ``/ecos waive`` and ``/ecos unwaive``, which the buttons of a check run, too."""
+"""Defines the commands ``/ecos waive`` and ``/ecos unwaive``. The buttons of a check have the same effect."""
 
 from collections.abc import Iterator
 
@@ -29,27 +29,27 @@ from bot.text.escape import QUOTE_LIMIT
 from bot.vocabulary import Instant, IssueId, ItemKind, Permission
 from bot.work.grounds import find_merge_inputs
 
-RIGHT = Permission.WRITE
-"""The right to waive: the same that GitHub requires to merge."""
+WAIVE_PERMISSION = Permission.WRITE
+"""The permission needed to waive dependencies. It is the same that GitHub requires to merge."""
 
 
 @dataclass(frozen=True, slots=True)
 class Waive(Command):
-    """Let the pull request merge before what it depends on."""
+    """The command ``/ecos waive``, which lets a pull request merge before its dependencies are done."""
 
     reason: Remark | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Unwaive(Command):
-    """Let it wait again."""
+    """The command ``/ecos unwaive``, which makes a pull request wait for its dependencies again."""
 
 
-ROWS = (
+COMMAND_SPECS = (
     CommandSpec(
         value=Waive,
         group=CommandGroup.CHECKS,
-        permission=RIGHT,
+        permission=WAIVE_PERMISSION,
         acting=True,
         slots=(ArgumentSlot.REASON,),
         build=lambda filled: Waive(filled.reason),
@@ -61,7 +61,7 @@ ROWS = (
     CommandSpec(
         value=Unwaive,
         group=CommandGroup.CHECKS,
-        permission=RIGHT,
+        permission=WAIVE_PERMISSION,
         acting=True,
         build=lambda _: Unwaive(),
         usage="/ecos unwaive",
@@ -71,70 +71,81 @@ ROWS = (
 )
 
 
-def waived(
-    item: IssueId, by: Provenance, at: Instant, known: State, reason: Span | None = None
+def build_waiver_fact(
+    item: IssueId, by: Provenance, at: Instant, state: State, reason: Span | None = None
 ) -> DependenciesWaived:
-    """The fact that ``by`` waives all that the check of ``item`` shows."""
-    pull = known.items.get(item)
-    home = known.repositories[item.repo].snapshot
-    found = list_dependencies(item, Audience(known, lambda _: None, "", home))
-    targets = tuple(one.item for one in found)
+    """Return the fact that ``by`` waives all dependencies that the check of ``item`` shows."""
+    pull = state.items.get(item)
+    repository = state.repositories[item.repo].snapshot
+    dependencies = list_dependencies(item, Audience(state, lambda _: None, "", repository))
+    targets = tuple(dependency.item for dependency in dependencies)
     body = pull.body if pull else None
     # a webhook may arrive later than the command, and GitHub's times are whole seconds
-    at = max((at, *(one.since for one in found)))
+    at = max((at, *(dependency.since for dependency in dependencies)))
     return DependenciesWaived(
         item=item, targets=targets, provenance=by, at=at, reason=reason, body=body
     )
 
 
-def reads(item: IssueId, state: State) -> Iterator[str]:
-    """The keys that :func:`waived` reads besides that of ``item``."""
+def list_waiver_read_keys(item: IssueId, state: State) -> Iterator[str]:
+    """Return the state keys that ``build_waiver_fact`` reads, besides the key of ``item``."""
     return map(keys.make_item_key, find_merge_inputs(item, state))
 
 
-def withdrawn(item: IssueId, by: Provenance, known: State) -> tuple[WaiverWithdrawn, ...]:
-    return (WaiverWithdrawn(item, by),) if item in WAIVERS.of(known) else ()
+def build_withdrawal_facts(
+    item: IssueId, by: Provenance, state: State
+) -> tuple[WaiverWithdrawn, ...]:
+    """Return the fact that ``by`` withdraws the waiver of ``item``, or nothing if it has no waiver."""
+    return (WaiverWithdrawn(item, by),) if item in WAIVERS.of(state) else ()
 
 
-def _waive(command: Waive, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    item = _pull(speaker, situation)
+def _handle_waive(command: Waive, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    item = _find_thread_pull(speaker, situation)
     if not isinstance(item, IssueId):
         return item
-    why = command.reason
-    reason = Span(speaker.text, why.start, min(why.end, why.start + QUOTE_LIMIT)) if why else None
-    fact = waived(item, speaker.provenance, speaker.at, situation.known, reason)
+    typed_reason = command.reason
+    reason = (
+        Span(
+            speaker.text,
+            typed_reason.start,
+            min(typed_reason.end, typed_reason.start + QUOTE_LIMIT),
+        )
+        if typed_reason
+        else None
+    )
+    fact = build_waiver_fact(item, speaker.provenance, speaker.at, situation.known, reason)
     return CommandAnswer(WaiveConfirmed(len(fact.targets)), (fact,))
 
 
-def _unwaive(command: Unwaive, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    item = _pull(speaker, situation)
+def _handle_unwaive(command: Unwaive, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    item = _find_thread_pull(speaker, situation)
     if not isinstance(item, IssueId):
         return item
-    facts = withdrawn(item, speaker.provenance, situation.known)
+    facts = build_withdrawal_facts(item, speaker.provenance, situation.known)
     return CommandAnswer(UnwaiveConfirmed(bool(facts)), facts)
 
 
-def _pull(speaker: Speaker, situation: Situation) -> IssueId | CommandAnswer:
-    """The pull request in whose thread the command is, or what to answer elsewhere."""
+def _find_thread_pull(speaker: Speaker, situation: Situation) -> IssueId | CommandAnswer:
+    """Return the pull request in whose thread the command was written, or a refusal if it was written elsewhere."""
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="waive"))
     item = speaker.origin.item
-    known = situation.known.items.get(item)
-    if known is None or known.kind is not ItemKind.PULL_REQUEST:
+    snapshot = situation.known.items.get(item)
+    if snapshot is None or snapshot.kind is not ItemKind.PULL_REQUEST:
         return CommandAnswer(NotAPull(), failed=True)
     return item
 
 
-_WAIVING = CommandSubject(
+_WAIVE_SUBJECT = CommandSubject(
     (None,), (Hindrance.CLOSED, Hindrance.EDITED, Hindrance.PUSHED), matter="waiver"
 )
-_UNWAIVING = CommandSubject((None,), matter="waiver", undoes=True)
-MEANINGS = (
+_UNWAIVE_SUBJECT = CommandSubject((None,), matter="waiver", undoes=True)
+COMMAND_HANDLERS = (
     CommandHandler(
         Waive,
-        _waive,
-        reads=lambda _, here, state: reads(here, state) if here else (),
-        subject=lambda _: _WAIVING,
+        _handle_waive,
+        reads=lambda _, here, state: list_waiver_read_keys(here, state) if here else (),
+        subject=lambda _: _WAIVE_SUBJECT,
     ),
-    CommandHandler(Unwaive, _unwaive, subject=lambda _: _UNWAIVING),
+    CommandHandler(Unwaive, _handle_unwaive, subject=lambda _: _UNWAIVE_SUBJECT),
 )

@@ -1,32 +1,38 @@
-"""The event for a pull request's check that has a new result, or is on a new commit."""
+"""Publishes an event when a pull request's check has a new result, or is on a new commit."""
 
 from collections.abc import Iterator
 
-from bot.features.checks.facts import CHECK, ResultShown
+from bot.features.checks.facts import HEAD_CHECK, ResultShown
 from bot.record.detail import CheckKept
 from bot.record.payload import Done
 from bot.state.events import Change, EventSource, Scalar, Transition
 from bot.state.model import State
 from bot.vocabulary import IssueId
 
-CHANGED = "check.changed"
+CHECK_CHANGED_EVENT = "check.changed"
 
 
-def _changed(step: Transition) -> Iterator[Change]:
-    if isinstance(step.payload, Done):
-        item = step.before.outbox[step.payload.action].action.item
-        shown = _shown(step.after, item)
-        if shown and shown != _shown(step.before, item):
-            yield Change(CHANGED, item, data=shown)
+def _list_check_events(transition: Transition) -> Iterator[Change]:
+    """Yield an event if a finished write has changed what a pull request's check shows."""
+    if isinstance(transition.payload, Done):
+        item = transition.before.outbox[transition.payload.action].action.item
+        data = _build_event_data(transition.after, item)
+        if data and data != _build_event_data(transition.before, item):
+            yield Change(CHECK_CHANGED_EVENT, item, data=data)
 
 
-def _shown(state: State, item: IssueId) -> dict[str, Scalar]:
-    own = state.own.get((item, CHECK))
-    run = own.details.get(CheckKept) if own else None
-    result = own.details.get(ResultShown) if own else None
-    if run is None or result is None:
+def _build_event_data(state: State, item: IssueId) -> dict[str, Scalar]:
+    """Return the commit and result that the check of ``item`` shows, or an empty dict if none was written."""
+    own_check = state.own.get((item, HEAD_CHECK))
+    stored_run = own_check.details.get(CheckKept) if own_check else None
+    result = own_check.details.get(ResultShown) if own_check else None
+    if stored_run is None or result is None:
         return {}
-    return {"commit": run.commit, "conclusion": result.conclusion.value, "waits": result.waits}
+    return {
+        "commit": stored_run.commit,
+        "conclusion": result.conclusion.value,
+        "waits": result.waits,
+    }
 
 
-EVENTS = (EventSource((CHANGED,), _changed),)
+EVENTS = (EventSource((CHECK_CHANGED_EVENT,), _list_check_events),)

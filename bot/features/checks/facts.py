@@ -1,4 +1,4 @@
-"""The facts about checks, and their tables in the state: waivers, and what merge queues try out."""
+"""Defines the facts about checks, and folds them into the tables of waivers and of merge queue entries."""
 
 from dataclasses import replace
 
@@ -17,15 +17,15 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
-CHECK = Aspect("dependencies-check")
-"""The check on the newest commit of a pull request."""
+HEAD_CHECK = Aspect("dependencies-check")
+"""The aspect for the check on the newest commit of a pull request."""
 QUEUE_CHECK = Aspect("merge-queue-check")
-"""The check on the commit with which a merge queue tests a pull request."""
+"""The aspect for the check on the commit with which a merge queue tests a pull request."""
 
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """A merge queue tests a pull request as ``commit``, on top of ``base``."""
+    """An entry of a merge queue, which tests a pull request as ``commit``, on top of the commit ``base``."""
 
     commit: str
     base: str
@@ -33,87 +33,101 @@ class Group:
 
 @kind("circle-shown")
 class CycleShown(WriteDetail):
-    """The cycle that a check shows: its path, or nothing."""
+    """Records which dependency cycle a written check shows."""
 
     path: tuple[IssueId, ...] = ()
+    """The items of the cycle. It is empty if the check shows no cycle."""
 
 
 @kind("result-shown")
 class ResultShown(WriteDetail):
-    """The result that a check shows. ``waits``: a dependency is open, even if the level lets the check pass."""
+    """Records which result a written check shows."""
 
     conclusion: Conclusion
     waits: bool
+    """Whether a dependency is open, even if the repository's check level lets the check pass."""
 
 
-QUEUED = FeatureTable("queued", IssueId, Group)
+MERGE_QUEUE_ENTRIES = FeatureTable("queued", IssueId, Group)
+"""The table of the pull requests that a merge queue is testing."""
 
 
 @kind("dependencies-waived")
 class DependenciesWaived(Fact):
-    """``item`` may merge before ``targets``, the dependencies that its check shows now. Later ones are not waived.
-    ``body``: its description.
-    """
+    """The fact that the pull request ``item`` may merge before its current dependencies."""
 
     item: IssueId
     targets: tuple[IssueId, ...]
+    """The dependencies that the check shows now. Dependencies that are added later are not waived."""
     provenance: Provenance
     at: Instant
     reason: Span | None = None
     body: TextId | None = None
+    """The pull request's description at the time of the waiver."""
 
 
 @kind("waiver-withdrawn")
 class WaiverWithdrawn(Fact):
+    """The fact that the pull request ``item`` must wait for its dependencies again."""
+
     item: IssueId
     provenance: Provenance
 
 
 @kind("check-wanted")
 class CheckWanted(Fact):
-    """Somebody asked for the checks of ``item`` again, so they are written even if they say the same."""
+    """The fact that somebody asked to re-run the checks of ``item``.
+
+    They are then written again, even if their content is the same.
+    """
 
     item: IssueId
 
 
 @kind("queue-changed")
 class QueueChanged(Fact):
-    """A merge queue tests ``item`` as ``commit``, on top of ``base``; or stopped doing so (not ``present``)."""
+    """The fact that a merge queue has started or stopped testing ``item`` as ``commit``, on top of ``base``."""
 
     item: IssueId
     commit: str
     base: str
     present: bool
+    """True if the queue tests it now, false if the queue has stopped doing so."""
 
 
-def _waive(branch: State, fact: DependenciesWaived, index: Index, now: Instant) -> None:
+def _fold_dependencies_waived(
+    branch: State, fact: DependenciesWaived, index: Index, now: Instant
+) -> None:
     waiver = Waiver(fact.targets, fact.provenance, fact.at, fact.reason, fact.body)
     WAIVERS.put(branch, fact.item, waiver, index)
 
 
-def _withdraw(branch: State, fact: WaiverWithdrawn, index: Index, now: Instant) -> None:
+def _fold_waiver_withdrawn(
+    branch: State, fact: WaiverWithdrawn, index: Index, now: Instant
+) -> None:
     WAIVERS.drop(branch, fact.item, index)
 
 
-def _want(branch: State, fact: CheckWanted, index: Index, now: Instant) -> None:
-    for aspect in (CHECK, QUEUE_CHECK):
-        own = branch.own.get((fact.item, aspect))
-        if own is not None:
-            branch.own = branch.own.set((fact.item, aspect), replace(own, text=""))
+def _fold_check_wanted(branch: State, fact: CheckWanted, index: Index, now: Instant) -> None:
+    """Forget the digests of the item's written checks, so that they are written again."""
+    for aspect in (HEAD_CHECK, QUEUE_CHECK):
+        own_check = branch.own.get((fact.item, aspect))
+        if own_check is not None:
+            branch.own = branch.own.set((fact.item, aspect), replace(own_check, text=""))
             graph.bump_item_version(branch, fact.item, index)
 
 
-def _queue(branch: State, fact: QueueChanged, index: Index, now: Instant) -> None:
-    known = QUEUED.of(branch).get(fact.item)
+def _fold_queue_changed(branch: State, fact: QueueChanged, index: Index, now: Instant) -> None:
+    entry = MERGE_QUEUE_ENTRIES.of(branch).get(fact.item)
     if fact.present:
-        QUEUED.put(branch, fact.item, Group(fact.commit, fact.base), index)
-    elif known is not None and known.commit == fact.commit:
-        QUEUED.drop(branch, fact.item, index)
+        MERGE_QUEUE_ENTRIES.put(branch, fact.item, Group(fact.commit, fact.base), index)
+    elif entry is not None and entry.commit == fact.commit:
+        MERGE_QUEUE_ENTRIES.drop(branch, fact.item, index)
 
 
 FOLDS = (
-    Fold(DependenciesWaived, _waive),
-    Fold(WaiverWithdrawn, _withdraw),
-    Fold(CheckWanted, _want),
-    Fold(QueueChanged, _queue),
+    Fold(DependenciesWaived, _fold_dependencies_waived),
+    Fold(WaiverWithdrawn, _fold_waiver_withdrawn),
+    Fold(CheckWanted, _fold_check_wanted),
+    Fold(QueueChanged, _fold_queue_changed),
 )

@@ -1,14 +1,23 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the dependency checks with the core."""
 
 from bot.features.checks import link_guards, regrouping
-from bot.features.checks.commands import MEANINGS, ROWS
+from bot.features.checks.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.checks.events import EVENTS
-from bot.features.checks.facts import CHECK, FOLDS, QUEUE_CHECK, QUEUED
-from bot.features.checks.follow_up import FurtherChecks, unlinked
-from bot.features.checks.messages import SENTENCES, WORDINGS
-from bot.features.checks.plan import PLAN, PLAN_MEANING, PLAN_WORDING
-from bot.features.checks.reruns import NEEDS, asked
-from bot.features.checks.wanted import check, due, idle, outdated, preview, rested, shown, worded
+from bot.features.checks.facts import FOLDS, HEAD_CHECK, MERGE_QUEUE_ENTRIES, QUEUE_CHECK
+from bot.features.checks.follow_up import FurtherChecks, request_reread_of_missed_dependencies
+from bot.features.checks.messages import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
+from bot.features.checks.plan import PLAN_COMMAND_HANDLER, PLAN_COMMAND_SPEC, PLAN_MESSAGE_RENDERER
+from bot.features.checks.reruns import NEEDS, handle_check_request
+from bot.features.checks.wanted import (
+    attach_check_run,
+    find_earliest_write_time,
+    list_check_refreshes,
+    render_adoption_preview,
+    render_check_as_text,
+    request_refresh_if_outdated,
+    skip_unneeded_write,
+    write_pull_check,
+)
 from bot.github.writes.check_run import settle_check_run
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
 from bot.orchestrator.feature import Feature
@@ -19,13 +28,24 @@ from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.kept import MaintainedAspect
 
 CHECKS = Feature(
-    commands=(*ROWS, PLAN),
-    command_handlers=(*MEANINGS, PLAN_MEANING),
-    link_guards=(LinkGuard(link_guards.guarded, link_guards.keys_for, link_guards.places_for),),
+    commands=(*COMMAND_SPECS, PLAN_COMMAND_SPEC),
+    command_handlers=(*COMMAND_HANDLERS, PLAN_COMMAND_HANDLER),
+    link_guards=(
+        LinkGuard(
+            link_guards.guard_gate_dependencies,
+            link_guards.list_guard_read_keys,
+            link_guards.list_repos_needing_permission,
+        ),
+    ),
     folds=FOLDS,
-    tables=(WAIVERS, QUEUED),
-    message_renderers=(*WORDINGS, PLAN_WORDING, link_guards.WORDING, regrouping.WORDING),
-    log_descriptions=SENTENCES,
+    tables=(WAIVERS, MERGE_QUEUE_ENTRIES),
+    message_renderers=(
+        *MESSAGE_RENDERERS,
+        PLAN_MESSAGE_RENDERER,
+        link_guards.MESSAGE_RENDERER,
+        regrouping.MESSAGE_RENDERER,
+    ),
+    log_descriptions=LOG_DESCRIPTIONS,
     write_kinds=tuple(
         WriteKind(
             action=Refresh,
@@ -33,25 +53,28 @@ CHECKS = Feature(
             target=make_item_target(aspect),
             urgency=Urgency.GATE,
             late_duplicate=LateWriteHarm.STALE,
-            perform=check,
+            perform=write_pull_check,
             settle=settle_check_run,
             describe=lambda action, log: f"update the check of {log.format_item(action.item)}",
-            worded=worded,
-            shown=shown,
-            idle=idle,
-            rested=rested,
+            worded=attach_check_run,
+            shown=render_check_as_text,
+            idle=skip_unneeded_write,
+            rested=find_earliest_write_time,
         )
-        for aspect in (CHECK, QUEUE_CHECK)
+        for aspect in (HEAD_CHECK, QUEUE_CHECK)
     ),
     maintained_aspects=tuple(
         MaintainedAspect(aspect, lambda done: done.text is not None)
-        for aspect in (CHECK, QUEUE_CHECK)
+        for aspect in (HEAD_CHECK, QUEUE_CHECK)
     ),
-    rules=(asked,),
+    rules=(handle_check_request,),
     decision_inputs=(NEEDS,),
     workers=(FurtherChecks,),
-    follow_ups=(FollowUp(outdated, CHECK), FollowUp(unlinked)),
-    final_rules=(due,),
-    adoption_previews=(preview,),
+    follow_ups=(
+        FollowUp(request_refresh_if_outdated, HEAD_CHECK),
+        FollowUp(request_reread_of_missed_dependencies),
+    ),
+    final_rules=(list_check_refreshes,),
+    adoption_previews=(render_adoption_preview,),
     event_sources=EVENTS,
 )

@@ -1,13 +1,13 @@
-"""Proposes the follow-up decisions of a decision on checks.
+"""Proposes the further decisions that become necessary after a decision about checks.
 
-A new or removed dependency changes the checks at its two ends, and those of the other members of a cycle. A re-run of a
-check reads all of its inputs again.
+A new or removed dependency changes the checks at its two ends, and those of the other members of a cycle. A
+re-run of a check reads all of its inputs again.
 """
 
 from collections.abc import Iterator
 from functools import partial
 
-from bot.features.checks.facts import CHECK, CheckWanted, CycleShown
+from bot.features.checks.facts import HEAD_CHECK, CheckWanted, CycleShown
 from bot.orchestrator.inputs.texts_to_reread import build_reread_at_origin
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
@@ -27,58 +27,70 @@ from bot.state.model import State
 from bot.vocabulary import IssueId, ItemState, Relation, RepoId
 from bot.work.status import build_work_for_readers
 
-PREFIX = "check"
-"""The prefix of the causes that this worker proposes. They lead to no further ones."""
+CAUSE_PREFIX = "check"
+"""The prefix of the causes that this worker proposes. Decisions with such a cause get no further follow-ups."""
 
 
 class FurtherChecks(FeatureWorker):
-    """Proposes what is to be decided next."""
+    """After each decision, proposes the follow-up decisions that keep other checks up to date."""
 
     def on_decision(self, decided: Decided) -> None:
-        if not (decided.facts or decided.actions) or decided.cause.startswith(f"{PREFIX}:"):
+        if not (decided.facts or decided.actions) or decided.cause.startswith(f"{CAUSE_PREFIX}:"):
             return
         context = self._context
-        for nth, inbound in enumerate(_further(decided, context.state)):
-            cause = f"{PREFIX}:{decided.cause}:{nth}"
+        for position, inbound in enumerate(_list_follow_ups(decided, context.state)):
+            cause = f"{CAUSE_PREFIX}:{decided.cause}:{position}"
             context.scheduler.start(context.propose(Received(inbound), cause))
 
     async def run(self) -> None:
-        """Nothing to do: this worker only reacts to decisions."""
+        """Do nothing, since this worker only reacts to decisions."""
 
 
-def _further(decided: Decided, state: State) -> Iterator[Inbound]:
+def _list_follow_ups(decided: Decided, state: State) -> Iterator[Inbound]:
+    """Yield the inbounds to decide after ``decided``: re-reads for a re-run, and a refresh of other affected checks."""
     for fact in decided.facts:
         if isinstance(fact, CheckWanted):
-            yield from _asked_again(fact.item, state)
-    items = {
+            yield from _list_rerun_lookups(fact.item, state)
+    refreshed = {
         action.item
         for action in decided.actions
-        if isinstance(action, Refresh) and action.aspect == CHECK
+        if isinstance(action, Refresh) and action.aspect == HEAD_CHECK
     }
-    moved = {one.item.repo for one in decided.facts if isinstance(one, BranchesObserved)}
-    others = {*(_in_cycles(items, state) if items else ()), *_stacked(moved, state)} - items
+    repos_with_branch_changes = {
+        fact.item.repo for fact in decided.facts if isinstance(fact, BranchesObserved)
+    }
+    others = {
+        *(_list_members_of_changed_cycles(refreshed, state) if refreshed else ()),
+        *_list_stacked_pulls(repos_with_branch_changes, state),
+    } - refreshed
     if others:
         yield SweepDue(tuple(sorted(others)))
 
 
-def _asked_again(item: IssueId, state: State) -> Iterator[Inbound]:
-    """For a re-run: read the texts of ``item`` again, and fetch the dependencies that may send no webhook."""
+def _list_rerun_lookups(item: IssueId, state: State) -> Iterator[Inbound]:
+    """Yield the inbounds that read the inputs of a check again when somebody re-runs it.
+
+    They read the texts of ``item``, and fetch those of its dependencies that may send no webhook.
+    """
     work = build_work_for_readers(state, item.repo)
     origins = {
         *find_dependency_texts(item, state),
-        *(found.origin for found in work.list_unresolved_merge_references(item)),
+        *(reference.origin for reference in work.list_unresolved_merge_references(item)),
     }
     yield from filter(None, (build_reread_at_origin(origin, state) for origin in sorted(origins)))
-    needed = {one.item for one, _ in work.find_merge_dependencies(item)}
+    dependencies = {dependency.item for dependency, _ in work.find_merge_dependencies(item)}
     yield from (
-        LookDue(one)
-        for one in sorted(needed)
-        if is_upstream(one, state) or is_on_side_branch(one, state)
+        LookDue(dependency_id)
+        for dependency_id in sorted(dependencies)
+        if is_upstream(dependency_id, state) or is_on_side_branch(dependency_id, state)
     )
 
 
-def unlinked(item: IssueId, audience: Audience) -> TextDue | None:
-    """Re-read an open pull request's description if an earlier version of ecos missed dependencies in it."""
+def request_reread_of_missed_dependencies(item: IssueId, audience: Audience) -> TextDue | None:
+    """Return a request to re-read an open pull request's description, if it has dependencies that were missed.
+
+    An earlier version of ecos may have missed them.
+    """
     state = audience.state
     origin = Origin(item)
     statement = state.statements.get(origin)
@@ -89,7 +101,9 @@ def unlinked(item: IssueId, audience: Audience) -> TextDue | None:
     ):
         return None
     causes = {
-        one.cause for one in find_unresolved_dependencies(item, audience) if one.origin == origin
+        reference.cause
+        for reference in find_unresolved_dependencies(item, audience)
+        if reference.origin == origin
     }
     return (
         build_reread_at_origin(origin, state)
@@ -98,8 +112,11 @@ def unlinked(item: IssueId, audience: Audience) -> TextDue | None:
     )
 
 
-def _stacked(repos: set[RepoId], state: State) -> Iterator[IssueId]:
-    """The open pull requests into side branches: their checks name the pull request of that branch."""
+def _list_stacked_pulls(repos: set[RepoId], state: State) -> Iterator[IssueId]:
+    """Yield the open pull requests of ``repos`` whose base is a side branch.
+
+    Their checks name the pull request of that branch, and so depend on the branches of others.
+    """
     if not repos:
         return
     for item, branches in BRANCHES.of(state).items():
@@ -107,20 +124,27 @@ def _stacked(repos: set[RepoId], state: State) -> Iterator[IssueId]:
             yield item
 
 
-def _in_cycles(items: set[IssueId], state: State) -> Iterator[IssueId]:
-    """The members of cycles that the checks of ``items`` show wrongly: gone but shown, or new and not shown."""
-    there = {one: path for path in find_cycles(items, partial(_steps, state)) for one in path}
+def _list_members_of_changed_cycles(items: set[IssueId], state: State) -> Iterator[IssueId]:
+    """Yield the members of the dependency cycles about which the checks of ``items`` are out of date.
+
+    Such a cycle is either gone but still shown, or new and not shown yet.
+    """
+    cycle_by_member = {
+        member: path
+        for path in find_cycles(items, partial(_list_open_dependencies, state))
+        for member in path
+    }
     for item in items:
-        own = state.own.get((item, CHECK))
-        shown = own.details.get(CycleShown) if own else None
-        before = {*(shown.path if shown else ())}
-        now = {*there.get(item, ())}
-        if before != now:
-            yield from before | now
+        own_check = state.own.get((item, HEAD_CHECK))
+        shown = own_check.details.get(CycleShown) if own_check else None
+        shown_members = {*(shown.path if shown else ())}
+        actual_members = {*cycle_by_member.get(item, ())}
+        if shown_members != actual_members:
+            yield from shown_members | actual_members
 
 
-def _steps(state: State, item: IssueId) -> Iterator[IssueId]:
+def _list_open_dependencies(state: State, item: IssueId) -> Iterator[IssueId]:
     for target in make_successor_function(state, Relation.DEPENDS_ON)(item):
-        known = state.items.get(target)
-        if known is not None and known.state is ItemState.OPEN:
+        snapshot = state.items.get(target)
+        if snapshot is not None and snapshot.state is ItemState.OPEN:
             yield target

@@ -1,13 +1,17 @@
-"""Protects links that keep a pull request from merging: removing one needs the right to waive its check.
+"""Protects the links that keep a pull request from merging: removing one needs the permission to waive its check.
 
-Pure. Only pull requests that the readers of the thread may know of count.
+The functions are pure. They consider only pull requests that the readers of the command's thread may know of.
 """
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import permutations
 from typing import ClassVar
 
-from bot.features.checks.regrouping import GateKept, collect_holds, find_items_below
+from bot.features.checks.regrouping import (
+    GateKept,
+    collect_merge_blockers,
+    find_items_affected_by_regrouping,
+)
 from bot.features.checks.verdict import TEXTS
 from bot.orchestrator.inputs.command_answer import CommandAnswer, Speaker, get_speaker_right
 from bot.orchestrator.inputs.situation import Situation
@@ -25,13 +29,13 @@ from bot.work.graph import find_reachable, list_proofs_from_source
 from bot.work.grounds import find_merge_inputs
 from bot.work.status import Work, build_work_for_readers
 
-WAIVING = Permission.WRITE
-"""The right that ``/ecos waive`` needs."""
+WAIVE_PERMISSION = Permission.WRITE
+"""The permission that ``/ecos waive`` needs."""
 
 
 @kind("dependency-kept")
 class DependencyKept(Message):
-    """``link`` was not removed: ``pull`` waits because of it, and the commenter may not waive that."""
+    """The refusal to remove ``link``: ``pull`` waits because of it, and the commenter may not waive that."""
 
     failed: ClassVar[bool] = True
 
@@ -39,52 +43,59 @@ class DependencyKept(Message):
     pull: IssueId
 
 
-def held(link: Link, where: RepoId, state: State) -> list[IssueId]:
-    """The gated pull requests that wait because of ``link``, as far as ``where`` may know of them.
+def find_pulls_held_by_link(link: Link, thread_repo: RepoId, state: State) -> list[IssueId]:
+    """Return the gated pull requests that wait because of ``link``, as far as readers of ``thread_repo`` may know them.
 
     Closed ones count too: otherwise somebody could close one, remove the link and reopen it.
     """
-    return _select_gated(_waiting(link, state), where, state)
+    return _select_gated_pulls(_list_all_waiting_items(link, state), thread_repo, state)
 
 
-def _find_held_below(regrouped: Sequence[IssueId], where: RepoId, state: State) -> list[IssueId]:
-    """Find the gated pull requests that wait, and that a new role of the ``regrouped`` items could free."""
+def _find_pulls_regrouping_may_free(
+    regrouped: Sequence[IssueId], thread_repo: RepoId, state: State
+) -> list[IssueId]:
+    """Return the waiting gated pull requests that could be freed if the ``regrouped`` items got another role."""
     if not regrouped or not any(
         get_check_level(state, repo) is CheckLevel.GATE for repo in state.repositories
     ):
         return []
-    pulls = _select_gated(find_items_below(regrouped, state), where, state)
-    return [pull for pull in pulls if collect_holds(pull, state)]
+    pulls = _select_gated_pulls(
+        find_items_affected_by_regrouping(regrouped, state), thread_repo, state
+    )
+    return [pull for pull in pulls if collect_merge_blockers(pull, state)]
 
 
-def _select_gated(items: Iterable[IssueId], where: RepoId, state: State) -> list[IssueId]:
+def _select_gated_pulls(
+    items: Iterable[IssueId], thread_repo: RepoId, state: State
+) -> list[IssueId]:
+    """Return the unmerged pull requests among ``items`` whose check is a gate, and that ``thread_repo`` may know of."""
     return [
         pull
         for pull in dict.fromkeys(items)
         if get_check_level(state, pull.repo) is CheckLevel.GATE
         and state.repositories[pull.repo].installation is not None
-        and may_readers_know(state, pull.repo, where)
-        and (known := state.items.get(pull)) is not None
-        and known.kind is ItemKind.PULL_REQUEST
-        and known.state is not ItemState.MERGED
+        and may_readers_know(state, pull.repo, thread_repo)
+        and (snapshot := state.items.get(pull)) is not None
+        and snapshot.kind is ItemKind.PULL_REQUEST
+        and snapshot.state is not ItemState.MERGED
     ]
 
 
-def _waiting(link: Link, state: State) -> Iterator[IssueId]:
-    """The items that wait because of ``link``, their parts, and the pull requests that close these."""
+def _list_all_waiting_items(link: Link, state: State) -> Iterator[IssueId]:
+    """Yield the items that wait because of ``link``, their parts, and the pull requests that close any of these."""
     record = state.links.get(link)
     if record is None or not (record.is_confirmed or list_proofs_from_source(link, state)):
         return
     work = build_work_for_readers(state, None)
-    for start in _waiters(link, work):
+    for start in _list_directly_waiting_items(link, work):
         for item in (start, *find_reachable(start, work.list_inheriting_parts)):
             yield from (item, *work.get_neighbours(item).closed_by)
 
 
-def _waiters(link: Link, work: Work) -> Iterator[IssueId]:
-    """The items to which ``link`` gives a dependency, or passes one on."""
+def _list_directly_waiting_items(link: Link, work: Work) -> Iterator[IssueId]:
+    """Yield the items to which ``link`` gives a dependency, or passes one on."""
 
-    def needs_any(item: IssueId) -> bool:
+    def has_dependencies(item: IssueId) -> bool:
         return any(map(work.find_stated_dependencies, (item, *work.find_ancestors(item)))) or any(
             work.find_blocker_references(item)
         )
@@ -92,32 +103,32 @@ def _waiters(link: Link, work: Work) -> Iterator[IssueId]:
     inherits = link.relation is Relation.CLOSES or (
         link.relation is Relation.DUPLICATES and work.resolve_duplicate(link.source) != link.source
     )
-    if (inherits and needs_any(link.target)) or link.relation is Relation.DEPENDS_ON:
+    if (inherits and has_dependencies(link.target)) or link.relation is Relation.DEPENDS_ON:
         yield link.source
-    for one, other in permutations((link.source, link.target)):
-        if work.find_parts(one).get(other) == link and (
-            needs_any(one)
-            or work.find_stated_dependencies(other)
-            or any(work.find_blocker_references(other))
+    for end, other_end in permutations((link.source, link.target)):
+        if work.find_parts(end).get(other_end) == link and (
+            has_dependencies(end)
+            or work.find_stated_dependencies(other_end)
+            or any(work.find_blocker_references(other_end))
         ):
-            yield other
-        if work.get_neighbours(one).named.get(other) == link:
+            yield other_end
+        if work.get_neighbours(end).named.get(other_end) == link:
             yield from (
                 item
-                for item in work.find_stated_dependents(other)
-                if work.find_stated_dependencies(item).get(other) == link
+                for item in work.find_stated_dependents(other_end)
+                if work.find_stated_dependencies(item).get(other_end) == link
             )
 
 
-def keys_for(
-    links: Iterable[Link], regrouped: Sequence[IssueId], where: RepoId, state: State
+def list_guard_read_keys(
+    links: Iterable[Link], regrouped: Sequence[IssueId], thread_repo: RepoId, state: State
 ) -> Iterator[str]:
-    """The keys that a decision reads if it may remove ``links``, or give ``regrouped`` another role."""
-    if below := _find_held_below(regrouped, where, state):
-        for start in (*regrouped, *below):
+    """Yield the state keys that a decision reads if it may remove ``links``, or give ``regrouped`` another role."""
+    if affected_pulls := _find_pulls_regrouping_may_free(regrouped, thread_repo, state):
+        for start in (*regrouped, *affected_pulls):
             yield from map(keys.make_item_key, find_merge_inputs(start, state))
     for link in links:
-        pulls = held(link, where, state)
+        pulls = find_pulls_held_by_link(link, thread_repo, state)
         if not pulls:
             continue
         inputs = (item for pull in pulls for item in find_merge_inputs(pull, state))
@@ -125,44 +136,52 @@ def keys_for(
             yield keys.make_item_key(item)
 
 
-def places_for(
-    links: Iterable[Link], regrouped: Sequence[IssueId], where: RepoId, state: State
+def list_repos_needing_permission(
+    links: Iterable[Link], regrouped: Sequence[IssueId], thread_repo: RepoId, state: State
 ) -> Iterator[RepoId]:
-    """The other repositories in which somebody needs a right for the same."""
+    """Yield the other repositories in which one needs a permission to remove ``links`` or to regroup ``regrouped``."""
     yield from (
-        pull.repo for pull in _find_held_below(regrouped, where, state) if pull.repo != where
+        pull.repo
+        for pull in _find_pulls_regrouping_may_free(regrouped, thread_repo, state)
+        if pull.repo != thread_repo
     )
     for link in links:
-        yield from (pull.repo for pull in held(link, where, state) if pull.repo != where)
+        yield from (
+            pull.repo
+            for pull in find_pulls_held_by_link(link, thread_repo, state)
+            if pull.repo != thread_repo
+        )
 
 
-def guarded(
+def guard_gate_dependencies(
     answer: CommandAnswer, regrouped: Sequence[IssueId], speaker: Speaker, situation: Situation
 ) -> CommandAnswer:
-    """Return ``answer``, or a refusal if it takes a dependency from a gate that the speaker may not waive."""
-    here = speaker.repository
-    if here is None or not answer.facts:
+    """Return ``answer``, or a refusal if it removes a dependency of a gated pull request that the speaker may
+    not waive.
+    """
+    repository = speaker.repository
+    if repository is None or not answer.facts:
         return answer
-    known = situation.known
+    state = situation.known
     for link in (fact.link for fact in answer.facts if isinstance(fact, LinkDeclined)):
-        for pull in held(link, here.id, known):
-            if not get_speaker_right(pull.repo, speaker, situation).is_at_least(WAIVING):
+        for pull in find_pulls_held_by_link(link, repository.id, state):
+            if not get_speaker_right(pull.repo, speaker, situation).is_at_least(WAIVE_PERMISSION):
                 return CommandAnswer(DependencyKept(link, pull))
-    for pull in _find_held_below(regrouped, here.id, known):
-        if not get_speaker_right(pull.repo, speaker, situation).is_at_least(WAIVING):
+    for pull in _find_pulls_regrouping_may_free(regrouped, repository.id, state):
+        if not get_speaker_right(pull.repo, speaker, situation).is_at_least(WAIVE_PERMISSION):
             after = situation.with_facts_applied(answer.facts).known
-            if collect_holds(pull, known) - collect_holds(pull, after):
+            if collect_merge_blockers(pull, state) - collect_merge_blockers(pull, after):
                 return CommandAnswer(GateKept(pull))
     return answer
 
 
-def _kept(message: DependencyKept, audience: Audience) -> str:
+def _render_dependency_kept(message: DependencyKept, audience: Audience) -> str:
     return TEXTS[audience.language].dependency_kept(
         ends=render_link_sentence(message.link, audience),
         pull=audience.render_item_link(message.pull),
         repository=audience.render_repo_name(message.pull.repo),
-        needed=WAIVING.name.lower(),
+        needed=WAIVE_PERMISSION.name.lower(),
     )
 
 
-WORDING = MessageRenderer(DependencyKept, _kept)
+MESSAGE_RENDERER = MessageRenderer(DependencyKept, _render_dependency_kept)

@@ -1,4 +1,4 @@
-"""The replies to the commands, and the sentences of `ecos why`."""
+"""Defines the replies to ``/ecos waive`` and ``/ecos unwaive``, and how `ecos why` describes the facts about checks."""
 
 from bot.features.checks.facts import (
     CheckWanted,
@@ -17,24 +17,26 @@ from bot.record.message import Message
 
 @kind("waive-confirmed")
 class WaiveConfirmed(Message):
-    """``count``: how many dependencies are waived."""
+    """The reply that confirms ``/ecos waive``."""
 
     count: int = 0
+    """The number of dependencies that are waived."""
 
 
 @kind("unwaive-confirmed")
 class UnwaiveConfirmed(Message):
-    """``news`` is false if nothing was waived."""
+    """The reply that confirms ``/ecos unwaive``."""
 
     news: bool = True
+    """False if nothing had been waived."""
 
 
 @kind("not-a-pull")
 class NotAPull(Message):
-    """The command is for pull requests, and was written on an issue."""
+    """The reply to a command for pull requests that was written on an issue."""
 
 
-WORDINGS = (
+MESSAGE_RENDERERS = (
     MessageRenderer(
         WaiveConfirmed,
         lambda message, audience: TEXTS[audience.language].waived(count=message.count),
@@ -47,19 +49,19 @@ WORDINGS = (
 )
 
 
-def _waived(fact: DependenciesWaived, log: LogFormatter) -> str:
-    why = f", {log.quote_span(fact.reason)}" if fact.reason else ""
+def _describe_dependencies_waived(fact: DependenciesWaived, log: LogFormatter) -> str:
+    reason = f", {log.quote_span(fact.reason)}" if fact.reason else ""
     names = ", ".join(map(log.format_item, fact.targets))
-    return f"{format_provenance(fact.provenance)} lets {log.format_item(fact.item)} merge before {names}{why}"
+    return f"{format_provenance(fact.provenance)} lets {log.format_item(fact.item)} merge before {names}{reason}"
 
 
-def _queued(fact: QueueChanged, log: LogFormatter) -> str:
+def _describe_queue_changed(fact: QueueChanged, log: LogFormatter) -> str:
     verb = "tries out" if fact.present else "no longer tries out"
     return f"the merge queue {verb} {log.format_item(fact.item)} as {fact.commit[:7]}"
 
 
-SENTENCES = (
-    LogDescription(DependenciesWaived, _waived),
+LOG_DESCRIPTIONS = (
+    LogDescription(DependenciesWaived, _describe_dependencies_waived),
     LogDescription(
         WaiverWithdrawn,
         lambda fact, log: (
@@ -69,7 +71,7 @@ SENTENCES = (
     LogDescription(
         CheckWanted, lambda fact, log: f"the check of {log.format_item(fact.item)} is written again"
     ),
-    LogDescription(QueueChanged, _queued),
+    LogDescription(QueueChanged, _describe_queue_changed),
     LogDescription(ResultShown, lambda ended, log: f"with the result {ended.conclusion}"),
     LogDescription(
         CycleShown,

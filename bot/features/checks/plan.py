@@ -1,10 +1,15 @@
-"""The command ``/ecos plan``: in which order the open pull requests that depend on each other can merge."""
+"""Defines the command ``/ecos plan``, which shows in which order interdependent open pull requests can merge."""
 
 from bot.commands.arguments import ArgumentSlot
 from bot.commands.canonical import format_item_argument
 from bot.commands.command import Command
 from bot.commands.row import CommandGroup, CommandSpec
-from bot.features.checks.verdict import NAMES, TEXTS, find_head, state_words
+from bot.features.checks.verdict import (
+    MAX_NAMES_PER_SENTENCE,
+    TEXTS,
+    describe_dependency_state,
+    find_head_commit,
+)
 from bot.frozen import dataclass
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -23,23 +28,26 @@ from bot.text.mentions import Mention
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, Permission
 
-SHORT = 7
-"""Digits of a commit that are shown."""
+SHORT_SHA_LENGTH = 7
+"""The number of leading digits of a commit's hash that are shown."""
 
 
 @dataclass(frozen=True, slots=True)
 class Plan(Command):
-    """Show the order for ``target`` (None: the thread's item)."""
+    """The command ``/ecos plan``, which shows the merge order for an item."""
 
     target: Mention | None = None
+    """The item whose merge order is shown, or ``None`` for the thread's item."""
 
 
 @kind("plan-shown")
 class PlanShown(Message):
+    """The reply that shows the merge order for ``item``."""
+
     item: IssueId
 
 
-PLAN = CommandSpec(
+PLAN_COMMAND_SPEC = CommandSpec(
     value=Plan,
     group=CommandGroup.CHECKS,
     permission=Permission.READ,
@@ -52,69 +60,82 @@ PLAN = CommandSpec(
 )
 
 
-def _plan(command: Plan, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    found = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
-    return CommandAnswer(found if isinstance(found, MistakeNoted) else PlanShown(found))
+def _handle_plan(command: Plan, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    target = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
+    return CommandAnswer(target if isinstance(target, MistakeNoted) else PlanShown(target))
 
 
-PLAN_MEANING = CommandHandler(Plan, _plan)
+PLAN_COMMAND_HANDLER = CommandHandler(Plan, _handle_plan)
 
 
-def _shown(message: PlanShown, audience: Audience) -> str:
+def _render_merge_order(message: PlanShown, audience: Audience) -> str:
     say = TEXTS[audience.language]
-    found = compute_merge_order_around(message.item, audience)
+    order = compute_merge_order_around(message.item, audience)
     name = audience.render_item_link(message.item)
-    if not (found.free or found.stopped):
+    if not (order.free or order.stopped):
         return str(say.plan_empty(name=name))
-    free = [f"{nth}. {_step(step, audience, free=True)}" for nth, step in enumerate(found.free, 1)]
-    stopped = [f"- {_step(step, audience)}" for step in found.stopped]
+    free_lines = [
+        f"{position}. {_render_merge_step(step, audience, free=True)}"
+        for position, step in enumerate(order.free, 1)
+    ]
+    stopped_lines = [f"- {_render_merge_step(step, audience)}" for step in order.stopped]
     parts = (
-        say.plan_head(name=name) if free else "",
-        "\n".join(truncate_list(free, audience)),
-        say.plan_stops(name=name, any=bool(free)) if stopped else "",
-        "\n".join(truncate_list(stopped, audience)),
-        *(say.circle(names=_path(path, audience)) for path in found.circles),
-        *(_half(path, audience) for path in found.halves),
+        say.plan_head(name=name) if free_lines else "",
+        "\n".join(truncate_list(free_lines, audience)),
+        say.plan_stops(name=name, any=bool(free_lines)) if stopped_lines else "",
+        "\n".join(truncate_list(stopped_lines, audience)),
+        *(say.circle(names=_render_cycle_path(path, audience)) for path in order.circles),
+        *(_render_partly_merged_cycle(path, audience) for path in order.halves),
         say.plan_foot() if audience.where is None else "",
     )
     return "\n\n".join(str(part) for part in parts if part)
 
 
-def _step(step: MergeStep, audience: Audience, *, free: bool = False) -> str:
+def _render_merge_step(step: MergeStep, audience: Audience, *, free: bool = False) -> str:
+    """Render one pull request of the merge order, with its head commit and what it waits for."""
     say = TEXTS[audience.language]
     waits = (
         say.plan_wait(
-            name=audience.render_item_link(one.item),
-            pull=is_pull(one.item, audience),
-            state=state_words(one, audience),
+            name=audience.render_item_link(dependency.item),
+            pull=is_pull(dependency.item, audience),
+            state=describe_dependency_state(dependency, audience),
             free=free,
         )
-        for one in step.waits[:NAMES]
+        for dependency in step.waits[:MAX_NAMES_PER_SENTENCE]
     )
     return str(
         say.plan_row(
             name=audience.render_item_link(step.item),
             title=audience.render_title(step.item),
-            commit=find_head(step.item, audience.state)[:SHORT],
+            commit=find_head_commit(step.item, audience.state)[:SHORT_SHA_LENGTH],
             waits=Markdown(", ").join(waits),
-            more=max(0, len(step.waits) - NAMES),
+            more=max(0, len(step.waits) - MAX_NAMES_PER_SENTENCE),
             unread=say.misread(count=step.unread) if step.unread else "",
         )
     )
 
 
-def _path(path: ItemPath, audience: Audience) -> Markdown:
-    more = [Markdown("…")] if len(path) > NAMES else []
-    return Markdown(" → ").join([*map(audience.render_item_link, path[:NAMES]), *more])
-
-
-def _half(path: ItemPath, audience: Audience) -> Markdown:
-    """The open rest of a partly merged cycle, in merge order: each item needs the next one on the path."""
-    left = [one for one in reversed(path) if audience.is_open(one)]
-    names = Markdown(", ").join(map(audience.render_item_link, left[:NAMES]))
-    return TEXTS[audience.language].plan_half(
-        names=_path(path, audience), left=names, more=max(0, len(left) - NAMES)
+def _render_cycle_path(path: ItemPath, audience: Audience) -> Markdown:
+    ellipsis_suffix = [Markdown("…")] if len(path) > MAX_NAMES_PER_SENTENCE else []
+    return Markdown(" → ").join(
+        [*map(audience.render_item_link, path[:MAX_NAMES_PER_SENTENCE]), *ellipsis_suffix]
     )
 
 
-PLAN_WORDING = MessageRenderer(PlanShown, _shown)
+def _render_partly_merged_cycle(path: ItemPath, audience: Audience) -> Markdown:
+    """Render the items of a partly merged cycle that are still open, in merge order.
+
+    That is the reverse of ``path``, on which each item needs the next one.
+    """
+    open_members = [member for member in reversed(path) if audience.is_open(member)]
+    names = Markdown(", ").join(
+        map(audience.render_item_link, open_members[:MAX_NAMES_PER_SENTENCE])
+    )
+    return TEXTS[audience.language].plan_half(
+        names=_render_cycle_path(path, audience),
+        left=names,
+        more=max(0, len(open_members) - MAX_NAMES_PER_SENTENCE),
+    )
+
+
+PLAN_MESSAGE_RENDERER = MessageRenderer(PlanShown, _render_merge_order)

@@ -1,7 +1,7 @@
-"""Tells whether a command would open a gate by changing what is a part or a duplicate of what.
+"""Finds out whether a command would let a gated pull request merge by changing parts or duplicates.
 
-``/ecos untrack`` ends the entries of a plan, and a blocker that becomes a parent blocks no more. Both take the right to
-waive the check. Pure.
+``/ecos untrack`` ends the entries of a plan, and a blocker that becomes a parent no longer blocks. Both need
+the permission to waive the check. The functions are pure.
 """
 
 from collections.abc import Iterable, Iterator
@@ -19,14 +19,16 @@ from bot.work.status import build_work_for_readers
 
 @kind("gate-kept")
 class GateKept(Message):
-    """A command was refused: ``pull`` would wait for less, and the commenter may not waive that."""
+    """The refusal of a command after which ``pull`` would have fewer blockers, which the commenter may not waive."""
 
     failed: ClassVar[bool] = True
 
     pull: IssueId
 
 
-def find_items_below(regrouped: Iterable[IssueId], state: State) -> Iterator[IssueId]:
+def find_items_affected_by_regrouping(
+    regrouped: Iterable[IssueId], state: State
+) -> Iterator[IssueId]:
     """Yield the items whose blockers may depend on the role of ``regrouped``, and the pull requests that close them."""
     work = build_work_for_readers(state, None)
     starts = set[IssueId]()
@@ -49,13 +51,15 @@ def find_items_below(regrouped: Iterable[IssueId], state: State) -> Iterator[Iss
         )
 
 
-def collect_holds(pull: IssueId, state: State) -> set[object]:
-    """Collect what keeps ``pull`` from merging: the items as they are named, and the unresolved words."""
+def collect_merge_blockers(pull: IssueId, state: State) -> set[object]:
+    """Return what keeps ``pull`` from merging: its open dependencies as they are named, and its unresolved
+    references.
+    """
     work = build_work_for_readers(state, pull.repo)
     items = {
-        needed.named
-        for needed, _ in work.find_merge_dependencies(pull)
-        if work.is_blocked_by(pull, needed)
+        dependency.named
+        for dependency, _ in work.find_merge_dependencies(pull)
+        if work.is_blocked_by(pull, dependency)
     }
     return {*items, *(reference.words for reference in work.list_unresolved_merge_references(pull))}
 
@@ -67,4 +71,4 @@ def _render_refusal(message: GateKept, audience: Audience) -> str:
     )
 
 
-WORDING = MessageRenderer(GateKept, _render_refusal)
+MESSAGE_RENDERER = MessageRenderer(GateKept, _render_refusal)

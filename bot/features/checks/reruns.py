@@ -1,13 +1,18 @@
-"""Answers GitHub's requests: "re-run", the buttons of a check, and merge queues.
+"""Handles GitHub's requests about checks: "re-run", the buttons of a check, and changes of merge queues.
 
-GitHub names no pull request for a check on a fork, so they are found by their newest commit.
+GitHub names no pull request for a check on a fork, so pull requests are also found by their newest commit.
 """
 
 from collections.abc import Iterator
 
-from bot.features.checks.commands import RIGHT, reads, waived, withdrawn
-from bot.features.checks.facts import QUEUED, CheckWanted, QueueChanged
-from bot.features.checks.verdict import UNWAIVE, WAIVE
+from bot.features.checks.commands import (
+    WAIVE_PERMISSION,
+    build_waiver_fact,
+    build_withdrawal_facts,
+    list_waiver_read_keys,
+)
+from bot.features.checks.facts import MERGE_QUEUE_ENTRIES, CheckWanted, QueueChanged
+from bot.features.checks.verdict import UNWAIVE_BUTTON, WAIVE_BUTTON
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.inputs.needs import DecisionNeeds
@@ -22,116 +27,139 @@ from bot.state.model import State
 from bot.vocabulary import IssueId, Relation, RepoId
 
 
-def on_commit(repo: RepoId, commit: str, state: State) -> list[IssueId]:
-    """The open pull requests of ``repo`` whose head is ``commit``, or that a merge queue tests as ``commit``."""
+def find_pulls_at_commit(repo: RepoId, commit: str, state: State) -> list[IssueId]:
+    """Return the open pull requests of ``repo`` whose head is ``commit``, or that a merge queue tests as ``commit``."""
     heads = (item for item, head in state.heads.items() if head == commit)
-    queued = (item for item, group in QUEUED.of(state).items() if group.commit == commit)
+    queued = (
+        item for item, group in MERGE_QUEUE_ENTRIES.of(state).items() if group.commit == commit
+    )
     return sorted({item for item in (*heads, *queued) if item.repo == repo})
 
 
-def merging(item: IssueId, state: State) -> list[IssueId]:
-    """The pull requests that a merge queue merges up to ``item``, in their order."""
+def list_queued_pulls_up_to(item: IssueId, state: State) -> list[IssueId]:
+    """Return the pull requests that a merge queue merges up to and including ``item``, in the order of the queue."""
     by_commit = {
-        group.commit: (one, group.base)
-        for one, group in QUEUED.of(state).items()
-        if one.repo == item.repo
+        group.commit: (pull, group.base)
+        for pull, group in MERGE_QUEUE_ENTRIES.of(state).items()
+        if pull.repo == item.repo
     }
-    commit = QUEUED.of(state)[item].commit
-    found: list[IssueId] = []
+    commit = MERGE_QUEUE_ENTRIES.of(state)[item].commit
+    pulls: list[IssueId] = []
     while commit in by_commit:
-        one, commit = by_commit.pop(commit)
-        found.insert(0, one)
-    return found
+        pull, commit = by_commit.pop(commit)
+        pulls.insert(0, pull)
+    return pulls
 
 
-def beside(items: set[IssueId], state: State) -> set[IssueId]:
-    """The pull requests whose checks also cover one of ``items``: they have the same head commit, or are behind it in a
-    merge queue.
+def find_pulls_sharing_check(items: set[IssueId], state: State) -> set[IssueId]:
+    """Return the other pull requests whose checks also cover one of ``items``.
+
+    They have the same head commit as that item, or are behind it in a merge queue.
     """
     commits = {state.heads[item] for item in items if item in state.heads}
-    same = {item for item, head in state.heads.items() if head in commits} if commits else set()
-    behind = {item for item in QUEUED.of(state) if not items.isdisjoint(merging(item, state))}
-    return (same | behind) - items
+    same_head = (
+        {item for item, head in state.heads.items() if head in commits} if commits else set()
+    )
+    behind = {
+        item
+        for item in MERGE_QUEUE_ENTRIES.of(state)
+        if not items.isdisjoint(list_queued_pulls_up_to(item, state))
+    }
+    return (same_head | behind) - items
 
 
-def closing(issue: IssueId, state: State) -> Iterator[IssueId]:
-    """The pull requests that close ``issue``."""
+def list_closing_pulls(issue: IssueId, state: State) -> Iterator[IssueId]:
+    """Yield the pull requests that close ``issue``."""
     for link in state.links_of.get(issue, ()):
         if link.relation is Relation.CLOSES and link.target == issue:
             yield link.source
 
 
-def asked(inbound: Inbound, situation: Situation) -> Decision:
-    """Turn a request from GitHub into facts."""
+def handle_check_request(inbound: Inbound, situation: Situation) -> Decision:
+    """Turn a request from GitHub (a re-run, a button, or a change of a merge queue) into facts."""
     match inbound:
         case MergeGroupChanged(_, pull, commit, base, present):
             return Decision((QueueChanged(pull, commit, base, present),))
         case CheckAsked(source) if source.repository is not None:
-            pulls = _pulls(inbound, source.repository.id, situation.known)
-            return _pressed(inbound, pulls, situation)
+            pulls = _find_requested_pulls(inbound, source.repository.id, situation.known)
+            return _handle_button_or_rerun(inbound, pulls, situation)
         case _:
             return EMPTY_DECISION
 
 
-def _pressed(inbound: CheckAsked, pulls: list[IssueId], situation: Situation) -> Decision:
+def _handle_button_or_rerun(
+    inbound: CheckAsked, pulls: list[IssueId], situation: Situation
+) -> Decision:
+    """Waive or unwaive if such a button was pressed, and have the checks of ``pulls`` written again in any case."""
     sender = inbound.source.sender
     facts: list[Fact] = []
     refused = []
     for item in pulls:
         right = situation.get_permission(sender.id, item.repo)
-        by = Provenance(sender.id, sender.login, right)
-        if inbound.button in (WAIVE, UNWAIVE) and not right.is_at_least(RIGHT):
+        provenance = Provenance(sender.id, sender.login, right)
+        if inbound.button in (WAIVE_BUTTON, UNWAIVE_BUTTON) and not right.is_at_least(
+            WAIVE_PERMISSION
+        ):
             refused.append(item)
-        elif inbound.button == WAIVE:
-            facts.append(waived(item, by, situation.now, situation.known))
-        elif inbound.button == UNWAIVE:
-            facts += withdrawn(item, by, situation.known)
+        elif inbound.button == WAIVE_BUTTON:
+            facts.append(build_waiver_fact(item, provenance, situation.now, situation.known))
+        elif inbound.button == UNWAIVE_BUTTON:
+            facts += build_withdrawal_facts(item, provenance, situation.known)
     facts += map(CheckWanted, pulls)
-    needed = RIGHT.name.lower()
-    note = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "waive", needed)
-    return Decision(tuple(facts), tuple(Reply(item, (note,)) for item in refused))
+    needed_permission = WAIVE_PERMISSION.name.lower()
+    refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "waive", needed_permission)
+    return Decision(tuple(facts), tuple(Reply(item, (refusal,)) for item in refused))
 
 
-def _pulls(inbound: CheckAsked, repo: RepoId, state: State) -> list[IssueId]:
+def _find_requested_pulls(inbound: CheckAsked, repo: RepoId, state: State) -> list[IssueId]:
+    """Return the pull requests that a request for a check is about: those that it names, and those at its commit."""
     named = {IssueId(repo, number) for number in inbound.pulls}
-    known = {item for item in named if item in state.heads}
-    return sorted(known.union(on_commit(repo, inbound.commit, state)))
+    open_pulls = {item for item in named if item in state.heads}
+    return sorted(open_pulls.union(find_pulls_at_commit(repo, inbound.commit, state)))
 
 
-def _keys(inbound: Inbound, state: State) -> Iterator[str]:
-    """The pull requests that a request is about, the issues that wait for the item and that a pull request closes, and
-    the pull requests that share a check with one that may change.
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    """Yield the state keys that a decision needs to update the checks which ``inbound`` affects.
+
+    They are the keys of the pull requests that a request is about, of the issues that wait for the inbound's
+    item and that a pull request closes, and of the pull requests that share a check with one that may change.
     """
     match inbound:
         case CheckAsked(source) if source.repository is not None:
-            for pull in _pulls(inbound, source.repository.id, state):
+            for pull in _find_requested_pulls(inbound, source.repository.id, state):
                 yield keys.make_item_key(pull)
-                yield from reads(pull, state)
+                yield from list_waiver_read_keys(pull, state)
         case ItemWritten(item=written, head=str(head)):
-            yield from map(keys.make_item_key, on_commit(written.id.repo, head, state))
+            yield from map(keys.make_item_key, find_pulls_at_commit(written.id.repo, head, state))
         case _:
             pass
     lane = get_ordering_item(inbound)
     if lane is None or not (
-        lane in state.links_of or lane in state.heads or lane in QUEUED.of(state)
+        lane in state.links_of or lane in state.heads or lane in MERGE_QUEUE_ENTRIES.of(state)
     ):
         return
-    changed = {lane, *closing(lane, state)}
+    changed = {lane, *list_closing_pulls(lane, state)}
     for link in state.links_of.get(lane, ()):
         if link.relation is Relation.DEPENDS_ON:
-            closers = {*closing(link.source, state)}
+            closers = {*list_closing_pulls(link.source, state)}
             changed |= {link.source, *closers}
             if closers:
                 yield keys.make_item_key(link.source)
-    for item in beside(changed, state):
+    for item in find_pulls_sharing_check(changed, state):
         commit = state.heads.get(item, "")
-        before = merging(item, state) if item in QUEUED.of(state) else ()
-        yield from map(keys.make_item_key, (item, *on_commit(item.repo, commit, state), *before))
+        queued_ahead = (
+            list_queued_pulls_up_to(item, state) if item in MERGE_QUEUE_ENTRIES.of(state) else ()
+        )
+        yield from map(
+            keys.make_item_key,
+            (item, *find_pulls_at_commit(item.repo, commit, state), *queued_ahead),
+        )
 
 
-def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
-    if isinstance(inbound, CheckAsked) and inbound.button in (WAIVE, UNWAIVE):
+def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
+    """Yield the user who pressed the button to waive or unwaive, since their permission must be fetched."""
+    if isinstance(inbound, CheckAsked) and inbound.button in (WAIVE_BUTTON, UNWAIVE_BUTTON):
         yield inbound.source.sender
 
 
-NEEDS = DecisionNeeds(_keys, _people)
+NEEDS = DecisionNeeds(_list_read_keys, _list_users_to_authorize)

@@ -1,8 +1,11 @@
-"""What a person needs to review a plan, without the diffs. The dashboard and ``ecos plan`` both show it. Pure."""
+"""Builds the data that a person needs to review the pull requests of a plan, without the diffs.
+
+The dashboard and ``ecos plan`` both show it. The functions are pure.
+"""
 
 from typing import Any
 
-from bot.features.checks.verdict import find_head, state_words
+from bot.features.checks.verdict import describe_dependency_state, find_head_commit
 from bot.features.merging.texts import describe_stage
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.findings import Dependency
@@ -30,28 +33,28 @@ Json = dict[str, Any]
 
 
 def describe_review(plan: IssueId, audience: Audience, language: Language) -> Json:
-    """Describe the open pull requests of ``plan`` in merge order, and the work that none of them brings."""
+    """Return the open pull requests of ``plan`` in merge order, and the work that none of them covers, as JSON data."""
     order = compute_merge_order_around(plan, audience)
     pulls = [_describe_pull(step, audience, language, is_stopped=False) for step in order.free]
     pulls += [_describe_pull(step, audience, language, is_stopped=True) for step in order.stopped]
-    brought = {step.item for step in (*order.free, *order.stopped)}
-    brought |= {issue for pull in brought for issue in _list_issues(pull, audience)}
+    covered = {step.item for step in (*order.free, *order.stopped)}
+    covered |= {issue for pull in covered for issue in _list_issues_of_pull(pull, audience)}
     work = audience.work
     missing = [
         item
         for item in find_contained_work(plan, work)
-        if work.is_open(item) and item not in brought and not work.find_open_work(item)
+        if work.is_open(item) and item not in covered and not work.find_open_work(item)
     ]
     return {
         "item": audience.describe_as_json(plan),
         "done": compute_progress(plan, work).done,
         "total": compute_progress(plan, work).total,
         "pull_requests": pulls,
-        "missing": [_describe_missing(issue, audience, language) for issue in missing],
+        "missing": [_describe_issue_without_pull(issue, audience, language) for issue in missing],
         "lines_without_issue": [
             words
-            for whole, tasks in list_open_tasks(plan, work).items()
-            for words in audience.get_entry_texts(whole, tasks)
+            for parent, tasks in list_open_tasks(plan, work).items()
+            for words in audience.get_entry_texts(parent, tasks)
         ],
     }
 
@@ -59,12 +62,15 @@ def describe_review(plan: IssueId, audience: Audience, language: Language) -> Js
 def _describe_pull(
     step: MergeStep, audience: Audience, language: Language, *, is_stopped: bool
 ) -> Json:
-    """``is_stopped``: merging the pull requests before it is not enough."""
+    """Return the review data of one pull request: its author, checks, dependencies and issues.
+
+    ``is_stopped`` says that merging the pull requests before it is not enough to let it merge.
+    """
     pull = step.item
     state = audience.state
-    runs = list_head_runs(pull, state)
+    ci_runs = list_head_runs(pull, state)
     branches = BRANCHES.of(state).get(pull)
-    head = find_head(pull, state)
+    head = find_head_commit(pull, state)
     delivered = _list_delivered_commits(pull, state)
     is_tested = any(head in commits for commits in delivered)
     return {
@@ -73,25 +79,29 @@ def _describe_pull(
         "head": head or None,
         "has_untested_commits": bool(head and delivered) and not is_tested,
         "has_unread_push": any(head in commits and head != commits[-1] for commits in delivered),
-        "merge": _describe_merge(pull, state, language),
+        "merge": _describe_merge_request(pull, state, language),
         "side_branch": bool(branches and branches.base),
         "checks": {
-            "passed": sum(not run.failed for run in runs),
-            "failed": [_describe_failure(run, pull, audience) for run in runs if run.failed],
+            "passed": sum(not ci_run.failed for ci_run in ci_runs),
+            "failed": [
+                _describe_failed_check(ci_run, pull, audience)
+                for ci_run in ci_runs
+                if ci_run.failed
+            ],
         },
         "stopped": is_stopped,
-        "waits_for": [_describe_wait(wait, audience) for wait in step.waits],
+        "waits_for": [_describe_dependency(wait, audience) for wait in step.waits],
         "unknown_dependencies": step.unread,
         "changes_requested": bool(list_open_repair_requests(pull, state)),
         "repairable": is_agent_pull(pull, state) and find_issue_for_repair(pull, state) is not None,
         "issues": [
-            _describe_issue(issue, pull, audience) for issue in _list_issues(pull, audience)
+            _describe_issue(issue, pull, audience) for issue in _list_issues_of_pull(pull, audience)
         ],
     }
 
 
 def _list_delivered_commits(pull: IssueId, state: State) -> list[list[str]]:
-    """List the commits that runners pushed to ``pull``: for each issue that has some, the oldest first."""
+    """Return the commits that runners pushed to ``pull``, as one list for each issue that has any, oldest first."""
     by_issue = (
         [delivery.commit for delivery in deliveries if delivery.pull == pull]
         for deliveries in RUNNER_DELIVERIES.of(state).values()
@@ -99,17 +109,20 @@ def _list_delivered_commits(pull: IssueId, state: State) -> list[list[str]]:
     return [commits for commits in by_issue if commits]
 
 
-def _describe_merge(pull: IssueId, state: State, language: Language) -> Json | None:
-    """Describe the request to merge ``pull``. ``words`` follow the name of the pull request."""
-    found = find_merge_request(pull, state)
-    if found is None:
+def _describe_merge_request(pull: IssueId, state: State, language: Language) -> Json | None:
+    """Return who asked to merge ``pull`` and how far that has got, or ``None`` if nobody asked.
+
+    The value of ``words`` is meant to be shown after the name of the pull request.
+    """
+    merge = find_merge_request(pull, state)
+    if merge is None:
         return None
-    request, pinned = found
+    request, pinned = merge
     words = without_markup(describe_stage(pinned.stage, language))
     return {"by": request.by.login, "stage": pinned.stage.value, "words": words}
 
 
-def _describe_failure(run: RunSnapshot, pull: IssueId, audience: Audience) -> Json:
+def _describe_failed_check(run: RunSnapshot, pull: IssueId, audience: Audience) -> Json:
     repository = audience.state.repositories[pull.repo].snapshot.name
     return {
         "name": _read_text(run.name, audience),
@@ -118,19 +131,19 @@ def _describe_failure(run: RunSnapshot, pull: IssueId, audience: Audience) -> Js
     }
 
 
-def _describe_wait(wait: Dependency, audience: Audience) -> Json:
-    closers = sorted(audience.work.get_neighbours(wait.item).closed_by)
+def _describe_dependency(dependency: Dependency, audience: Audience) -> Json:
+    closers = sorted(audience.work.get_neighbours(dependency.item).closed_by)
     return {
-        "item": audience.describe_as_json(wait.item),
+        "item": audience.describe_as_json(dependency.item),
         "closed_by": [
             audience.describe_as_json(pull)["name"] for pull in closers if audience.is_open(pull)
         ],
-        "state": state_words(wait, audience) or "unknown",
+        "state": describe_dependency_state(dependency, audience) or "unknown",
     }
 
 
-def _list_issues(pull: IssueId, audience: Audience) -> list[IssueId]:
-    """List the issues that ``pull`` closes or implements, as far as the readers know them."""
+def _list_issues_of_pull(pull: IssueId, audience: Audience) -> list[IssueId]:
+    """Return the issues that ``pull`` closes or implements, as far as the readers may see them."""
     near = audience.work.get_neighbours(pull)
     return [
         issue
@@ -164,13 +177,13 @@ def _describe_delivery(delivery: Delivery, audience: Audience) -> Json:
     }
 
 
-def _describe_missing(issue: IssueId, audience: Audience, language: Language) -> Json:
+def _describe_issue_without_pull(issue: IssueId, audience: Audience, language: Language) -> Json:
     standing = audience.work.explain_status(issue)
     reasons = (
         render_reason(reason, audience.render_short_name, language) for reason in standing.reasons
     )
-    run = AGENT_RUNS.of(audience.state).get(issue)
-    is_unread = bool(run and run.pull and run.pull not in audience.state.items)
+    agent_run = AGENT_RUNS.of(audience.state).get(issue)
+    is_unread = bool(agent_run and agent_run.pull and agent_run.pull not in audience.state.items)
     return {
         "item": audience.describe_as_json(issue),
         "status": standing.status.value,
@@ -180,5 +193,5 @@ def _describe_missing(issue: IssueId, audience: Audience, language: Language) ->
 
 
 def _read_text(text: TextId | None, audience: Audience) -> str:
-    """Return the words of ``text``; nothing if there is none, or it was erased."""
+    """Return the content of the stored ``text``, or an empty string if there is none or it was erased."""
     return (audience.words(text) if text else None) or ""

@@ -1,9 +1,12 @@
-"""What the check of a pull request says, and whether it passes. Pure; its words are in ``texts``."""
+"""Renders the content of a pull request's check, and decides whether the check passes.
+
+The functions are pure. The wording is in the templates ``texts.*.md``.
+"""
 
 from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
-from bot.features.checks.facts import CHECK
+from bot.features.checks.facts import HEAD_CHECK
 from bot.github.writes.check_run import DEPENDENCIES, Annotation, Button, CheckRun, Conclusion
 from bot.orchestrator.inputs.upstream import is_upstream
 from bot.orchestrator.say.audience import Audience
@@ -24,187 +27,251 @@ from bot.work.endings import get_end_reason, is_dropped
 from bot.work.reasons import ReasonKind
 
 TEXTS = Texts(__file__)
-AGAIN = "again"
-WAIVE = "waive"
-UNWAIVE = "unwaive"
-"""Identifiers of the buttons."""
-ROWS = 50
-"""Rows of each list, at most."""
-NAMES = 10
-"""Names in a sentence, at most."""
-TITLE = 80
-DESCRIPTION = ".github"
-"""An annotation must name a path. GitHub Actions uses this one for remarks that belong to no file."""
+RECHECK_BUTTON = "again"
+"""The identifier of the button "Check again"."""
+WAIVE_BUTTON = "waive"
+"""The identifier of the button that waives the dependencies."""
+UNWAIVE_BUTTON = "unwaive"
+"""The identifier of the button that withdraws the waiver."""
+MAX_LIST_ROWS = 50
+"""The maximum number of rows in each list of a check."""
+MAX_NAMES_PER_SENTENCE = 10
+"""The maximum number of items that one sentence names."""
+MAX_TITLE_LENGTH = 80
+"""The length in characters to which the title of a dependency is shortened."""
+ANNOTATION_PATH = ".github"
+"""The file path given for annotations about a pull request's description.
+
+An annotation must name a path. GitHub Actions uses this one for remarks that belong to no file.
+"""
 
 Row = TypeVar("Row")
 
 
-def report(
-    found: Sequence[DependencyFindings], commit: str, level: CheckLevel, audience: Audience
+def render_check_run(
+    all_findings: Sequence[DependencyFindings], commit: str, level: CheckLevel, audience: Audience
 ) -> CheckRun:
-    """One check for all pull requests that merge with ``commit``: it passes if each of them may merge."""
+    """Render one check run for all pull requests that merge with ``commit``. It passes if each of them may merge."""
     say = TEXTS[audience.language]
-    parts = [_about(one, audience) for one in found]
-    if len(found) > 1:
+    parts = [_render_pull_summary(findings, audience) for findings in all_findings]
+    if len(all_findings) > 1:
         parts = [
-            f"{say.pull(name=audience.render_item_link(one.item))}\n\n{part}"
-            for one, part in zip(found, parts, strict=True)
+            f"{say.pull(name=audience.render_item_link(findings.item))}\n\n{part}"
+            for findings, part in zip(all_findings, parts, strict=True)
         ]
-    run = CheckRun(
+    check_run = CheckRun(
         name=DEPENDENCIES,
         commit=commit,
-        conclusion=_conclusion(all(one.can_merge for one in found), level),
-        title=_title(found, audience),
-        summary="\n\n".join((*parts, *_note(found, level, say))),
+        conclusion=_choose_conclusion(all(findings.can_merge for findings in all_findings), level),
+        title=_render_title(all_findings, audience),
+        summary="\n\n".join((*parts, *_render_level_note(all_findings, level, say))),
         annotations=tuple(
-            _annotation(note, audience)
-            for one in found
-            for note in one.unread
-            if note.origin == Origin(one.item)
+            _build_annotation(reference, audience)
+            for findings in all_findings
+            for reference in findings.unread
+            if reference.origin == Origin(findings.item)
         ),
-        buttons=tuple(_buttons(found, say)),
+        buttons=tuple(_list_buttons(all_findings, say)),
     )
-    return _as_status(run, found, audience) if audience.uses_commit_statuses else run
+    return (
+        _convert_to_commit_status(check_run, all_findings, audience)
+        if audience.uses_commit_statuses
+        else check_run
+    )
 
 
-def _as_status(run: CheckRun, found: Sequence[DependencyFindings], audience: Audience) -> CheckRun:
-    """One line says why. Its address is that of the first open dependency, or else of the text to correct."""
-    waiting = next((pull for pull in found if not pull.can_merge), found[0])
+def _convert_to_commit_status(
+    check_run: CheckRun, all_findings: Sequence[DependencyFindings], audience: Audience
+) -> CheckRun:
+    """Convert ``check_run`` to a commit status, whose single line explains the result.
+
+    The status links to the first open dependency, or else to the item whose text needs correcting.
+    """
+    waiting = next((pull for pull in all_findings if not pull.can_merge), all_findings[0])
     item = waiting.item
-    why = ""
+    reason = ""
     if waiting.open:
         item = waiting.open[0].item
         if waiting.circle is not None:
-            why = " → ".join(map(audience.render_short_name, waiting.circle[:NAMES]))
+            reason = " → ".join(
+                map(audience.render_short_name, waiting.circle[:MAX_NAMES_PER_SENTENCE])
+            )
     elif waiting.misread:
         item = waiting.misread[0].origin.item
-        why = _reason(waiting.misread[0], audience).replace("`", '"')
+        reason = _render_unresolved_reason(waiting.misread[0], audience).replace("`", '"')
     description = TEXTS[audience.language].status(
-        title=Markdown(run.title),
-        advice=not waiting.can_merge and run.conclusion is not Conclusion.FAILURE,
+        title=Markdown(check_run.title),
+        advice=not waiting.can_merge and check_run.conclusion is not Conclusion.FAILURE,
         cycle=bool(waiting.open),
-        why=Markdown(why),
+        why=Markdown(reason),
     )
     name = audience.state.repositories[item.repo].snapshot.name
-    return run.as_status(str(description), f"{audience.pages}/{name}/issues/{item.number}")
+    return check_run.as_status(str(description), f"{audience.pages}/{name}/issues/{item.number}")
 
 
-def _note(found: Sequence[DependencyFindings], level: CheckLevel, say: Macros) -> Iterator[str]:
-    """A note that explains the level, if a dependency is open."""
-    if not all(one.can_merge for one in found):
+def _render_level_note(
+    all_findings: Sequence[DependencyFindings], level: CheckLevel, say: Macros
+) -> Iterator[str]:
+    """Yield a footnote that explains the repository's check level, if a dependency is open."""
+    if not all(findings.can_merge for findings in all_findings):
         yield f"<sub>{say.level_note(level=level.value)}</sub>"
 
 
-def _conclusion(free: bool, level: CheckLevel) -> Conclusion:
+def _choose_conclusion(may_merge: bool, level: CheckLevel) -> Conclusion:
     if level is CheckLevel.OBSERVE:
         return Conclusion.NEUTRAL
-    if free:
+    if may_merge:
         return Conclusion.SUCCESS
     return Conclusion.FAILURE if level is CheckLevel.GATE else Conclusion.NEUTRAL
 
 
-def _title(found: Sequence[DependencyFindings], audience: Audience) -> str:
-    """The title of the check. GitHub shows it as plain text, beside the name."""
+def _render_title(all_findings: Sequence[DependencyFindings], audience: Audience) -> str:
+    """Render the title of the check. GitHub shows it as plain text, beside the check's name."""
     say = TEXTS[audience.language]
-    open_ = [one.item for each in found for one in each.open]
-    if open_:
-        choice = all(one.either for each in found for one in each.open)
-        return str(
-            say.waits(name=audience.render_short_name(open_[0]), more=len(open_) - 1, choice=choice)
+    open_items = [dependency.item for findings in all_findings for dependency in findings.open]
+    if open_items:
+        are_alternatives = all(
+            dependency.either for findings in all_findings for dependency in findings.open
         )
-    misread = sum(len(one.misread) for one in found)
-    if misread:
-        return str(say.misread(count=misread))
-    excused = next((one.waiver for one in found if one.relies_on_waiver), None)
-    if excused is not None:
-        return str(say.excused(login=excused.by.login))
-    free = say.free(any=any(one.done for one in found))
-    left = [issue for one in found for issue, _ in one.left_open]
+        return str(
+            say.waits(
+                name=audience.render_short_name(open_items[0]),
+                more=len(open_items) - 1,
+                choice=are_alternatives,
+            )
+        )
+    misread_count = sum(len(findings.misread) for findings in all_findings)
+    if misread_count:
+        return str(say.misread(count=misread_count))
+    waiver = next((findings.waiver for findings in all_findings if findings.relies_on_waiver), None)
+    if waiver is not None:
+        return str(say.excused(login=waiver.by.login))
+    ready_text = say.free(any=any(findings.done for findings in all_findings))
+    left_open = [issue for findings in all_findings for issue, _ in findings.left_open]
     return str(
-        say.warns(free=free, name=audience.render_short_name(left[0]), more=len(left) - 1)
-        if left
-        else free
+        say.warns(
+            free=ready_text, name=audience.render_short_name(left_open[0]), more=len(left_open) - 1
+        )
+        if left_open
+        else ready_text
     )
 
 
-def _about(one: DependencyFindings, audience: Audience) -> str:
+def _render_pull_summary(findings: DependencyFindings, audience: Audience) -> str:
+    """Render the part of the check's summary that is about one pull request."""
     say = TEXTS[audience.language]
     parts = (
-        _list(say.open_head(), one.open, lambda row: _dependency(row, audience), say),
-        _cycle(one, audience),
-        _list(say.unread_head(), one.unread, lambda row: _unread(row, one.item, audience), say),
-        _list(say.waived_head(), one.waived, lambda row: _dependency(row, audience), say),
-        _waiver(one, audience),
-        _list(say.done_head(), one.done, lambda row: _dependency(row, audience), say),
-        _list(say.guessed_head(), one.guessed, lambda row: _guess(*row, audience), say),
-        _based_on(one, audience),
-        _list(
-            say.left_open_head(),
-            one.left_open,
-            lambda row: _left_open(*row, one.item, audience),
+        _render_list(
+            say.open_head(), findings.open, lambda row: _render_dependency(row, audience), say
+        ),
+        _render_cycle(findings, audience),
+        _render_list(
+            say.unread_head(),
+            findings.unread,
+            lambda row: _render_unresolved_row(row, findings.item, audience),
             say,
         ),
-        say.closed(names=Markdown(", ").join(map(audience.render_item_link, one.closed[:ROWS])))
-        if one.closed
+        _render_list(
+            say.waived_head(), findings.waived, lambda row: _render_dependency(row, audience), say
+        ),
+        _render_waiver(findings, audience),
+        _render_list(
+            say.done_head(), findings.done, lambda row: _render_dependency(row, audience), say
+        ),
+        _render_list(
+            say.guessed_head(),
+            findings.guessed,
+            lambda row: _render_guessed_dependency(*row, audience),
+            say,
+        ),
+        _render_base_pull_hint(findings, audience),
+        _render_list(
+            say.left_open_head(),
+            findings.left_open,
+            lambda row: _render_issue_left_open(*row, findings.item, audience),
+            say,
+        ),
+        say.closed(
+            names=Markdown(", ").join(
+                map(audience.render_item_link, findings.closed[:MAX_LIST_ROWS])
+            )
+        )
+        if findings.closed
         else "",
-        _needed_by(one, audience),
+        _render_dependents(findings, audience),
     )
     return "\n\n".join(part for part in parts if part) or str(say.free(any=False))
 
 
-def _list(head: str, rows: Sequence[Row], text: Callable[[Row], str], say: Macros) -> str:
-    lines = [f"- {text(row)}" for row in rows[:ROWS]]
-    if len(rows) > ROWS:
-        lines.append(f"- {say.more(count=len(rows) - ROWS)}")
-    return "\n".join((head, "", *lines)) if rows else ""
+def _render_list(
+    heading: str, rows: Sequence[Row], render_row: Callable[[Row], str], say: Macros
+) -> str:
+    """Render ``rows`` as a Markdown list of limited length below ``heading``, or nothing if there are no rows."""
+    lines = [f"- {render_row(row)}" for row in rows[:MAX_LIST_ROWS]]
+    if len(rows) > MAX_LIST_ROWS:
+        lines.append(f"- {say.more(count=len(rows) - MAX_LIST_ROWS)}")
+    return "\n".join((heading, "", *lines)) if rows else ""
 
 
-def _dependency(one: Dependency, audience: Audience) -> str:
-    words = audience.words(one.proof.words.text) if one.proof else None
-    quote = words[one.proof.words.start : one.proof.words.end] if words and one.proof else ""
-    closes = audience.render_item_link(one.closes) if one.closes else ""
-    title = shortened((audience.get_title_text(one.item) or "").strip(), TITLE)
+def _render_dependency(dependency: Dependency, audience: Audience) -> str:
+    words = audience.words(dependency.proof.words.text) if dependency.proof else None
+    quote = (
+        words[dependency.proof.words.start : dependency.proof.words.end]
+        if words and dependency.proof
+        else ""
+    )
+    closes = audience.render_item_link(dependency.closes) if dependency.closes else ""
+    title = shortened((audience.get_title_text(dependency.item) or "").strip(), MAX_TITLE_LENGTH)
     return str(
         TEXTS[audience.language].dependency(
-            name=audience.render_item_link(one.item),
+            name=audience.render_item_link(dependency.item),
             title=title,
-            state=state_words(one, audience),
+            state=describe_dependency_state(dependency, audience),
             said=Markdown(quoted(quote)) if quote else "",
-            login=one.proof.provenance.login if one.proof else "",
+            login=dependency.proof.provenance.login if dependency.proof else "",
             closes=closes,
-            upstream=is_upstream(one.item, audience.state),
-            either=one.either and not one.done,
+            upstream=is_upstream(dependency.item, audience.state),
+            either=dependency.either and not dependency.done,
         )
     )
 
 
-def find_head(pull: IssueId, state: State) -> str:
-    """Find the head commit, or return nothing. That of an imported pull request is known once its check was written."""
-    own = state.own.get((pull, CHECK))
-    kept = own.details.get(CheckKept) if own else None
-    return state.heads.get(pull, kept.commit if kept else "")
+def find_head_commit(pull: IssueId, state: State) -> str:
+    """Return the head commit of ``pull``, or an empty string if it is unknown.
+
+    The head of an imported pull request is known once its check has been written.
+    """
+    own_check = state.own.get((pull, HEAD_CHECK))
+    stored_run = own_check.details.get(CheckKept) if own_check else None
+    return state.heads.get(pull, stored_run.commit if stored_run else "")
 
 
-def state_words(one: Dependency, audience: Audience) -> str:
-    """For templates: why it was dropped, else its state; empty if it is unknown."""
-    if is_dropped(one.item, audience.state):
-        return str(get_end_reason(one.item, audience.state))
-    if is_on_side_branch(one.item, audience.state):
+def describe_dependency_state(dependency: Dependency, audience: Audience) -> str:
+    """Return the keyword for the state of ``dependency`` that the templates use, or an empty string if it is unknown.
+
+    For a dropped dependency the keyword says why it was dropped. One that is merged only into a side branch
+    has a keyword of its own.
+    """
+    if is_dropped(dependency.item, audience.state):
+        return str(get_end_reason(dependency.item, audience.state))
+    if is_on_side_branch(dependency.item, audience.state):
         return ReasonKind.SIDE_BRANCH.value
-    return one.state.value if one.state else ""
+    return dependency.state.value if dependency.state else ""
 
 
-def _cycle(one: DependencyFindings, audience: Audience) -> str:
-    if one.circle is None:
+def _render_cycle(findings: DependencyFindings, audience: Audience) -> str:
+    if findings.circle is None:
         return ""
-    names = Markdown(" → ").join(audience.render_item_link(item) for item in one.circle[:NAMES])
+    names = Markdown(" → ").join(
+        audience.render_item_link(item) for item in findings.circle[:MAX_NAMES_PER_SENTENCE]
+    )
     return str(TEXTS[audience.language].circle(names=names))
 
 
-def _waiver(one: DependencyFindings, audience: Audience) -> str:
-    """Who waived what is still open, and why."""
-    waiver = one.waiver
-    if waiver is None or not one.relies_on_waiver:
+def _render_waiver(findings: DependencyFindings, audience: Audience) -> str:
+    """Render who waived the dependencies that are still open, and why."""
+    waiver = findings.waiver
+    if waiver is None or not findings.relies_on_waiver:
         return ""
     words = audience.words(waiver.reason.text) if waiver.reason else None
     reason = words[waiver.reason.start : waiver.reason.end] if words and waiver.reason else ""
@@ -218,15 +285,17 @@ def _waiver(one: DependencyFindings, audience: Audience) -> str:
     )
 
 
-def _needed_by(one: DependencyFindings, audience: Audience) -> str:
-    if not one.needed_by:
+def _render_dependents(findings: DependencyFindings, audience: Audience) -> str:
+    if not findings.needed_by:
         return ""
-    names = Markdown(", ").join(map(audience.render_item_link, one.needed_by[:NAMES]))
-    more = max(0, len(one.needed_by) - NAMES)
+    names = Markdown(", ").join(
+        map(audience.render_item_link, findings.needed_by[:MAX_NAMES_PER_SENTENCE])
+    )
+    more = max(0, len(findings.needed_by) - MAX_NAMES_PER_SENTENCE)
     return str(TEXTS[audience.language].needed(names=names, more=more))
 
 
-def _guess(link: Link, proof: Proof, audience: Audience) -> str:
+def _render_guessed_dependency(link: Link, proof: Proof, audience: Audience) -> str:
     words = audience.words(proof.words.text) or ""
     return str(
         TEXTS[audience.language].guess(
@@ -237,59 +306,79 @@ def _guess(link: Link, proof: Proof, audience: Audience) -> str:
     )
 
 
-def _based_on(one: DependencyFindings, audience: Audience) -> str:
-    if not one.based_on:
+def _render_base_pull_hint(findings: DependencyFindings, audience: Audience) -> str:
+    """Render a hint that the pull request's base is the branch of another open pull request, if it is."""
+    if not findings.based_on:
         return ""
-    command = f"/ecos link {audience.render_short_name(one.based_on[0])} as depends-on"
+    command = f"/ecos link {audience.render_short_name(findings.based_on[0])} as depends-on"
     return str(
         TEXTS[audience.language].based_on(
-            name=audience.render_item_link(one.based_on[0]), command=command
+            name=audience.render_item_link(findings.based_on[0]), command=command
         )
     )
 
 
-def _left_open(issue: IssueId, why: Closer, pull: IssueId, audience: Audience) -> str:
-    home = audience.state.repositories[issue.repo].snapshot
+def _render_issue_left_open(
+    issue: IssueId, closer: Closer, pull: IssueId, audience: Audience
+) -> str:
+    """Render the row that explains why merging ``pull`` will not close ``issue``."""
+    repository = audience.state.repositories[issue.repo].snapshot
     return str(
         TEXTS[audience.language].left_open(
             name=audience.render_item_link(issue),
-            why=why.value,
-            words=f"Closes {'' if issue.repo == pull.repo else home.name}#{issue.number}",
+            why=closer.value,
+            words=f"Closes {'' if issue.repo == pull.repo else repository.name}#{issue.number}",
         )
     )
 
 
-def _unread(note: UnresolvedDependency, pull: IssueId, audience: Audience) -> str:
-    statement = audience.state.statements.get(note.origin) if note.origin.comment else None
+def _render_unresolved_row(
+    reference: UnresolvedDependency, pull: IssueId, audience: Audience
+) -> str:
+    """Render the row for a stated dependency that could not be resolved: where it was written, and what is wrong."""
+    statement = (
+        audience.state.statements.get(reference.origin) if reference.origin.comment else None
+    )
     return str(
         TEXTS[audience.language].unread_row(
-            name=audience.render_item_link(note.origin.item) if note.origin.item != pull else "",
-            line=note.line if note.cause is not UnresolvedCause.LOST else 0,
+            name=audience.render_item_link(reference.origin.item)
+            if reference.origin.item != pull
+            else "",
+            line=reference.line if reference.cause is not UnresolvedCause.LOST else 0,
             login=statement.provenance.login if statement else "",
-            why=Markdown(_reason(note, audience)),
+            why=Markdown(_render_unresolved_reason(reference, audience)),
         )
     )
 
 
-def _reason(note: UnresolvedDependency, audience: Audience) -> str:
-    plain = note.words.strip("`")
-    meant = note.meant or suggest_reference(note.words, audience) or ""
+def _render_unresolved_reason(reference: UnresolvedDependency, audience: Audience) -> str:
+    """Render why ``reference`` could not be resolved, with a suggestion if there is one."""
+    plain = reference.words.strip("`")
+    suggestion = reference.meant or suggest_reference(reference.words, audience) or ""
     return str(
         TEXTS[audience.language].unread(
-            said=Markdown(quoted(plain)), meant=meant, cause=note.cause.value, code=meant == plain
+            said=Markdown(quoted(plain)),
+            meant=suggestion,
+            cause=reference.cause.value,
+            code=suggestion == plain,
         )
     )
 
 
-def _annotation(note: UnresolvedDependency, audience: Audience) -> Annotation:
-    """The annotation for ``note``. GitHub shows it as plain text."""
-    title = TEXTS[audience.language].unread_title(line=note.line)
-    return Annotation(DESCRIPTION, note.line, str(title), _reason(note, audience).replace("`", '"'))
+def _build_annotation(reference: UnresolvedDependency, audience: Audience) -> Annotation:
+    """Build the check annotation for an unresolved ``reference``. GitHub shows it as plain text."""
+    title = TEXTS[audience.language].unread_title(line=reference.line)
+    return Annotation(
+        ANNOTATION_PATH,
+        reference.line,
+        str(title),
+        _render_unresolved_reason(reference, audience).replace("`", '"'),
+    )
 
 
-def _buttons(found: Sequence[DependencyFindings], say: Macros) -> Iterator[Button]:
-    yield Button(AGAIN, str(say.button_again()), str(say.about_again()))
-    if not all(one.can_merge for one in found):
-        yield Button(WAIVE, str(say.button_waive()), str(say.about_waive()))
-    if any(one.relies_on_waiver for one in found):
-        yield Button(UNWAIVE, str(say.button_unwaive()), str(say.about_unwaive()))
+def _list_buttons(all_findings: Sequence[DependencyFindings], say: Macros) -> Iterator[Button]:
+    yield Button(RECHECK_BUTTON, str(say.button_again()), str(say.about_again()))
+    if not all(findings.can_merge for findings in all_findings):
+        yield Button(WAIVE_BUTTON, str(say.button_waive()), str(say.about_waive()))
+    if any(findings.relies_on_waiver for findings in all_findings):
+        yield Button(UNWAIVE_BUTTON, str(say.button_unwaive()), str(say.about_unwaive()))
