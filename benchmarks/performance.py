@@ -12,8 +12,8 @@ from benchmarks.harness.report import Rows
 from benchmarks.harness.size import Size
 from benchmarks.inputs import history
 from bot.features.claims.facts import ClaimEnded, End, ItemClaimed
-from bot.features.claims.performance.report import WORK, report
-from bot.features.claims.performance.samples import Samples
+from bot.features.claims.performance.report import WORK_METRICS, build_performance_report
+from bot.features.claims.performance.samples import SampleCollector
 from bot.frozen import replace
 from bot.log.reader import LedgerReader
 from bot.record.fact import Fact, RepositoryObserved
@@ -34,10 +34,12 @@ def run(size: Size) -> dict[str, Any]:
             for _ in range(size.repetitions):
                 with LedgerReader(path) as ledger, pause_garbage_collector():
                     start = process_time()
-                    samples = Samples(ledger.read())
-                    assert report(samples, WORK).total["claims"]
+                    samples = SampleCollector(ledger.read())
+                    assert build_performance_report(samples, WORK_METRICS).total["claims"]
                     seconds = process_time() - start
-                    claims = sum(one[1] == "claims" for at in samples.found.values() for one in at)
+                    claims = sum(
+                        one[1] == "claims" for at in samples.samples_by_item.values() for one in at
+                    )
                     rows.add(name, {"seconds": seconds, "claims": claims})
                     del samples
                     start = process_time()

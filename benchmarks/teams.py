@@ -12,10 +12,10 @@ from benchmarks.harness.report import Measures, Rows
 from benchmarks.harness.size import TINY, Size
 from bot.config.crews import crew_python
 from bot.crews.settings import CrewSettings
-from bot.features.claims.teams.fit import FULL, fits
+from bot.features.claims.teams.fit import MAX_FIT, compute_fit_matrix
 from bot.features.claims.teams.formation import form_team
-from bot.features.claims.teams.model import Algorithm, Task, Wanted, Worker
-from bot.features.claims.teams.planner import Planner
+from bot.features.claims.teams.model import Algorithm, Task, TeamCriteria, Worker
+from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.solver_process import SolverProcess
 
 SKILLS = [f"skill-{n}" for n in range(12)]
@@ -54,7 +54,7 @@ def run(size: Size) -> dict[str, Any]:
         asyncio.run(_assignments(rows, seed, shape))
         rows.add("scipy alone", _bare(*roster(seed, *shape)))
         given, began = roster(seed, *shape), time.perf_counter()
-        team = form_team(*given, TREE, Wanted())
+        team = form_team(*given, TREE, TeamCriteria())
         took, gap = time.perf_counter() - began, 100 * (1 - team.score / team.bound)
         rows.add("team", {"s": took, "members": len(team.members), "below_bound_percent": gap})
     rows.add("heuristic", _gap(1 if tiny else 40))
@@ -70,13 +70,13 @@ def run(size: Size) -> dict[str, Any]:
 
 
 async def _assignments(rows: Rows, seed: int, shape: tuple[int, int]) -> None:
-    planner = Planner(SolverProcess(CrewSettings(crew_python())))
+    planner = TeamPlanner(SolverProcess(CrewSettings(crew_python())))
     rooms = {"cold": 20, "warm": 20, "greedy": 20, "capacity 3": 3, "capacity 1000": 1000}
     try:
         for row, room in rooms.items():
             algorithm = Algorithm.GREEDY if row == "greedy" else Algorithm.HUNGARIAN
             given, began = roster(seed, *shape, room), time.perf_counter()
-            result = await planner.assign(*given, algorithm)
+            result = await planner.assign_tasks(*given, algorithm)
             took, fit = time.perf_counter() - began, sum(match.fit for match in result.matches)
             if result.trouble:
                 raise SystemExit(result.trouble)
@@ -87,12 +87,17 @@ async def _assignments(rows: Rows, seed: int, shape: tuple[int, int]) -> None:
 
 def _bare(workers: list[Worker], tasks: list[Task]) -> Measures:
     """Fit alone, without ranks, offers or load. ``s``: the call; ``cold_s``: the whole process."""
-    line, began = json.dumps(fits(workers, tasks)).encode(), time.perf_counter()
+    line, began = json.dumps(compute_fit_matrix(workers, tasks)).encode(), time.perf_counter()
     said = subprocess.check_output(
         [crew_python(), "-Ic", BARE], input=line, env={"OPENBLAS_NUM_THREADS": "1"}
     )
     took, fit, count = map(float, said.split())
-    return {"s": took, "cold_s": time.perf_counter() - began, "assigned": count, "fit": fit / FULL}
+    return {
+        "s": took,
+        "cold_s": time.perf_counter() - began,
+        "assigned": count,
+        "fit": fit / MAX_FIT,
+    }
 
 
 def _gap(cases: int) -> Measures:
@@ -100,7 +105,7 @@ def _gap(cases: int) -> Measures:
     gaps, claimed = [], []
     for seed in range(cases):
         given = roster(seed, 16, 60)
-        found, best = (form_team(*given, TREE, Wanted(), proof) for proof in (0, 10**12))
+        found, best = (form_team(*given, TREE, TeamCriteria(), proof) for proof in (0, 10**12))
         gaps.append(100 * (1 - found.score / best.score))
         claimed.append(100 * (1 - found.score / found.bound))
     return {

@@ -34,7 +34,7 @@ from bot.crews.port import Crews
 from bot.crews.shell import CrewPool
 from bot.errors import Misconfigured
 from bot.features.claims.runs.service.handlers import RunService
-from bot.features.claims.teams.planner import Planner
+from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.solver_process import SolverProcess
 from bot.features.claims.teams.staffing import Staffing
@@ -278,7 +278,7 @@ class Bot:
             self._ports = replace(
                 self._ports, library=PaperLibrary(Services(research).ask, research)
             )
-        self.planner = Planner(SolverProcess(settings.crews) if settings.crews else None)
+        self.planner = TeamPlanner(SolverProcess(settings.crews) if settings.crews else None)
         self.replica = Replica(
             App(settings.app_id, settings.pages, settings.github_host, self.duty),
             self._ports,
@@ -322,7 +322,9 @@ class Bot:
             calls, messaging.feed, partial(nearest, self.sessions), messaging.tokens
         )
         self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group)
-        self.staffing = Staffing(Roster(calls, access, self.claims.released), self.planner)
+        self.staffing = Staffing(
+            Roster(calls, access, self.claims.list_released_issues), self.planner
+        )
         self._session_endpoint = SessionEndpoint(self.sessions, calls, access, messaging.tokens)
         parts = Parts(
             calls,
@@ -335,7 +337,7 @@ class Bot:
             OperatorActs(self.replica, self._ports, self.settings.pages, self._build_status_report),
         )
         self.operations = OperationRunner(
-            parts, access, self._ports, self.claims.renew, self.runs.reports.get_fingerprints
+            parts, access, self._ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
         )
 
     def _connect_clock(self) -> None:
@@ -379,8 +381,8 @@ class Bot:
         if self.pbft is not None:
             self.pbft.folded(before, after, payload)
         self.messaging.folded(before, after, payload)
-        self.claims.folded(before, after, payload)
-        self.runs.folded(payload)
+        self.claims.on_entry_folded(before, after, payload)
+        self.runs.on_entry_folded(payload)
         self.sessions.folded(before, after, payload)
 
     def close_files(self) -> None:

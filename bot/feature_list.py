@@ -10,8 +10,8 @@ from bot.features.checks.feature import CHECKS
 from bot.features.ci.feature import CI
 from bot.features.claims.feature import CLAIMING
 from bot.features.claims.repairs.feature import REPAIRING
-from bot.features.claims.runs.comment.feature import RUN_COMMENTS
-from bot.features.claims.runs.feature import RUNNING
+from bot.features.claims.runs.comment.feature import RUN_COMMENT_FEATURE
+from bot.features.claims.runs.feature import AGENT_RUNS_FEATURE
 from bot.features.config_files.feature import CONFIG_FILES
 from bot.features.drafts.feature import DRAFTS
 from bot.features.drafts.lines.feature import PLAN_LINES
@@ -59,8 +59,8 @@ FEATURES: tuple[Feature, ...] = (
     MERGES,
     CI,
     REPAIRING,
-    RUNNING,
-    RUN_COMMENTS,
+    AGENT_RUNS_FEATURE,
+    RUN_COMMENT_FEATURE,
     FOLDING,
     POLLING,
     READERS,

@@ -11,15 +11,15 @@ from bot.dashboard.starting.plan_files import REFUSALS, find_file
 from bot.dashboard.translation import message
 from bot.errors import Outage, UserMistake
 from bot.features.claims.hold_facts import AnswerSubmitted
-from bot.features.claims.rules import wait_version
+from bot.features.claims.rules import identify_wait_for_person
 from bot.features.claims.runs.facts import LimitsCalled
 from bot.features.claims.runs.limits import is_base_failing
 from bot.features.claims.runs.service.requesting import (
     RunsWithOtherPlan,
     TextNotApproved,
-    choose_together,
     is_plan,
     request_run,
+    set_run_together,
 )
 from bot.features.drafts.handlers import JUDGING
 from bot.features.drafts.plan_files.refusal import FileRefused, Reason
@@ -158,7 +158,7 @@ async def _release(viewer: Viewer, request: Request) -> None:
     assert viewer.user is not None
     item = await _item(viewer, request)
     shown = TextId(request.form.get("version", ""))
-    if shown != wait_version(item, request.parts.state):
+    if shown != identify_wait_for_person(item, request.parts.state):
         raise UserMistake(_CHANGED)
     await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("release",), shown))
 
@@ -262,7 +262,9 @@ async def _choose_together(plan: IssueId, viewer: Viewer, parts: Parts, *, toget
         raise Forbidden(message("Only the operator may start agents."))
     operator = await act_as_operator(parts)
     try:
-        await wait_for(choose_together(parts.calls, operator, plan, viewer.user, together), TIMEOUT)
+        await wait_for(
+            set_run_together(parts.calls, operator, plan, viewer.user, together), TIMEOUT
+        )
     except RunsWithOtherPlan:
         # The refusal names that plan, which the viewer may not see.
         raise UserMistake(

@@ -48,7 +48,7 @@ class Live:
         for tick in count():
             if due := tick % ROUND == 0:
                 yield ":\n\n"  # proxies close silent connections
-            changes = self._parts.state.applied, self._parts.reports.changes, cache.renewals
+            changes = self._parts.state.applied, self._parts.reports.change_count, cache.renewals
             if due or changes != seen:
                 seen = changes
                 if (version := await self._look(look)) is None:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, TypeVar, cast
 from bot.api.calls import Calls
 from bot.errors import Outage, UserMistake
 from bot.features.awareness.open_work import UsualClosingDays
-from bot.features.claims.runs.service.reports import Reports
+from bot.features.claims.runs.service.reports import ReportStore
 from bot.features.sessions.yjs.service import Sessions
 from bot.log.history import Reading
 from bot.messaging.events.feed import Feed
@@ -47,7 +47,7 @@ class Parts:
     pages: str
     messaging: Messaging | None = None
     group: "GroupService | PbftService | None" = None
-    reports: Reports = field(default_factory=Reports)
+    reports: ReportStore = field(default_factory=ReportStore)
     policy_file: Path | None = None
     """The file whose changes the bot follows."""
     member: LaggingMember | None = None

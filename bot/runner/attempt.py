@@ -242,7 +242,7 @@ class Attempt:
 
         That token sees only what the issue's readers may see, and it expires with the claim.
         """
-        request = Context(self.job.item, runs.CONTEXT_SIZE)
+        request = Context(self.job.item, runs.MAX_CONTEXT_CHARS)
         try:
             return await self._parts.bot.call_with_retry(CONTEXT, request, self.job.issue_token)
         except (Misconfigured, UserMistake) as refusal:

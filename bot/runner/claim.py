@@ -129,7 +129,7 @@ class AttemptClaim:
 
     def _read_log_tail(self) -> str:
         """Return the end of the issue's log, with secrets masked."""
-        return self._secrets.mask(read_log_tail(self._files.log, runs.OUTPUT_SIZE))
+        return self._secrets.mask(read_log_tail(self._files.log, runs.MAX_OUTPUT_CHARS))
 
     def report_event(self, event: RunnerEvent) -> None:
         """Report ``event`` to the user, with this attempt's slot, item and number, and with secrets masked."""

@@ -9,7 +9,13 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from bot.errors import Outage
-from bot.features.claims.runs.arguments import MOST_TESTS, SUMMARY_SIZE, TEST_SIZE, Delivered, Job
+from bot.features.claims.runs.arguments import (
+    MAX_SUMMARY_CHARS,
+    MAX_TEST_COMMAND_CHARS,
+    MAX_TEST_COMMANDS,
+    Delivered,
+    Job,
+)
 from bot.runner.comments import post_comment_once
 from bot.runner.description import (
     Report,
@@ -120,8 +126,10 @@ def describe_delivery(parts: RunnerParts, job: Job, workspace: Workspace) -> Del
     return Delivered(
         branch=workspace.branch,
         commit=workspace.published_commit,
-        summary=report.summary[:SUMMARY_SIZE],
-        tests=tuple(command[:TEST_SIZE] for command in report.tests[:MOST_TESTS]),
+        summary=report.summary[:MAX_SUMMARY_CHARS],
+        tests=tuple(
+            command[:MAX_TEST_COMMAND_CHARS] for command in report.tests[:MAX_TEST_COMMANDS]
+        ),
     )
 
 

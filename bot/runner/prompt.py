@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from bot.features.claims.repairs.rows import describe_place
+from bot.features.claims.repairs.rows import format_comment_location
 from bot.runner.agents.output import SUMMARY_END_MARKER, SUMMARY_START_MARKER
 from bot.system.terminal import substitute_program_name
 
@@ -179,7 +179,7 @@ def _render_entry(entry: ContextEntry) -> Iterator[str]:
 
 
 def _render_entry_texts(entry: ContextEntry) -> Iterator[str]:
-    place = describe_place(entry) if entry.get("path") else None
+    place = format_comment_location(entry) if entry.get("path") else None
     texts = (
         entry.get("title"),
         _describe_check(entry),

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.features.claims.events import OFFER
+from bot.features.claims.events import OFFER_CHANGED_EVENT
 from bot.lab.demo.cast import Cast
 from bot.lab.demo.run import demo_run
 from bot.lab.sandbox.stories.story import load_story
@@ -101,7 +101,8 @@ async def test_nothing_is_lost_and_all_is_in_order(
     assert [*dict.fromkeys(group.lines())] == wanted != group.lines()
     types = {line.split()[1].removeprefix(PREFIX) for line in wanted}
     assert types >= (
-        {one for one in all_types() if "claim" not in one} - {OFFER, "repair.needed"}  # no agents
+        {one for one in all_types() if "claim" not in one}
+        - {OFFER_CHANGED_EVENT, "repair.needed"}  # no agents
         if name == "ecosystem"
         else {"linked", "blocked", "free"}
     )

@@ -38,7 +38,7 @@ async def test_instances_wait_leave_and_are_stopped(tmp_path: Path, path: str) -
             await settled(life, bot)
             add = ("agent", "add", "a")
             token = (await ecos(life.environment, *add, "--repositories=FLUENCE"))[1].strip()
-            turns = bot.bot.claims.backlog.waiting._turns
+            turns = bot.bot.claims.backlog.waiting_calls._notifiers
             first = await call(bot, path, f"{token}.left", "next")
             while (await call(bot, path, f"{token}.rest", "next"))["ok"]:
                 pass

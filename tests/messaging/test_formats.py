@@ -13,7 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.errors import UserMistake
-from bot.features.claims.paths import Paths, PathsReported, digest
+from bot.features.claims.paths import Paths, PathsReported, digest_path
 from bot.features.claims.teams.offers import Offer, OfferSet, StaffingChanged
 from bot.features.claims.tools.arguments import Ask
 from bot.frozen import replace
@@ -58,7 +58,7 @@ def examples() -> list[Event]:
     harness.say("anna", other, "/ecos claim")
     harness.wait(60_000)
     for item, claim in sorted(CLAIMS.of(harness.state).items()):
-        paths = Paths(claim.token, harness.state.items[item].title, (digest(["src"]),))
+        paths = Paths(claim.token, harness.state.items[item].title, (digest_path(["src"]),))
         harness.propose(Received(PathsReported(item, paths)), f"call:paths-{item.number}")
         harness.wait(60_000)
     last = {one.type: one for one in (*_events_of_a_repair(), *events_in(sent(harness)))}

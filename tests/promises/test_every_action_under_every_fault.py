@@ -20,7 +20,7 @@ from bot.features.ci.rerun import Rerun
 from bot.features.claims.discoveries.filing import FileIssue
 from bot.features.claims.holds.ending import EndQuestion
 from bot.features.claims.runs.comment.feature import RUN_COMMENT
-from bot.features.claims.writes import CLAIM_LABEL, Assign, Close
+from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
 from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ConfigCheckPlan
 from bot.features.drafts.closing import CloseProposal
@@ -455,9 +455,9 @@ CASES = {
     "a label": Case(BLOCKED, "POST", lambda s: label(s, present=True), Stage.labels, [LABEL]),
     "no label": Case(BLOCKED, "DELETE", label_off, Stage.labels, []),
     "the label of a claim": Case(
-        (Refresh, CLAIM_LABEL),
+        (Refresh, CLAIM_LABEL_ASPECT),
         "POST",
-        lambda s: s.task(Refresh(s.item, CLAIM_LABEL), plan=Label(LABEL), present=True),
+        lambda s: s.task(Refresh(s.item, CLAIM_LABEL_ASPECT), plan=Label(LABEL), present=True),
         Stage.labels,
         [LABEL],
     ),

@@ -9,7 +9,7 @@ import pytest
 from bot.api.arguments import Arguments
 from bot.features.claims.repairs import rules
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.pull_report import add_to_context
+from bot.features.claims.tools.pull_report import add_pull_report_to_context
 from bot.lab.sandbox import acts
 from bot.state.feature_tables.repairs import REPAIRS
 from bot.vocabulary import DAY
@@ -233,8 +233,8 @@ def test_an_agent_hears_of_no_hidden_repair(seed: int) -> None:
 @pytest.mark.long
 def test_a_planted_leak_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        "bot.features.claims.tools.context.add_to_context",
-        lambda result, caller, _, size: add_to_context(
+        "bot.features.claims.tools.context.add_pull_report_to_context",
+        lambda result, caller, _, size: add_pull_report_to_context(
             result,
             replace(caller, sees=caller.state.repositories),
             max(REPAIRS.of(caller.state)),

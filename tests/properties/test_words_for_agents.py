@@ -234,7 +234,7 @@ class World:
         rest(self.harness)
         for asked in (tools.Context(item, untrusted=True), tools.Ready(limit=100)):
             self.ask(asked)
-        starts = runs.Next("ada", "laptop", limits=runs.Limits(slots=runs.MOST_SLOTS))
+        starts = runs.Next("ada", "laptop", limits=runs.Limits(slots=runs.MAX_SLOTS))
         for job in self.harness.run(self.harness.request(grant_of("ada"), starts, PREVIEW)).jobs:
             if {word[0] for word in WORD.finditer(job.title)} - self.approved:
                 raise Broken(f"a runner would start on words that nobody approved: {job}")
@@ -306,7 +306,7 @@ LEAKS: dict[str, tuple[tuple[object, str, object], ...]] = {
                 () if at else real(item, at, state)
             ),
         ),
-        (context._Collector, "_editors", _no_editors),
+        (context._ContextCollector, "_editors", _no_editors),
     ),
     "an edit leaves the approval": (
         (facts, "note_edit", lambda *_: None),

@@ -11,7 +11,7 @@ from unittest.mock import patch
 
 import pytest
 
-from bot.features.claims.runs.limits import bookings
+from bot.features.claims.runs.limits import list_running_bookings
 from bot.lab.demo.polling import PollAs
 from bot.lab.demo.run import Variant
 from bot.lab.runs.lab import PROFILE, USER, Lab, Runner, run_lab, shop
@@ -223,7 +223,9 @@ async def test_the_bot_hears_of_an_agent_before_the_first_regular_beat(lab: Lab)
     command = (sys.executable, "-c", code, "run", *where)
     runner = await ChildProcess(command, lab.environment()).start()
     try:
-        await lab.until(lambda: any(one.time for one in bookings(lab.stage.run.bot.state)))
+        await lab.until(
+            lambda: any(one.time for one in list_running_bookings(lab.stage.run.bot.state))
+        )
     finally:
         await runner.stop()
 

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from bot.features.claims.discoveries.filing import FileIssue
 from bot.features.claims.holds.ending import EndQuestion, QuestionEnded
 from bot.features.claims.runs.comment.feature import RUN_COMMENT
-from bot.features.claims.writes import CLAIM_LABEL, Assign
+from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign
 from bot.features.drafts.closing import CloseProposal, ProposalClosed
 from bot.features.drafts.facts import ASPECTS
 from bot.features.drafts.split.writes import FilePart
@@ -139,7 +139,7 @@ def _kept(state: State) -> Iterator[Thing]:
             yield Thing("roll-up", item)
         elif aspect == RUN_COMMENT:
             yield Thing("run comment", item)
-        elif aspect in (BLOCKED_LABEL, CLAIM_LABEL) and own.text is not None:
+        elif aspect in (BLOCKED_LABEL, CLAIM_LABEL_ASPECT) and own.text is not None:
             yield Thing("label", item, own.text)
     for purpose, aspect in ASPECTS.items():
         written = (item for (item, one), own in state.own.items() if one == aspect and own.text)

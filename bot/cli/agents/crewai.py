@@ -20,8 +20,8 @@ from bot.features.claims.teams.model import (
     AssignTasks,
     FormTeam,
     Mix,
-    Reason,
-    Wanted,
+    TeamCriteria,
+    UnassignedReason,
     Weights,
 )
 from bot.features.claims.teams.operations import ASSIGN, FORM
@@ -33,10 +33,10 @@ Part = str | list[tuple[str, ...]]
 """A line, or a table with its head."""
 WEIGHTS = asdict(Weights())
 REASONS = {
-    Reason.NO_ACCESS: "Nobody may work in the repository",
-    Reason.NO_SKILL: "Nobody who may work there has a required skill",
-    Reason.BARRED: "Those who fit are agents that gave it back, or see a blocker that its readers do not",
-    Reason.NO_CAPACITY: "Those who fit have no capacity left",
+    UnassignedReason.NO_ACCESS: "Nobody may work in the repository",
+    UnassignedReason.NO_SKILL: "Nobody who may work there has a required skill",
+    UnassignedReason.BARRED: "Those who fit are agents that gave it back, or see a blocker that its readers do not",
+    UnassignedReason.NO_CAPACITY: "Those who fit have no capacity left",
 }
 _TERMS = """
 skills         levels from 1 to 5; a skill without a number has 5
@@ -97,7 +97,9 @@ ASSIGN_OPTIONS = (
 
 
 def form_team(environment: Mapping[str, str], /, as_json: bool, **given: Any) -> None:
-    asked = FormTeam(Wanted(Mix(given["skills"]), given["size"], given["weights"]), given["issue"])
+    asked = FormTeam(
+        TeamCriteria(Mix(given["skills"]), given["size"], given["weights"]), given["issue"]
+    )
     _print(as_operator(environment, FORM, asked), _team, as_json)
 
 

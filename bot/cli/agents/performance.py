@@ -10,17 +10,17 @@ from bot.cli.output.formatting import UNITS, read_since, show, show_json
 from bot.cli.output.markdown import on_terminal
 from bot.errors import UserMistake
 from bot.features.claims.performance.report import (
-    AIM,
-    CREWS,
-    ENOUGH,
-    RUNNER,
-    WORK,
-    Figure,
-    Values,
-    figures_named,
-    report,
+    CREW_METRICS,
+    MIN_TIME_TO_COMPARE,
+    RUNNER_METRICS,
+    TARGET_SHARE,
+    WORK_METRICS,
+    Metric,
+    MetricValues,
+    build_performance_report,
+    parse_metric_names,
 )
-from bot.features.claims.performance.samples import Samples
+from bot.features.claims.performance.samples import SampleCollector
 from bot.orchestrator.say.log_text import format_timestamp
 from bot.system.garbage_collector import pause_garbage_collector
 from bot.vocabulary import Instant, IssueId
@@ -46,13 +46,13 @@ def monitor(
     metrics: str,
     since: str | None,
 ) -> None:
-    figures = figures_named(metrics)
+    figures = parse_metric_names(metrics)
     start = Instant(0) if since is None else read_since(since)
     with opened_ledger(environment) as history, pause_garbage_collector():
-        samples = Samples(history.read(limit=history.head().index), start)
+        samples = SampleCollector(history.read(limit=history.head().index), start)
         plan = None if issue is None else _plan(issue, Opened(history, samples.state))
     state = samples.state
-    found = report(samples, figures, plan)
+    found = build_performance_report(samples, figures, plan)
     result = {
         "since": samples.since,
         "until": state.recorded_at,
@@ -74,7 +74,7 @@ def monitor(
     elif start > state.recorded_at:
         show(f"No data since then: the log ends at {format_timestamp(state.recorded_at)}.")
     else:
-        show("\n".join(_lines(result, figures, found.worked, bool(samples.claimed))))
+        show("\n".join(_lines(result, figures, found.worked, bool(samples.claimed_issue_numbers))))
 
 
 def _plan(words: str, known: Opened) -> IssueId:
@@ -85,15 +85,19 @@ def _plan(words: str, known: Opened) -> IssueId:
 
 
 def _lines(
-    result: Mapping[str, Any], figures: Sequence[Figure], worked: int, claimed: bool
+    result: Mapping[str, Any], figures: Sequence[Metric], worked: int, claimed: bool
 ) -> Iterator[str]:
     yield f"From {format_timestamp(result['since'])} to the log's last entry at {format_timestamp(result['until'])}. A dash means no data."
-    if any(one not in RUNNER for one in figures) and not _has_data(
-        result["all"], [one for one in figures if one in RUNNER]
+    if any(one not in RUNNER_METRICS for one in figures) and not _has_data(
+        result["all"], [one for one in figures if one in RUNNER_METRICS]
     ):
-        figures = [one for one in figures if one not in RUNNER]
+        figures = [one for one in figures if one not in RUNNER_METRICS]
     rows = result["workers"] | {f"team {name}": one for name, one in result["teams"].items()}
-    for title, group in (("Work", WORK), ("Runner", RUNNER), ("Crews", CREWS)):
+    for title, group in (
+        ("Work", WORK_METRICS),
+        ("Runner", RUNNER_METRICS),
+        ("Crews", CREW_METRICS),
+    ):
         if shown := [one for one in figures if one in group]:
             active = {name: row for name, row in rows.items() if _has_data(row, shown)}
             yield ""
@@ -106,25 +110,25 @@ def _lines(
     if members := ("\n" if on_terminal() else "\n\n").join(teams):
         yield f"\n{members}"
     share = result["all"].get("unblocked")
-    if not claimed and any(one in WORK for one in figures):
+    if not claimed and any(one in WORK_METRICS for one in figures):
         yield f"\nThe log has no claims. {EXAMPLE}"
-    elif share is not None and worked < ENOUGH:
+    elif share is not None and worked < MIN_TIME_TO_COMPARE:
         yield "\nLess than an hour was worked: too little to judge the aim for unblocked work."
     elif share is not None:
-        yield f"\nThe aim for unblocked work is {'met' if share > AIM else 'not met'}."
+        yield f"\nThe aim for unblocked work is {'met' if share > TARGET_SHARE else 'not met'}."
     yield ""
     width = max(10, *(len(one.name) for one in figures))
     yield from (f"{one.name:<{width}} {one.definition}" for one in figures)
 
 
-def _has_data(row: Values, figures: Sequence[Figure]) -> bool:
+def _has_data(row: MetricValues, figures: Sequence[Metric]) -> bool:
     """The first figure of a table is a number for everybody."""
-    firsts = WORK[0], CREWS[0]
+    firsts = WORK_METRICS[0], CREW_METRICS[0]
     return any(row[one.name] if one in firsts else row[one.name] is not None for one in figures)
 
 
 def _table(
-    title: str, rows: Sequence[tuple[str, Values]], figures: Sequence[Figure]
+    title: str, rows: Sequence[tuple[str, MetricValues]], figures: Sequence[Metric]
 ) -> Iterator[str]:
     lines = [[title, *(one.name for one in figures)]]
     lines += [[name, *(_cell(row[one.name], one) for one in figures)] for name, row in rows]
@@ -133,7 +137,7 @@ def _table(
         yield "  ".join((name.ljust(first), *map(str.rjust, cells, widths)))
 
 
-def _cell(value: float | None, figure: Figure) -> str:
+def _cell(value: float | None, figure: Metric) -> str:
     if value is None:
         return "-"
     if figure.unit == "ms":

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from bot.cli.output.formatting import one_line
-from bot.features.claims.repairs.rows import describe_place
+from bot.features.claims.repairs.rows import format_comment_location
 
 
 def about_pull(entry: Mapping[str, Any]) -> Iterator[str]:
@@ -25,4 +25,4 @@ def about_pull(entry: Mapping[str, Any]) -> Iterator[str]:
     if "verdict" in entry:
         yield entry["verdict"].replace("_", " ")
     if "path" in entry:
-        yield one_line(describe_place(entry))
+        yield one_line(format_comment_location(entry))

@@ -93,7 +93,7 @@ class RunGroup(click.Group):
 @click.option("--agent", metavar="PROFILE", help="The profile of the agent to start.")
 @click.option(
     "--slots",
-    type=click.IntRange(1, runs.MOST_SLOTS),
+    type=click.IntRange(1, runs.MAX_SLOTS),
     metavar="N",
     help="Agents at a time: 1, or the profile's.",
 )

@@ -132,7 +132,7 @@ def _state(row: runs.RunRow) -> str:
     if row.needs == "stopped":
         return "stopped until `/ecos release`"
     last = _ENDINGS.get(row.exact_ending) or _ENDINGS.get(row.ending, "")
-    return f"needs a person: {runs.NEEDS.get(row.needs, last)}" if row.needs else last
+    return f"needs a person: {runs.HOLD_REASON_TEXTS.get(row.needs, last)}" if row.needs else last
 
 
 def _run(row: runs.RunRow) -> tuple[str, ...]:
@@ -164,7 +164,7 @@ class Amount(click.FloatRange):
 
 def _limit_option(name: str) -> click.Option:
     amount = name.endswith(("minutes", "dollars"))
-    most = runs.MOST_SLOTS if name == "slots" else 1_000_000
+    most = runs.MAX_SLOTS if name == "slots" else 1_000_000
     per_issue = name in ("attempts", "minutes", "dollars")
     least = 0.001 if per_issue else 0
     kind = Amount(least, most) if amount else click.IntRange(int(per_issue), most)

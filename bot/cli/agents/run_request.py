@@ -7,7 +7,7 @@ import click
 from bot.cli.output.formatting import counted, one_line, show
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.operations import INSPECT, REQUEST
-from bot.features.claims.runs.service.issue_text import digest_text
+from bot.features.claims.runs.service.issue_text import hash_issue_text
 from bot.runner.parts import RunnerParts
 from bot.system.terminal import has_terminal
 from bot.text.hidden import without_hidden
@@ -77,7 +77,7 @@ async def _label_if_unchanged(parts: RunnerParts, issue: runs.Candidate, label: 
     """
     ref = _parse_name(issue.item)
     current = await parts.pulls.fetch_issue(ref)
-    if current and digest_text(current.title, current.body or "") == issue.text_digest:
+    if current and hash_issue_text(current.title, current.body or "") == issue.text_digest:
         await parts.pulls.add_label(ref, label)
         return
     show(

@@ -14,7 +14,7 @@ from bot.cli.output.markdown import on_terminal, show_markdown
 from bot.cli.scan.report import Report
 from bot.cli.scan.screen import show_plans, show_roll_up
 from bot.cli.terminal import json_option, pass_environment
-from bot.features.claims.runs.joining import map_next_round
+from bot.features.claims.runs.joining import map_issues_waiting_for_next_round
 from bot.orchestrator.inputs.incoming_text import get_ordering_item
 from bot.orchestrator.runtime.recovery import load_inbound
 from bot.orchestrator.say import replies
@@ -164,7 +164,7 @@ def _overview(now: Overview, found: Opened, report: Mapping[str, Any] | None) ->
 
 def _describe_next_round(found: Opened, item: IssueId | None = None) -> Iterator[str]:
     """Say which issues of joint runs wait for the next round. With ``item``, only of that issue or plan."""
-    for issue, plan in map_next_round(found.audience().work).items():
+    for issue, plan in map_issues_waiting_for_next_round(found.audience().work).items():
         if item in (None, issue, plan):
             yield (
                 f"{get_issue_ref(found.state, issue)} begins in the next round, since two pull requests would wait "

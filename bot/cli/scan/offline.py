@@ -6,7 +6,7 @@ from bot.api.caller import caller_of
 from bot.cli.client.ledger import Opened
 from bot.cli.scan.report import trusted
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.backlog import Backlog, ready
+from bot.features.claims.tools.backlog import Backlog, list_ready_issues
 from bot.github.port import Call, NoAnswer
 from bot.log.memory import Memory
 from bot.log.solo import Solo
@@ -35,6 +35,6 @@ def ready_in(found: Opened, asked: tools.Ready) -> tools.ReadyList:
         unused = Solo(Memory(), ReplicaId("none"), wall_clock)
         ports = Ports(wall_clock, found.history, unused, _NoGitHub(), pages=found.pages)
         access = _Recorded(lambda: found.state, ports.github, wall_clock)
-        return await ready(Backlog(), await caller_of(OPERATOR, access, ports), asked)
+        return await list_ready_issues(Backlog(), await caller_of(OPERATOR, access, ports), asked)
 
     return asyncio.run(answer())

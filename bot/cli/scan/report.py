@@ -14,7 +14,7 @@ from bot.features.awareness.needs import (
 from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import list_signals
 from bot.features.awareness.signal import Signal
-from bot.features.claims.texts import why
+from bot.features.claims.texts import render_rank_reasons
 from bot.features.plan_finder.report import (
     describe_plan_file,
     list_incomplete_repositories,
@@ -205,7 +205,7 @@ class Report:
     def _ranked(self, one: RankedItem) -> Data:
         active = format_day(self._state.items[one.item].updated_at)
         return self._item(one.item) | {
-            "why": str(why(one, self._audience.render_short_name)),
+            "why": str(render_rank_reasons(one, self._audience.render_short_name)),
             "active": active,
         }
 

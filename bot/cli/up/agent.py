@@ -7,7 +7,7 @@ from pathlib import Path
 from bot.cli.client.ledger import Opened
 from bot.cli.output.formatting import one_line
 from bot.errors import Misconfigured
-from bot.features.claims.barriers import policy_barrier
+from bot.features.claims.barriers import find_policy_barrier
 from bot.runner.agents.launch import LaunchJob
 from bot.runner.agents.profiles import Profile, list_user_profile_names, load_profile, load_profiles
 from bot.runner.git.program import check_git_version
@@ -62,7 +62,7 @@ def list_agent_issues(ledger: Opened) -> list[IssueId]:
     """Return the open issues that the policy lets an agent take once they are ready."""
     state = ledger.state
     issues = (item for item in state.items if is_workable(item, state))
-    return sorted(item for item in issues if policy_barrier(item, state) is None)
+    return sorted(item for item in issues if find_policy_barrier(item, state) is None)
 
 
 def describe_agent_issues(ledger: Opened) -> Iterator[str]:

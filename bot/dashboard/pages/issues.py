@@ -12,7 +12,7 @@ from bot.dashboard.starting.offers import (
 from bot.dashboard.translation import message
 from bot.errors import Outage
 from bot.features.claims.runs.limits import is_base_failing
-from bot.features.claims.runs.service.issue_text import digest_text, is_vouched
+from bot.features.claims.runs.service.issue_text import hash_issue_text, is_text_trusted
 from bot.features.claims.runs.service.requesting import is_plan
 from bot.github.own.attribution import ANOTHER, SLUG
 from bot.github.own.seal import seal_in
@@ -91,7 +91,7 @@ def _describe_text(viewer: Viewer, item: IssueId, *, with_note: bool) -> Data:
         "item": viewer.item(item),
         "author": _name_author(issue.author),
         "text": without_hidden(seal.removed() if seal else body).strip(),
-        "version": digest_text(audience.words(issue.title) or "", body),
+        "version": hash_issue_text(audience.words(issue.title) or "", body),
     }
 
 
@@ -107,7 +107,7 @@ async def _needs_approval(viewer: Viewer, item: IssueId, parts: Parts) -> bool:
     if not is_workable(item, parts.state) or not await may_run(viewer, item.repo):
         return False
     try:
-        return not await is_vouched(await act_as_operator(parts), item)
+        return not await is_text_trusted(await act_as_operator(parts), item)
     except Outage:
         return False
 

@@ -9,9 +9,9 @@ from bot.dashboard.actions import homes_of, owns_profile, question, sees_profile
 from bot.dashboard.page import Data, NotFound, Page, Parts, Request, Viewer, iso
 from bot.dashboard.paging import paged
 from bot.dashboard.translation import message
-from bot.features.claims.rules import wait_version
+from bot.features.claims.rules import identify_wait_for_person
 from bot.features.claims.runs.comment.feature import TEXTS
-from bot.features.claims.runs.limits import bookings, budget_of
+from bot.features.claims.runs.limits import build_budget, list_running_bookings
 from bot.frozen import replace
 from bot.record.policy import Agent
 from bot.state.feature_tables.agents import find_agent_by_name
@@ -48,7 +48,7 @@ async def paused(viewer: Viewer, parts: Parts) -> list[Data]:
 
 def _at_work(viewer: Viewer, parts: Parts) -> list[IssueId]:
     state = viewer.audience.state
-    booked = sorted(bookings(parts.state), key=lambda one: one.token)
+    booked = sorted(list_running_bookings(parts.state), key=lambda one: one.token)
     return [
         one.item for one in booked if one.item in AGENT_RUNS.of(state) and one.item in state.items
     ]
@@ -89,7 +89,9 @@ async def _row(viewer: Viewer, parts: Parts, item: IssueId) -> Data:
         "pull_request": _pull(viewer, run),
         "question": await question(viewer, item),
         "may_stop": triage and workable and how == "running",
-        "may_release": triage and how == "stopped" and wait_version(item, state) is not None,
+        "may_release": triage
+        and how == "stopped"
+        and identify_wait_for_person(item, state) is not None,
     }
 
 
@@ -168,7 +170,7 @@ async def _profiles(viewer: Viewer, parts: Parts) -> list[Data]:
 
 def _profile(viewer: Viewer, parts: Parts, agent: Agent, *, owns: bool, pauses: bool) -> Data:
     """``today`` is for operators and the profile's user."""
-    budget = budget_of(agent.name, parts.state, parts.now())
+    budget = build_budget(agent.name, parts.state, parts.now())
     account = budget.account
     pause = budget.pause
     use = sum(
@@ -186,7 +188,7 @@ def _profile(viewer: Viewer, parts: Parts, agent: Agent, *, owns: bool, pauses: 
         "running": len(account.running),
         "paused": str(pause.cause or "paused") if pause else None,
         "paused_until": iso(pause.until) if pause else None,
-        "spent_limit": budget.spent_limit and str(budget.spent_limit),
+        "spent_limit": budget.exhausted_daily_limit and str(budget.exhausted_daily_limit),
         "today": today if owns or viewer.operator else None,
         "may_pause": pauses and pause is None,
         "may_resume": owns and pause is not None and pause == account.pause,

@@ -10,7 +10,7 @@ from bot.features.awareness.open_work import OpenWork
 from bot.features.awareness.ranking import TEXTS, choose_line_positions, list_signals, render_signal
 from bot.features.awareness.reviews import find_pulls_awaiting_review
 from bot.features.awareness.signal import BLOCKING_CONCERNS, Concern, Signal
-from bot.features.claims.runs.limits import budget_of
+from bot.features.claims.runs.limits import build_budget
 from bot.features.drafts.quoting import is_outdated
 from bot.features.drafts.table import OPEN, Draft
 from bot.features.merging.texts import describe_stage
@@ -152,8 +152,8 @@ def describe_entry(
         count = len(find_unreachable_repos(state.include_unreachable_repos()))
         text = texts.out_of_reach(name=names[0] if names else "", count=count)
     elif entry.item is None:
-        budget = budget_of(entry.name, state, audience.now or state.recorded_at)
-        limit = None if budget.pause else budget.spent_limit
+        budget = build_budget(entry.name, state, audience.now or state.recorded_at)
+        limit = None if budget.pause else budget.exhausted_daily_limit
         text = texts.paused(profile=entry.name, limit=(limit or "").replace("_", "-"))
     else:
         item = audience.render_item_link(entry.item) + audience.render_title(entry.item)
@@ -244,10 +244,10 @@ def _find_paused_profiles(work: OpenWork) -> Iterator[Entry]:
         attempt.profile for attempt in attempts if attempt.ending in PROFILE_FAULTS
     }
     for name in sorted(PROFILE_ACCOUNTS.of(work.state)):
-        budget = budget_of(name, work.state, work.now)
+        budget = build_budget(name, work.state, work.now)
         pause = budget.pause
         is_paused = pause and not pause.only and not (pause.cause and name in reported_profiles)
-        if (is_paused or (budget.spent_limit and not pause)) and find_agent_by_name(
+        if (is_paused or (budget.exhausted_daily_limit and not pause)) and find_agent_by_name(
             name, work.state
         ):
             yield Entry(_build_entry_key(Wait.PAUSED, name), Wait.PAUSED, name=name)

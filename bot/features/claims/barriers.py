@@ -1,4 +1,7 @@
-"""What the policy's ``agent_rules`` keep an agent from taking, as far as the state says. Pure."""
+"""Finds the reasons why the policy's ``agent_rules`` keep an agent from taking an issue.
+
+The functions are pure, so they find only the reasons that the state shows.
+"""
 
 from collections.abc import Collection
 from enum import StrEnum
@@ -17,6 +20,8 @@ from bot.vocabulary import IssueId
 
 
 class Barrier(StrEnum):
+    """A reason why an agent may not take or finish an issue."""
+
     PAUSED = "paused"
     NO_CAPACITY = "no-capacity"
     NO_LABEL = "no-label"
@@ -27,7 +32,7 @@ class Barrier(StrEnum):
 
 @kind("work-barred")
 class WorkBarred(Message):
-    """``agent`` may not take or finish ``item``."""
+    """The refusal that says that ``agent`` may not take or finish ``item``, because of ``barrier``."""
 
     failed: ClassVar[bool] = True
 
@@ -36,65 +41,72 @@ class WorkBarred(Message):
     agent: str
 
 
-class Barriers:
-    """For one worker, in one state. People and the terminal have none. ``capacity`` is ``None`` without a limit."""
+class BarrierChecker:
+    """Finds the barriers that keep one worker from issues, in one state. People and the terminal have none."""
 
     def __init__(self, worker: Holder, state: State) -> None:
         is_agent = worker.agent and worker != TERMINAL_HOLDER
         self.rules = rules = state.policy.agent_rules if is_agent else AgentRules()
         self._state = state
-        self._screens = rules.label or rules.approve_filed
+        self._requires_label_or_approval = rules.label or rules.approve_filed
         self._agent = worker.agent
         profile = build_roster(state).get(worker.agent) if rules.obey_roster else None
         self.capacity = profile.capacity if profile else None
-        self._own = {digest(skill) for skill, _ in profile.skills} if profile else set()
-        self._named = {*skill_names(state)} if rules.obey_roster else set()
+        """The number of issues that the worker may hold at once, or ``None`` if there is no limit."""
+        self._worker_skills = {digest(skill) for skill, _ in profile.skills} if profile else set()
+        self._roster_skills = {*collect_roster_skills(state)} if rules.obey_roster else set()
 
-    def at(self, item: IssueId) -> Barrier | None:
-        if self._screens and (barrier := self._find_policy_barrier(item)):
+    def find_barrier(self, item: IssueId) -> Barrier | None:
+        """Return the barrier that keeps the worker from ``item``, or ``None`` if there is none."""
+        if self._requires_label_or_approval and (barrier := self._find_policy_barrier(item)):
             return barrier
         if self.rules.obey_roster and self._lacks_skill(item):
             return Barrier.NO_SKILL
         return None
 
     def _find_policy_barrier(self, item: IssueId) -> Barrier | None:
-        return policy_barrier(item, self._state, self._agent)
+        return find_policy_barrier(item, self._state, self._agent)
 
     def _lacks_skill(self, item: IssueId) -> bool:
-        required = required_skills(item, self._named, self._state)
-        return bool(required) and required.isdisjoint(self._own)
+        required = collect_required_skills(item, self._roster_skills, self._state)
+        return bool(required) and required.isdisjoint(self._worker_skills)
 
 
-class RunnerBarriers(Barriers):
-    """For a runner. ``skills``: digests from the operator's profile, which count as if the roster had them.
-
-    ``named``: an issue that the operator is about to request, for a dry run.
-    """
+class RunnerBarrierChecker(BarrierChecker):
+    """Finds the barriers that keep a runner from issues."""
 
     def __init__(
-        self, worker: Holder, state: State, skills: Collection[str], named: IssueId | None
+        self, worker: Holder, state: State, skills: Collection[str], requested_issue: IssueId | None
     ) -> None:
         super().__init__(worker, state)
-        self._skills = skills
-        self._requested = named
+        self._profile_skills = skills
+        """The digests of the skills in the operator's profile, which count as if the roster had them."""
+        self._requested_issue = requested_issue
+        """For a dry run, the issue that the operator is about to request."""
 
     def _find_policy_barrier(self, item: IssueId) -> Barrier | None:
-        if item == self._requested:
+        if item == self._requested_issue:
             return _find_approval_barrier(item, self._state)
         return super()._find_policy_barrier(item)
 
     def _lacks_skill(self, item: IssueId) -> bool:
-        """An agent without skills in the roster is kept only from work that another member has a skill for."""
-        required = required_skills(item, self._named, self._state)
-        if not required.isdisjoint(self._skills):
+        """Return whether the runner's agent has none of the skills that ``item`` requires.
+
+        An agent without skills in the roster is kept only from work for which another member has a skill.
+        """
+        required = collect_required_skills(item, self._roster_skills, self._state)
+        if not required.isdisjoint(self._profile_skills):
             return False
-        if self._own:
+        if self._worker_skills:
             return super()._lacks_skill(item)
-        return not required.isdisjoint(self._named)
+        return not required.isdisjoint(self._roster_skills)
 
 
-def policy_barrier(item: IssueId, state: State, agent: str = "") -> Barrier | None:
-    """What keeps ``agent`` from ``item`` whatever its skills. Without a name, that of any agent."""
+def find_policy_barrier(item: IssueId, state: State, agent: str = "") -> Barrier | None:
+    """Return the barrier that keeps ``agent`` from ``item`` regardless of skills: a missing label or approval.
+
+    If ``agent`` is empty, the answer is for an agent in general.
+    """
     if lacks_required_label(item, state) and not is_run_requested(item, agent, state):
         return Barrier.NO_LABEL
     return _find_approval_barrier(item, state)
@@ -104,13 +116,18 @@ def _find_approval_barrier(item: IssueId, state: State) -> Barrier | None:
     return Barrier.UNAPPROVED if needs_approval(item, state) else None
 
 
-def skill_names(state: State) -> dict[str, str]:
-    """The skills that the roster names, by digest."""
-    named = (*state.policy.profiles, *PROFILES.of(state).values())
-    return {digest(skill): skill for profile in named for skill, _ in profile.skills}
+def collect_roster_skills(state: State) -> dict[str, str]:
+    """Return the names of all skills in the roster, keyed by their digests."""
+    all_profiles = (*state.policy.profiles, *PROFILES.of(state).values())
+    return {digest(skill): skill for profile in all_profiles for skill, _ in profile.skills}
 
 
-def required_skills(item: IssueId, named: Collection[str], state: State) -> frozenset[str]:
-    """Digests. A plain label counts if it is among the ``named`` skills."""
+def collect_required_skills(
+    item: IssueId, known_skills: Collection[str], state: State
+) -> frozenset[str]:
+    """Return the digests of the skills that the labels of ``item`` require.
+
+    A plain label counts as a skill if it is among ``known_skills``.
+    """
     marks = get_stored_marks(item, state).marks
-    return frozenset((*marks.skills, *(label for label in marks.labels if label in named)))
+    return frozenset((*marks.skills, *(label for label in marks.labels if label in known_skills)))

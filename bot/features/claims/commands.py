@@ -1,4 +1,7 @@
-"""The commands in comments. A comment carries no token: its author is known."""
+"""Defines the comment commands ``/ecos ready``, ``claim``, ``release``, ``done`` and ``agent``.
+
+A comment carries no claim token, since its author is known.
+"""
 
 from collections.abc import Iterator
 from typing import Any
@@ -8,11 +11,17 @@ from bot.commands.canonical import format_duration_argument, format_label_option
 from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.command import Command
 from bot.commands.row import IN_THREADS, CommandGroup, CommandSpec
-from bot.features.claims.barriers import Barrier, Barriers, WorkBarred
+from bot.features.claims.barriers import Barrier, BarrierChecker, WorkBarred
 from bot.features.claims.facts import ConsentChanged
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import ClaimedEarly, ConsentNoted, ReadyShown, Reason, WorkRefused
-from bot.features.claims.rules import LONGEST, act, forbidden, hindrances, wait_version
+from bot.features.claims.rules import (
+    MAX_CLAIM_DURATION,
+    evaluate_work_call,
+    find_status_refusal,
+    identify_wait_for_person,
+    list_reasons_not_ready,
+)
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -42,6 +51,8 @@ from bot.work.status import build_work_for_readers
 
 @dataclass(frozen=True, slots=True)
 class Ready(Command):
+    """The command ``/ecos ready``, which lists the issues that can be started."""
+
     target: Mention | None = None
     labels: tuple[str, ...] = ()
     without: tuple[str, ...] = ()
@@ -49,48 +60,57 @@ class Ready(Command):
 
 @dataclass(frozen=True, slots=True)
 class Claim(Command):
+    """The command ``/ecos claim``, which takes an issue or renews the claim on it."""
+
     target: Mention | None = None
     duration: Duration | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Release(Command):
+    """The command ``/ecos release``, which gives up the claim on an issue."""
+
     target: Mention | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Done(Command):
+    """The command ``/ecos done``, which says that a claimed issue is finished."""
+
     target: Mention | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Agent(Command):
+    """The command ``/ecos agent``, which gives or withdraws consent that an agent acts with the speaker's rights."""
+
     name: str
     stop: bool = False
 
 
-OnIssue = Claim | Release | Done
+IssueCommand = Claim | Release | Done
 
 
-def _row(value: Any, *aliases: str) -> CommandSpec[Any]:
-    typed = f"/ecos {value.__name__.lower()}"
+def _build_command_spec(command_class: Any, *aliases: str) -> CommandSpec[Any]:
+    """Build the spec of a command whose only argument is an optional item."""
+    invocation = f"/ecos {command_class.__name__.lower()}"
     return CommandSpec(
-        value=value,
+        value=command_class,
         group=CommandGroup.WORK,
         permission=Permission.TRIAGE,
         acting=True,
         slots=(ArgumentSlot.TARGET,),
-        build=lambda filled: value(filled.target),
+        build=lambda filled: command_class(filled.target),
         words=lambda command: item_words(command.target),
-        usage=f"{typed} [<item>]",
-        examples=(typed, f"{typed} WAZAA#31"),
-        has_more=value is Release,
+        usage=f"{invocation} [<item>]",
+        examples=(invocation, f"{invocation} WAZAA#31"),
+        has_more=command_class is Release,
         aliases=aliases,
-        natural=tuple(f"/ecos {one}" for one in aliases[:1]),
+        natural=tuple(f"/ecos {alias}" for alias in aliases[:1]),
     )
 
 
-ROWS = (
+COMMAND_SPECS = (
     CommandSpec(
         value=Ready,
         common=True,
@@ -126,8 +146,8 @@ ROWS = (
         aliases=("assign me", "assign @me", "assign me to", "assign to me"),
         natural=("/ecos assign me",),
     ),
-    _row(Release, "unassign me", "unassign @me"),
-    _row(Done),
+    _build_command_spec(Release, "unassign me", "unassign @me"),
+    _build_command_spec(Done),
     CommandSpec(
         value=Agent,
         group=CommandGroup.WORK,
@@ -144,7 +164,7 @@ ROWS = (
 )
 
 
-def _ready(command: Ready, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_ready(command: Ready, speaker: Speaker, situation: Situation) -> CommandAnswer:
     plan = (
         resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
         if command.target
@@ -158,7 +178,10 @@ def _ready(command: Ready, speaker: Speaker, situation: Situation) -> CommandAns
     return CommandAnswer(ReadyShown(plan, worker, required_labels, excluded_labels))
 
 
-def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_issue_command(
+    command: IssueCommand, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    """Carry out ``/ecos claim``, ``/ecos release`` or ``/ecos done``, or answer with a refusal."""
     state = situation.known
     verb = Verb(type(command).__name__.lower())
     item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
@@ -169,9 +192,9 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> CommandAns
         return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, verb.value, "triage")
         )
-    if speaker.shown not in (None, wait_version(item, state)):
+    if speaker.shown not in (None, identify_wait_for_person(item, state)):
         return CommandAnswer(MistakeNoted(MistakeKind.NO_SUCH_ITEM))
-    by = build_claim_holder(speaker, state)
+    caller = build_claim_holder(speaker, state)
     claim = CLAIMS.of(state).get(item)
     if (
         verb is Verb.RELEASE
@@ -181,61 +204,71 @@ def _act(command: OnIssue, speaker: Speaker, situation: Situation) -> CommandAns
     ):
         return CommandAnswer(NotRun(Hindrance.OVERRULED, verb.value))
     if claim and claim.holder.is_same_agent_or_person(
-        by
+        caller
     ):  # A comment does not name the agent's instance.
-        by = replace(by, instance=claim.holder.instance)
-    token = claim.token if claim and claim.holder.is_same(by) else None
+        caller = replace(caller, instance=claim.holder.instance)
+    token = claim.token if claim and claim.holder.is_same(caller) else None
     duration = command.duration if isinstance(command, Claim) else None
-    if duration and duration > LONGEST:
+    if duration and duration > MAX_CLAIM_DURATION:
         return CommandAnswer(WorkRefused(item, Reason.TOO_LONG))
     call = WorkCalled(
-        item, Verb.RENEW if verb is Verb.CLAIM and token else verb, by, token, duration
+        item, Verb.RENEW if verb is Verb.CLAIM and token else verb, caller, token, duration
     )
-    its_user = claim is not None and claim.holder.has_login(by.login)
-    done = act(
-        call, state, situation.now, maintainer=its_user or right.is_at_least(Permission.MAINTAIN)
+    is_holders_account = claim is not None and claim.holder.has_login(caller.login)
+    outcome = evaluate_work_call(
+        call,
+        state,
+        situation.now,
+        is_maintainer=is_holders_account or right.is_at_least(Permission.MAINTAIN),
     )
-    if isinstance(done, WorkRefused):
-        return CommandAnswer(done)
+    if isinstance(outcome, WorkRefused):
+        return CommandAnswer(outcome)
     state = (
-        situation.with_facts_applied(done).known
-        if call.verb is Verb.CLAIM and not by.agent
+        situation.with_facts_applied(outcome).known
+        if call.verb is Verb.CLAIM and not caller.agent
         else state
     )
     work = build_work_for_readers(
         state, speaker.repository.id if speaker.repository else None, situation.now
     )
-    if refused := forbidden(call, work):
-        return CommandAnswer(refused)
-    if call.verb is Verb.CLAIM and (barrier := _barrier(call, situation)):
-        return CommandAnswer(WorkBarred(item, barrier, by.agent))
-    early = call.verb is Verb.CLAIM and hindrances(item, work)
-    return CommandAnswer(ClaimedEarly(item) if early else None, done)
+    if refusal := find_status_refusal(call, work):
+        return CommandAnswer(refusal)
+    if call.verb is Verb.CLAIM and (barrier := _find_claim_barrier(call, situation)):
+        return CommandAnswer(WorkBarred(item, barrier, caller.agent))
+    is_unready = call.verb is Verb.CLAIM and list_reasons_not_ready(item, work)
+    return CommandAnswer(ClaimedEarly(item) if is_unready else None, outcome)
 
 
-def _barrier(call: WorkCalled, situation: Situation) -> Barrier | None:
-    """For an agent's bot account. A decision sees only the claims of its item, so other capacities are not checked."""
+def _find_claim_barrier(call: WorkCalled, situation: Situation) -> Barrier | None:
+    """Return the barrier that keeps an agent's bot account from claiming the issue by a comment, if any.
+
+    A decision sees only the claims of its own item, so a capacity other than zero is not checked.
+    """
     state = situation.known.create_branch()
     state.app = situation.observed.app  # A slice of the state does not include the App.
-    barriers = Barriers(call.by, state)
-    return Barrier.PAUSED if barriers.capacity == 0 else barriers.at(call.item)
+    barriers = BarrierChecker(call.by, state)
+    return Barrier.PAUSED if barriers.capacity == 0 else barriers.find_barrier(call.item)
 
 
-def _reads(command: OnIssue, here: IssueId | None, state: State) -> Iterator[str]:
-    home = state.repositories.get(here.repo) if here else None
+def _list_read_keys(command: IssueCommand, thread: IssueId | None, state: State) -> Iterator[str]:
+    repository = state.repositories.get(thread.repo) if thread else None
     item = (
-        predict_command_item(command.target, here, home.snapshot, state) if here and home else None
+        predict_command_item(command.target, thread, repository.snapshot, state)
+        if thread and repository
+        else None
     )
     return map(make_item_key, find_status_inputs(item, state) if item else ())
 
 
-def _elsewhere(
-    command: OnIssue, where: RepositorySnapshot | None, state: State
+def _list_other_repositories(
+    command: IssueCommand, repository: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
-    return find_other_repository(command.target, where, state)
+    """Yield the repository of the command's target if it is not the one in which the command was written."""
+    return find_other_repository(command.target, repository, state)
 
 
-def _describe_subject(command: OnIssue) -> CommandSubject:
+def _build_issue_command_subject(command: IssueCommand) -> CommandSubject:
+    """Return what the command refers to, and which changes keep it from running if it is read late."""
     items = (command.target,)
     match command:
         case Claim():
@@ -248,27 +281,45 @@ def _describe_subject(command: OnIssue) -> CommandSubject:
             )
 
 
-def _describe_consent(command: Agent) -> CommandSubject:
+def _build_agent_command_subject(command: Agent) -> CommandSubject:
     return CommandSubject(matter=f"agent {command.name.casefold()}", undoes=command.stop)
 
 
-def _consent(command: Agent, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_agent_consent(command: Agent, speaker: Speaker, situation: Situation) -> CommandAnswer:
     agent = find_agent_by_name(command.name, situation.known)
-    by = speaker.provenance
+    provenance = speaker.provenance
     if speaker.origin is None:
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="agent"))
-    if agent is None or (agent.user or "").casefold() != by.login.casefold():
+    if agent is None or (agent.user or "").casefold() != provenance.login.casefold():
         return CommandAnswer(ConsentNoted(), failed=True)
-    consent = None if command.stop else Consent(agent, Actor(by.by, by.login))
+    consent = None if command.stop else Consent(agent, Actor(provenance.by, provenance.login))
     return CommandAnswer(
         ConsentNoted(agent.name, not command.stop), (ConsentChanged(agent.name, consent),)
     )
 
 
-MEANINGS = (
-    CommandHandler(Ready, _ready),
-    CommandHandler(Claim, _act, _reads, _elsewhere, subject=_describe_subject),
-    CommandHandler(Release, _act, _reads, _elsewhere, subject=_describe_subject),
-    CommandHandler(Done, _act, _reads, _elsewhere, subject=_describe_subject),
-    CommandHandler(Agent, _consent, subject=_describe_consent),
+COMMAND_HANDLERS = (
+    CommandHandler(Ready, _handle_ready),
+    CommandHandler(
+        Claim,
+        _handle_issue_command,
+        _list_read_keys,
+        _list_other_repositories,
+        subject=_build_issue_command_subject,
+    ),
+    CommandHandler(
+        Release,
+        _handle_issue_command,
+        _list_read_keys,
+        _list_other_repositories,
+        subject=_build_issue_command_subject,
+    ),
+    CommandHandler(
+        Done,
+        _handle_issue_command,
+        _list_read_keys,
+        _list_other_repositories,
+        subject=_build_issue_command_subject,
+    ),
+    CommandHandler(Agent, _handle_agent_consent, subject=_build_agent_command_subject),
 )

@@ -1,9 +1,9 @@
-"""The events about claims. Those that the holder did not cause also go to its inbox."""
+"""Publishes the events about claims and offers. Those that the holder did not cause also go to the holder's inbox."""
 
 from collections.abc import Iterator
 
 from bot.features.claims.facts import ClaimEnded, ClaimStaged, End, HolderAddressed, ItemClaimed
-from bot.features.claims.teams.offers import OFFERS, OfferEnd, OfferSet, offered_to
+from bot.features.claims.teams.offers import OFFERS, OfferEnd, OfferSet, get_offered_worker
 from bot.record.comment import build_comment_anchor
 from bot.record.fact import Fact
 from bot.record.payload import Decided
@@ -11,74 +11,101 @@ from bot.state.events import Change, EventSource, Scalar, Transition
 from bot.state.feature_tables.claims import CLAIMS, ClaimStage
 from bot.work.events import compute_work_transition
 
-CHANGED = "claim.changed"
-COMMENTED = "claim.commented"
-REVIEWED = "claim.reviewed"
-BLOCKER = "claim.blocker"
-TYPES = (CHANGED, COMMENTED, REVIEWED, BLOCKER)
-OFFER = "offer.changed"
+CLAIM_CHANGED_EVENT = "claim.changed"
+CLAIM_COMMENTED_EVENT = "claim.commented"
+CLAIM_REVIEWED_EVENT = "claim.reviewed"
+CLAIM_BLOCKER_EVENT = "claim.blocker"
+CLAIM_EVENT_TYPES = (
+    CLAIM_CHANGED_EVENT,
+    CLAIM_COMMENTED_EVENT,
+    CLAIM_REVIEWED_EVENT,
+    CLAIM_BLOCKER_EVENT,
+)
+OFFER_CHANGED_EVENT = "offer.changed"
 
 
-def _changes(step: Transition) -> Iterator[Change]:
-    if not (CLAIMS.of(step.before) or CLAIMS.of(step.after)):
+def _list_claim_events(transition: Transition) -> Iterator[Change]:
+    """Yield the events about claims that one log entry causes, including blockers that appear or go away."""
+    if not (CLAIMS.of(transition.before) or CLAIMS.of(transition.after)):
         return
-    if isinstance(step.payload, Decided):
-        for fact in step.payload.facts:
-            yield from _of_fact(fact, step)
-    for path in compute_work_transition(step).find_blocking_changes():
-        claim = CLAIMS.of(step.after).get(path.item)
-        unless = path.compute_excluding_groups(same_blocker=True)
+    if isinstance(transition.payload, Decided):
+        for fact in transition.payload.facts:
+            yield from _list_events_of_fact(fact, transition)
+    for blocking in compute_work_transition(transition).find_blocking_changes():
+        claim = CLAIMS.of(transition.after).get(blocking.item)
+        unless = blocking.compute_excluding_groups(same_blocker=True)
         if claim and unless is not None:
             holder = str(claim.holder)
-            data: dict[str, Scalar] = {"holder": holder, "blocks": path.begins}
+            data: dict[str, Scalar] = {"holder": holder, "blocks": blocking.begins}
             yield Change(
-                BLOCKER,
-                path.item,
-                path.blocker,
+                CLAIM_BLOCKER_EVENT,
+                blocking.item,
+                blocking.blocker,
                 data,
                 inbox=claim.holder.inbox,
-                also=path.repos,
+                also=blocking.repos,
                 unless_all=unless,
             )
 
 
-def _of_fact(fact: Fact, step: Transition) -> Iterator[Change]:
+def _list_events_of_fact(fact: Fact, transition: Transition) -> Iterator[Change]:
     if not isinstance(fact, (ItemClaimed, ClaimStaged, ClaimEnded, HolderAddressed)):
         return
     item = fact.item
-    claim = fact if isinstance(fact, ItemClaimed) else CLAIMS.of(step.before).get(item)
+    claim = fact if isinstance(fact, ItemClaimed) else CLAIMS.of(transition.before).get(item)
     if claim is None:
         return
     data = {"holder": str(claim.holder)}
     match fact:
         case ItemClaimed():
-            yield Change(CHANGED, item, data=data | {"status": ClaimStage.CLAIMED.value})
+            yield Change(
+                CLAIM_CHANGED_EVENT, item, data=data | {"status": ClaimStage.CLAIMED.value}
+            )
         case ClaimStaged(_, status) | ClaimEnded(_, status):
             inbox = None if status in (ClaimStage.DONE, End.RELEASED) else claim.holder.inbox
-            yield Change(CHANGED, item, data=data | {"status": status.value}, inbox=inbox)
+            yield Change(
+                CLAIM_CHANGED_EVENT, item, data=data | {"status": status.value}, inbox=inbox
+            )
         case HolderAddressed(_, origin, login):
             data |= {"by": login, "comment": build_comment_anchor(origin.comment)}
             pull = None if origin.item == item else origin.item
             yield Change(
-                REVIEWED if pull else COMMENTED, item, pull, data, inbox=claim.holder.inbox
+                CLAIM_REVIEWED_EVENT if pull else CLAIM_COMMENTED_EVENT,
+                item,
+                pull,
+                data,
+                inbox=claim.holder.inbox,
             )
 
 
-def _offers(step: Transition) -> Iterator[Change]:
-    if OFFERS.of(step.before) is OFFERS.of(step.after) or not isinstance(step.payload, Decided):
+def _list_offer_events(transition: Transition) -> Iterator[Change]:
+    """Yield an event for each offer of an issue to a worker that one log entry makes or ends."""
+    if OFFERS.of(transition.before) is OFFERS.of(transition.after) or not isinstance(
+        transition.payload, Decided
+    ):
         return
-    for fact in step.payload.facts:
+    for fact in transition.payload.facts:
         if not isinstance(fact, (OfferSet, ItemClaimed)):
             continue
-        was = offered_to(fact.item, step.before)
-        now = offered_to(fact.item, step.after)
-        if was and was != now:
+        old_worker = get_offered_worker(fact.item, transition.before)
+        new_worker = get_offered_worker(fact.item, transition.after)
+        if old_worker and old_worker != new_worker:
             end = fact.end if isinstance(fact, OfferSet) else OfferEnd.TAKEN
-            own = isinstance(fact, ItemClaimed) and str(fact.holder) == was
-            data = {"worker": was, "offer": end.value}
-            yield Change(OFFER, fact.item, data=data, inbox=None if own else was)
-        if now and was != now:
-            yield Change(OFFER, fact.item, data={"worker": now, "offer": "made"}, inbox=now)
+            is_accepted = isinstance(fact, ItemClaimed) and str(fact.holder) == old_worker
+            data = {"worker": old_worker, "offer": end.value}
+            yield Change(
+                OFFER_CHANGED_EVENT, fact.item, data=data, inbox=None if is_accepted else old_worker
+            )
+        if new_worker and old_worker != new_worker:
+            yield Change(
+                OFFER_CHANGED_EVENT,
+                fact.item,
+                data={"worker": new_worker, "offer": "made"},
+                inbox=new_worker,
+            )
 
 
-EVENTS = (EventSource(TYPES, _changes), EventSource((OFFER,), _offers))
+EVENTS = (
+    EventSource(CLAIM_EVENT_TYPES, _list_claim_events),
+    EventSource((OFFER_CHANGED_EVENT,), _list_offer_events),
+)

@@ -1,6 +1,6 @@
-"""Automatic changes of a claim: it goes into review, ends with its pull request, or expires."""
+"""Makes the automatic changes of a claim: it goes into review, ends with its pull request, or expires."""
 
-from bot.features.claims.absence import extension, missed
+from bot.features.claims.absence import build_extension_facts, list_uncompensated_absences
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End
 from bot.features.claims.inbounds import ClaimDue, ClaimInterrupted
 from bot.features.claims.messages import ClaimEnding, ClaimLost
@@ -31,33 +31,43 @@ from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import DAY, Duration, Instant, IssueId
 from bot.work.status import is_workable
 
-GRACE = Duration(5 * 60_000)
-"""No claim expires for this long after a start, since its holder could not reach ecos before."""
-PAUSE = Duration(1_000)
-"""The interval between two checks of all claims."""
-LATE = Duration(5 * 60_000)
-"""With polling, a warning that is later than this extends the claim, so that its holder has the usual time to react."""
-Timed = ClaimDue | ClaimInterrupted
+STARTUP_GRACE_PERIOD = Duration(5 * 60_000)
+"""No claim expires for this long after ecos starts, since its holder could not reach ecos before."""
+MIN_SCAN_INTERVAL = Duration(1_000)
+"""The minimum time between two scans of all claims."""
+MAX_WARNING_DELAY = Duration(5 * 60_000)
+"""With polling, a warning of expiry that is delayed by more than this extends the claim.
+
+The holder then still has the usual time to react.
+"""
+ClaimTimerInbound = ClaimDue | ClaimInterrupted
 
 
-def checked(inbound: Inbound, situation: Situation) -> Decision:
+def decide_automatic_changes(inbound: Inbound, situation: Situation) -> Decision:
+    """Decide how a claim changes without a call of its holder: it is extended, changes its stage, or ends.
+
+    A person who holds the claim is told in a comment that it is about to expire, or is lost.
+    """
     if isinstance(inbound, ThreadLeft) and inbound.item in CLAIMS.of(situation.known):
         return Decision((ClaimEnded(inbound.item, End.REMOVED),))
     if isinstance(inbound, ClaimInterrupted):
-        return Decision(extension(inbound, situation.known))
+        return Decision(build_extension_facts(inbound, situation.known))
     if not isinstance(inbound, ClaimDue):
         return EMPTY_DECISION
     item = inbound.item
     state = situation.known
     now = situation.now
-    facts = changes(inbound, state, now)
-    message = _notice(facts[0], CLAIMS.of(state)[item], now) if facts else None
+    facts = list_automatic_changes(inbound, state, now)
+    message = _build_holder_notice(facts[0], CLAIMS.of(state)[item], now) if facts else None
     may_write = is_adopted(item.repo, state) and get_silence_end(item, state) <= now
     return Decision(facts, (Reply(item, (message,)),) if message and may_write else ())
 
 
-def _notice(change: Fact, claim: Claim, now: Instant) -> Message | None:
-    """The comment for a person, who has no inbox. A warning that comes too late is left out."""
+def _build_holder_notice(change: Fact, claim: Claim, now: Instant) -> Message | None:
+    """Return the comment that tells a person, who has no inbox, about ``change`` of their claim, if one is needed.
+
+    A warning that would come after the expiry is left out.
+    """
     if claim.holder.agent:
         return None
     match change:
@@ -71,7 +81,8 @@ def _notice(change: Fact, claim: Claim, now: Instant) -> Message | None:
             return None
 
 
-def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
+def list_automatic_changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
+    """Return the facts that the state of the issue, its pull request or the time requires for the claim in ``due``."""
     item = due.item
     claim = CLAIMS.of(state).get(due.item)
     if claim is None:
@@ -81,51 +92,61 @@ def changes(due: ClaimDue, state: State, now: Instant) -> tuple[Fact, ...]:
         return (ClaimEnded(item, End.MERGED),)
     if not is_workable(item, state):
         return (ClaimEnded(item, End.CLOSED),)
-    if not _registered(claim.holder, state):
+    if not _is_holder_registered(claim.holder, state):
         return (ClaimEnded(item, End.REMOVED),)
     if claim.is_repairing and any(
-        one == claim.pull and has_unrepaired_cause(one, state)
-        for one in find_closing_items(item, state)
+        closer == claim.pull and has_unrepaired_cause(closer, state)
+        for closer in find_closing_items(item, state)
     ):
-        return _in_time(due, claim, now)
+        return _list_timeout_changes(due, claim, now)
     if pull is not None:
         in_review = (claim.stage, claim.pull) == (ClaimStage.IN_REVIEW, pull.id)
         return () if in_review else (ClaimStaged(item, ClaimStage.IN_REVIEW, pull.id),)
     if claim.pull is not None:
-        return _after_review(item, claim.holder, claim.pull, state)
-    return _in_time(due, claim, now)
+        return _list_changes_after_review(item, claim.holder, claim.pull, state)
+    return _list_timeout_changes(due, claim, now)
 
 
-def _in_time(due: ClaimDue, claim: Claim, now: Instant) -> tuple[Fact, ...]:
-    """What the time changes: first the holder is warned, then the claim expires."""
+def _list_timeout_changes(due: ClaimDue, claim: Claim, now: Instant) -> tuple[Fact, ...]:
+    """Return the facts that the passing of time causes: first the holder is warned, then the claim expires."""
     item = due.item
-    wake = next_time(claim)
+    deadline = find_next_deadline(claim)
     if is_beyond_clock_skew(claim.seen, now):
         return (ClaimRenewed(item),)
-    if wake is None or now < wake:
+    if deadline is None or now < deadline:
         return ()
     if claim.stage is ClaimStage.CLAIMED:
         return (ClaimStaged(item, ClaimStage.ENDING, claim.pull),)
     return (ClaimEnded(item, End.EXPIRED),) if due.may_expire else ()
 
 
-def _after_review(item: IssueId, holder: Holder, pull: IssueId, state: State) -> tuple[Fact, ...]:
-    """The claim continues if the pull request was somebody else's, or no longer closes ``item``."""
-    closed = state.items.get(pull) if pull in find_closing_items(item, state) else None
-    if closed is not None and holder.may_be_author(closed.author):
+def _list_changes_after_review(
+    item: IssueId, holder: Holder, pull: IssueId, state: State
+) -> tuple[Fact, ...]:
+    """Return the facts for a claim whose pull request is no longer in review and was not merged.
+
+    The claim ends, unless the pull request was somebody else's or no longer closes ``item``.
+    """
+    closed_pull = state.items.get(pull) if pull in find_closing_items(item, state) else None
+    if closed_pull is not None and holder.may_be_author(closed_pull.author):
         return (ClaimEnded(item, End.UNMERGED),)
     return ClaimStaged(item, ClaimStage.CLAIMED), ClaimRenewed(item)
 
 
-def _registered(holder: Holder, state: State) -> bool:
+def _is_holder_registered(holder: Holder, state: State) -> bool:
+    """Return whether ``holder`` is a person, the terminal, or a registered agent that has the consent it needs."""
     if not holder.agent or holder == TERMINAL_HOLDER:
         return True
     agent = find_agent_by_name(holder.agent, state)
     return bool(agent and (not agent.user or find_consenting_user(agent, state)))
 
 
-def next_time(claim: Claim) -> Instant | None:
-    """The holder is warned when a fifth of its time is left."""
+def find_next_deadline(claim: Claim) -> Instant | None:
+    """Return the next time at which ``claim`` changes by itself, or ``None`` if it does not.
+
+    The holder is warned when a fifth of the claim's time is left, and the claim expires at the end of that
+    time.
+    """
     if claim.stage is ClaimStage.DONE:
         return Instant(claim.seen + DAY)  # The claim ends even if GitHub never closes the issue.
     if claim.expires_at is None or claim.stage is ClaimStage.ENDING:
@@ -134,11 +155,14 @@ def next_time(claim: Claim) -> Instant | None:
 
 
 class ClaimWatcher(FeatureWorker):
-    """Watches the state, not single webhooks, so that it finds each change whatever caused it."""
+    """Proposes a decision for each claim that must change its stage, be extended or end.
+
+    It watches the state, not single webhooks, so that it finds each change whatever caused it.
+    """
 
     @property
     def busy(self) -> bool:
-        return bool(self._due())
+        return bool(self._list_due_inbounds())
 
     async def run(self) -> None:
         context = self._context
@@ -146,53 +170,72 @@ class ClaimWatcher(FeatureWorker):
         changed = context.watch_state(lambda state: state if CLAIMS.of(state) else None)
         context.watch_state(lambda _: context.active_since, changed)
         while True:
-            if due := self._due():
-                await scheduler.run_concurrently([self._propose(one) for one in due])
-            looked = context.now
+            if due := self._list_due_inbounds():
+                await scheduler.run_concurrently(
+                    [self._propose_decision(inbound) for inbound in due]
+                )
+            scanned_at = context.now
             claims = CLAIMS.of(context.state).values()
-            times = (
-                *map(next_time, claims),
-                Instant(context.active_since + GRACE) if claims else None,
+            wake_times = (
+                *map(find_next_deadline, claims),
+                Instant(context.active_since + STARTUP_GRACE_PERIOD) if claims else None,
             )
-            if context.contact.is_polling_only and any(at and at <= looked for at in times[:-1]):
-                times += (context.compute_next_poll_time(),)
+            if context.contact.is_polling_only and any(
+                wake_at and wake_at <= scanned_at for wake_at in wake_times[:-1]
+            ):
+                wake_times += (context.compute_next_poll_time(),)
             await changed.wait(
-                min((at for at in times if at and at > looked - PAUSE), default=None)
+                min(
+                    (
+                        wake_at
+                        for wake_at in wake_times
+                        if wake_at and wake_at > scanned_at - MIN_SCAN_INTERVAL
+                    ),
+                    default=None,
+                )
             )
-            await scheduler.sleep_until(Instant(looked + PAUSE))
+            await scheduler.sleep_until(Instant(scanned_at + MIN_SCAN_INTERVAL))
 
-    def _due(self) -> list[Timed]:
-        """The claims that need a decision and do not wait for one already."""
+    def _list_due_inbounds(self) -> list[ClaimTimerInbound]:
+        """Return an inbound for each claim that needs a decision and is not already waiting for one."""
         context = self._context
         now = self._context.now
-        waiting = {one.item for one in context.inbounds.values() if isinstance(one, Timed)}
-        items = sorted(one for one in CLAIMS.of(context.state) if one not in waiting)
-        return [due for item in items if (due := self._need(item, now)) is not None]
+        waiting = {
+            inbound.item
+            for inbound in context.inbounds.values()
+            if isinstance(inbound, ClaimTimerInbound)
+        }
+        items = sorted(item for item in CLAIMS.of(context.state) if item not in waiting)
+        return [due for item in items if (due := self._find_due_inbound(item, now)) is not None]
 
-    def _need(self, item: IssueId, now: Instant) -> Timed | None:
-        """With polling, a claim's time stands still until the holder's signs of life were read."""
+    def _find_due_inbound(self, item: IssueId, now: Instant) -> ClaimTimerInbound | None:
+        """Return the inbound that the claim of ``item`` needs now, or ``None`` if it needs no decision.
+
+        With polling, a claim's time stands still until the holder's signs of life have been read.
+        """
         context = self._context
         state = self._context.state
-        due = ClaimDue(item, now >= context.active_since + GRACE)
+        due = ClaimDue(item, now >= context.active_since + STARTUP_GRACE_PERIOD)
         claim = CLAIMS.of(state)[item]
         if state.is_out_of_reach(item.repo):
             return None
         if context.contact.is_polling_only:
-            if periods := missed(item, state, context.absences):
+            if periods := list_uncompensated_absences(item, state, context.absences):
                 return ClaimInterrupted(item, periods)
-            wake = next_time(claim)
-            if wake is not None and wake <= now:
+            deadline = find_next_deadline(claim)
+            if deadline is not None and deadline <= now:
                 if not context.has_polled_until(
-                    Instant(0) if claim.holder.agent else wake, item.repo
+                    Instant(0) if claim.holder.agent else deadline, item.repo
                 ):
                     due = ClaimDue(item, may_expire=False)
-                    now = Instant(wake - 1)
+                    now = Instant(deadline - 1)
                 elif (
-                    claim.stage is ClaimStage.CLAIMED and now - max(wake, claim.extended_at) > LATE
+                    claim.stage is ClaimStage.CLAIMED
+                    and now - max(deadline, claim.extended_at) > MAX_WARNING_DELAY
                 ):
-                    return ClaimInterrupted(item, ((wake, now),))
-        return due if changes(due, state, now) else None
+                    return ClaimInterrupted(item, ((deadline, now),))
+        return due if list_automatic_changes(due, state, now) else None
 
-    async def _propose(self, due: Timed) -> None:
+    async def _propose_decision(self, due: ClaimTimerInbound) -> None:
         cause = f"claim:{due.item.repo}/{due.item.number}@{self._context.state.applied}"
         await self._context.propose(Received(due), cause)

@@ -1,9 +1,9 @@
-"""The facts about claims, notes and agents, and how they change the state."""
+"""Defines the facts about claims, notes and agents, and folds them into the state."""
 
 from enum import StrEnum
 
-from bot.features.claims.hold_facts import settle
-from bot.features.claims.paths import PATHS
+from bot.features.claims.hold_facts import settle_last_question
+from bot.features.claims.paths import CLAIMED_PATHS
 from bot.features.claims.teams.offers import OFFERS
 from bot.frozen import dataclass, replace
 from bot.record.kind import Fact, kind
@@ -32,77 +32,95 @@ from bot.vocabulary import Duration, Index, Instant, IssueId, TextId
 
 @dataclass(frozen=True, slots=True)
 class Note:
+    """A note that a worker has left at an issue."""
+
     by: Holder
     at: Instant
     text: TextId
 
 
 NOTES = FeatureTable("notes", IssueId, tuple[Note, ...], carried=lambda old, new: old + (new or ()))
-LAPSED = FeatureTable("lapsed", IssueId, Claim)
-"""A claim that expired, until somebody claims the issue or a person deals with it. Its holder may take it back."""
+EXPIRED_CLAIMS = FeatureTable("lapsed", IssueId, Claim)
+"""The table of expired claims, which their holders may still take back.
+
+An entry stays until somebody claims the issue, or a person deals with it.
+"""
 
 
 class End(StrEnum):
+    """The reason why a claim ended."""
+
     RELEASED = "released"
     EXPIRED = "expired"
     CLOSED = "closed"
     MERGED = "merged"
     UNMERGED = "unmerged"
     ASSIGNED = "assigned"
-    """Somebody was assigned on GitHub."""
+    """Somebody was assigned to the issue on GitHub."""
     REMOVED = "removed"
-    """Released by somebody else, or its agent was removed."""
+    """Somebody other than the holder released the claim, or the holder's agent was removed."""
 
 
 @kind("item-claimed")
 class ItemClaimed(Fact):
-    """``token``: that of an expired claim which goes on."""
+    """The fact that ``holder`` has claimed ``item``."""
 
     item: IssueId
     holder: Holder
     lasting: Duration
+    """How long the claim lasts without a sign of life."""
     token: Index | None = None
+    """The token of the expired claim that this one resumes, or ``None`` for a new claim."""
 
 
 @kind("claim-renewed")
 class ClaimRenewed(Fact):
+    """The fact that the time of the claim on ``item`` starts again, as after a sign of life."""
+
     item: IssueId
     lasting: Duration | None = None
 
 
 @kind("claim-extended")
 class ClaimExtended(Fact):
-    """The claim gains the time ``by``, which ecos was away before ``upto``."""
+    """The fact that the claim on ``item`` lasts longer, because ecos was away."""
 
     item: IssueId
     by: Duration
+    """The time that the claim gains."""
     upto: Instant
+    """The time up to which ecos's absence has now been compensated."""
 
 
 @kind("claim-staged")
 class ClaimStaged(Fact):
+    """The fact that the claim on ``item`` has entered another stage."""
+
     item: IssueId
     stage: ClaimStage
     pull: IssueId | None = None
     how: TextId | None = None
+    """The note of ``done``, for the comment that follows the closing of the issue."""
 
 
 @kind("claim-ended")
 class ClaimEnded(Fact):
-    """``waits``: the holder did not give up on ``item``, which waits for something."""
+    """The fact that the claim on ``item`` has ended."""
 
     item: IssueId
     end: End
     waits: bool = False
+    """Whether the holder released ``item`` because it waits for something, rather than giving up on it."""
 
     @property
     def given_back(self) -> bool:
+        """Whether the holder gave up on the issue: it released the claim although the issue waits for nothing."""
         return self.end is End.RELEASED and not self.waits
 
 
 @kind("lapses-cleared")
 class LapsesCleared(Fact):
-    """A person has looked at ``item``, so its counts of expired and released claims are reset."""
+    """The fact that a person has looked at ``item``, which resets its counts of expired and released claims."""
 
     item: IssueId
 
@@ -116,15 +134,22 @@ class NoteAdded(Fact):
 
 @kind("notes-copied")
 class NotesCopied(Fact):
-    """``item`` was transferred, which erases the texts at its old place. ``texts``: each text and its copy."""
+    """The fact that the texts of an item's notes and questions were copied, because ``item`` was transferred.
+
+    A transfer erases the texts at the old place.
+    """
 
     item: IssueId
     texts: tuple[tuple[TextId, TextId], ...]
+    """The id of each old text, paired with the id of its copy."""
 
 
 @kind("holder-addressed")
 class HolderAddressed(Fact):
-    """``login`` commented on the claimed ``item``, or on its pull request. It is in the log for the inbox alone."""
+    """The fact that ``login`` commented on the claimed ``item``, or on its pull request.
+
+    It does not change the state, and is in the log only to reach the holder's inbox.
+    """
 
     item: IssueId
     origin: Origin
@@ -133,41 +158,55 @@ class HolderAddressed(Fact):
 
 @kind("marks-observed")
 class MarksObserved(Fact):
+    """The fact that ``item`` has these marks, such as assignees and labels."""
+
     item: IssueId
     marked: StoredMarks
 
 
 @kind("agent-registered")
 class AgentRegistered(Fact):
+    """The fact that the agent ``name`` was registered, or removed if ``agent`` is ``None``."""
+
     name: str
     agent: Agent | None
 
 
 @kind("consent-changed")
 class ConsentChanged(Fact):
+    """The fact that a person lets the agent ``name`` act with their rights, or no longer does if ``consent``
+    is ``None``.
+    """
+
     name: str
     consent: Consent | None
 
 
-def _claim(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
-    resumed = LAPSED.of(branch).get(fact.item) if fact.token else None
+def _fold_item_claimed(branch: State, fact: ItemClaimed, index: Index, now: Instant) -> None:
+    resumed = EXPIRED_CLAIMS.of(branch).get(fact.item) if fact.token else None
     began = resumed.began if resumed else now
     claim = Claim(fact.holder, fact.token or index, fact.lasting, now, began=began)
     CLAIMS.put(branch, fact.item, claim, index)
-    LAPSED.discard(branch, fact.item)
+    EXPIRED_CLAIMS.discard(branch, fact.item)
     OFFERS.drop(branch, fact.item, index)
-    settle(branch, fact.item, index)
+    settle_last_question(branch, fact.item, index)
     if not fact.holder.agent:
-        _own(branch, fact.item, fact.holder, True, index)
+        _set_assignment_ownership(branch, fact.item, fact.holder, True, index)
 
 
-def _own(branch: State, item: IssueId, holder: Holder, ours: bool, index: Index) -> None:
+def _set_assignment_ownership(
+    branch: State, item: IssueId, holder: Holder, is_made_by_ecos: bool, index: Index
+) -> None:
+    """Record whether the assignment of ``holder`` to ``item`` is one that ecos maintains because of a claim."""
     MARKS.put(
-        branch, item, get_stored_marks(item, branch).set_assigned_by_ecos(holder.login, ours), index
+        branch,
+        item,
+        get_stored_marks(item, branch).set_assigned_by_ecos(holder.login, is_made_by_ecos),
+        index,
     )
 
 
-def _renew(branch: State, fact: ClaimRenewed, index: Index, now: Instant) -> None:
+def _fold_claim_renewed(branch: State, fact: ClaimRenewed, index: Index, now: Instant) -> None:
     if claim := CLAIMS.of(branch).get(fact.item):
         stage = ClaimStage.CLAIMED if claim.stage is ClaimStage.ENDING else claim.stage
         renewed = replace(claim, lasting=fact.lasting or claim.lasting, seen=now, stage=stage)
@@ -175,19 +214,19 @@ def _renew(branch: State, fact: ClaimRenewed, index: Index, now: Instant) -> Non
         CLAIMS.put(branch, fact.item, renewed, index)
 
 
-def _extend(branch: State, fact: ClaimExtended, index: Index, now: Instant) -> None:
+def _fold_claim_extended(branch: State, fact: ClaimExtended, index: Index, now: Instant) -> None:
     if claim := CLAIMS.of(branch).get(fact.item):
         extended = replace(claim, extra=Duration(claim.extra + fact.by), extended_at=fact.upto)
         CLAIMS.put(branch, fact.item, extended, index)
 
 
-def _stage(branch: State, fact: ClaimStaged, index: Index, now: Instant) -> None:
+def _fold_claim_staged(branch: State, fact: ClaimStaged, index: Index, now: Instant) -> None:
     if claim := CLAIMS.of(branch).get(fact.item):
         staged = replace(claim, stage=fact.stage, pull=fact.pull, how=fact.how)
         CLAIMS.put(branch, fact.item, staged, index)
 
 
-def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
+def _fold_claim_ended(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
     claim = CLAIMS.of(branch).get(fact.item)
     if (
         claim
@@ -196,11 +235,11 @@ def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
         and not claim.holder.agent
     ):
         # A person who gets help from another assignee, or has finished, stays assigned.
-        _own(branch, fact.item, claim.holder, False, index)
+        _set_assignment_ownership(branch, fact.item, claim.holder, False, index)
     CLAIMS.drop(branch, fact.item, index)
-    PATHS.discard(branch, fact.item)
+    CLAIMED_PATHS.discard(branch, fact.item)
     if claim and fact.end is End.EXPIRED:
-        LAPSED.put(branch, fact.item, claim, index)
+        EXPIRED_CLAIMS.put(branch, fact.item, claim, index)
     if fact.end is End.EXPIRED:
         EXPIRED_CLAIM_COUNTS.put(
             branch, fact.item, EXPIRED_CLAIM_COUNTS.of(branch).get(fact.item, 0) + 1, index
@@ -210,39 +249,49 @@ def _end(branch: State, fact: ClaimEnded, index: Index, now: Instant) -> None:
         RELEASES.put(branch, fact.item, (*RELEASES.of(branch).get(fact.item, ()), now), index)
 
 
-def _clear(branch: State, fact: LapsesCleared, index: Index, now: Instant) -> None:
+def _fold_lapses_cleared(branch: State, fact: LapsesCleared, index: Index, now: Instant) -> None:
     EXPIRED_CLAIM_COUNTS.drop(branch, fact.item, index)
     RELEASES.drop(branch, fact.item, index)
-    LAPSED.discard(branch, fact.item)
+    EXPIRED_CLAIMS.discard(branch, fact.item)
 
 
 def has_lapses(item: IssueId, state: State) -> bool:
+    """Return whether expired claims, or claims that agents gave back, are counted against ``item``."""
     return item in EXPIRED_CLAIM_COUNTS.of(state) or item in RELEASES.of(state)
 
 
-def _note(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
+def _fold_note_added(branch: State, fact: NoteAdded, index: Index, now: Instant) -> None:
     notes = (*NOTES.of(branch).get(fact.item, ()), Note(fact.by, now, fact.text))
     NOTES.put(branch, fact.item, notes, index)
 
 
-def _copy(branch: State, fact: NotesCopied, index: Index, now: Instant) -> None:
+def _fold_notes_copied(branch: State, fact: NotesCopied, index: Index, now: Instant) -> None:
     copies = dict(fact.texts)
     notes = NOTES.of(branch).get(fact.item, ())
-    copied = tuple(replace(one, text=copies.get(one.text, one.text)) for one in notes)
+    copied = tuple(replace(note, text=copies.get(note.text, note.text)) for note in notes)
     if copied:
         NOTES.put(branch, fact.item, copied, index)
     if questions := QUESTIONS.of(branch).get(fact.item):
-        QUESTIONS.put(branch, fact.item, tuple(_copied(one, copies) for one in questions), index)
+        QUESTIONS.put(
+            branch,
+            fact.item,
+            tuple(_replace_question_texts(question, copies) for question in questions),
+            index,
+        )
 
 
-def _copied(asked: Question, copies: dict[TextId, TextId]) -> Question:
-    if (answer := asked.answer) and answer.text in copies:
+def _replace_question_texts(question: Question, copies: dict[TextId, TextId]) -> Question:
+    """Return ``question`` with the ids of its text and of its answer's text replaced by those of their copies."""
+    if (answer := question.answer) and answer.text in copies:
         answer = replace(answer, text=copies[answer.text])
-    return replace(asked, text=copies.get(asked.text, asked.text), answer=answer)
+    return replace(question, text=copies.get(question.text, question.text), answer=answer)
 
 
-def _mark(branch: State, fact: MarksObserved, index: Index, now: Instant) -> None:
-    """An approval ends with its label, whoever sets that again. So does a request to run the issue."""
+def _fold_marks_observed(branch: State, fact: MarksObserved, index: Index, now: Instant) -> None:
+    """Store the item's new marks, and drop its approval and its run request if their label was removed.
+
+    They do not come back when somebody sets the label again, whoever that is.
+    """
     approved = find_current_approval(fact.item, branch)
     had_label = not lacks_required_label(fact.item, branch)
     MARKS.put(branch, fact.item, fact.marked, index)
@@ -256,7 +305,9 @@ def _mark(branch: State, fact: MarksObserved, index: Index, now: Instant) -> Non
         RUN_REQUESTS.drop(branch, fact.item, index)
 
 
-def _register(branch: State, fact: AgentRegistered, index: Index, now: Instant) -> None:
+def _fold_agent_registered(
+    branch: State, fact: AgentRegistered, index: Index, now: Instant
+) -> None:
     if fact.agent is None:
         AGENTS.drop(branch, fact.name, index)
         PROFILES.drop(branch, fact.name, index)
@@ -265,7 +316,7 @@ def _register(branch: State, fact: AgentRegistered, index: Index, now: Instant) 
         AGENTS.put(branch, fact.name, fact.agent, index)
 
 
-def _consent(branch: State, fact: ConsentChanged, index: Index, now: Instant) -> None:
+def _fold_consent_changed(branch: State, fact: ConsentChanged, index: Index, now: Instant) -> None:
     if fact.consent is None:
         CONSENTS.drop(branch, fact.name, index)
     else:
@@ -273,16 +324,16 @@ def _consent(branch: State, fact: ConsentChanged, index: Index, now: Instant) ->
 
 
 FOLDS = (
-    Fold(ItemClaimed, _claim),
-    Fold(ClaimRenewed, _renew),
-    Fold(ClaimExtended, _extend),
-    Fold(ClaimStaged, _stage),
-    Fold(ClaimEnded, _end),
-    Fold(LapsesCleared, _clear),
-    Fold(NoteAdded, _note),
-    Fold(NotesCopied, _copy),
+    Fold(ItemClaimed, _fold_item_claimed),
+    Fold(ClaimRenewed, _fold_claim_renewed),
+    Fold(ClaimExtended, _fold_claim_extended),
+    Fold(ClaimStaged, _fold_claim_staged),
+    Fold(ClaimEnded, _fold_claim_ended),
+    Fold(LapsesCleared, _fold_lapses_cleared),
+    Fold(NoteAdded, _fold_note_added),
+    Fold(NotesCopied, _fold_notes_copied),
     Fold(HolderAddressed, lambda *_: None),
-    Fold(MarksObserved, _mark),
-    Fold(AgentRegistered, _register),
-    Fold(ConsentChanged, _consent),
+    Fold(MarksObserved, _fold_marks_observed),
+    Fold(AgentRegistered, _fold_agent_registered),
+    Fold(ConsentChanged, _fold_consent_changed),
 )

@@ -1,4 +1,4 @@
-"""What this feature adds to the tables of the core."""
+"""Registers claims, holds, discoveries and offers with the core."""
 
 from bot.features.claims import (
     activity,
@@ -11,23 +11,23 @@ from bot.features.claims import (
     transfer,
     writes,
 )
-from bot.features.claims.commands import MEANINGS, ROWS
+from bot.features.claims.commands import COMMAND_HANDLERS, COMMAND_SPECS
 from bot.features.claims.discoveries import filing, placing, rediscovery
 from bot.features.claims.events import EVENTS
-from bot.features.claims.facts import FOLDS, LAPSED, NOTES
+from bot.features.claims.facts import EXPIRED_CLAIMS, FOLDS, NOTES
 from bot.features.claims.holds import answers, calls, ending, recognition
 from bot.features.claims.holds import events as hold_events
 from bot.features.claims.holds import texts as hold_texts
 from bot.features.claims.teams import offers
-from bot.features.claims.texts import SENTENCES, WORDINGS
+from bot.features.claims.texts import LOG_DESCRIPTIONS, MESSAGE_RENDERERS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.agents import AGENTS, CONSENTS, PROFILES
 from bot.state.feature_tables.claims import CLAIM_TABLES
 from bot.state.feature_tables.holds import HOLD_TABLES
 
 CLAIMING = Feature(
-    commands=ROWS,
-    command_handlers=MEANINGS,
+    commands=COMMAND_SPECS,
+    command_handlers=COMMAND_HANDLERS,
     folds=(
         *FOLDS,
         filing.FOLD,
@@ -41,46 +41,46 @@ CLAIMING = Feature(
     tables=(
         *CLAIM_TABLES,
         *HOLD_TABLES,
-        filing.UNPLACED,
-        filing.DISCOVERED,
+        filing.PENDING_LINKS,
+        filing.DISCOVERED_ISSUES,
         NOTES,
-        LAPSED,
-        paths.PATHS,
+        EXPIRED_CLAIMS,
+        paths.CLAIMED_PATHS,
         AGENTS,
         CONSENTS,
-        filing.FILED,
+        filing.FILING_TIMES,
         PROFILES,
         offers.OFFERS,
-        offers.ROUNDS,
+        offers.OFFER_ROUNDS,
     ),
-    message_renderers=(*WORDINGS, *hold_texts.WORDINGS),
+    message_renderers=(*MESSAGE_RENDERERS, *hold_texts.MESSAGE_RENDERERS),
     log_descriptions=(
-        *SENTENCES,
-        *filing.SENTENCES,
-        *placing.SENTENCES,
-        *rediscovery.SENTENCES,
-        *hold_texts.SENTENCES,
-        *ending.SENTENCES,
-        instances.SENTENCE,
-        *paths.SENTENCES,
-        *offers.SENTENCES,
+        *LOG_DESCRIPTIONS,
+        *filing.LOG_DESCRIPTIONS,
+        *placing.LOG_DESCRIPTIONS,
+        *rediscovery.LOG_DESCRIPTIONS,
+        *hold_texts.LOG_DESCRIPTIONS,
+        *ending.LOG_DESCRIPTIONS,
+        instances.LOG_DESCRIPTION,
+        *paths.LOG_DESCRIPTIONS,
+        *offers.LOG_DESCRIPTIONS,
     ),
-    write_kinds=(*writes.WRITES, filing.WRITE, ending.WRITE),
-    maintained_aspects=(writes.KEPT,),
+    write_kinds=(*writes.WRITE_KINDS, filing.WRITE_KIND, ending.WRITE_KIND),
+    maintained_aspects=(writes.KEPT_LABEL,),
     receipt_handlers=(filing.RECEIPT, hold_facts.RECEIPT),
     rules=(
-        instances.moved,
-        paths.reported,
-        rules.called,
-        calls.called,
+        instances.move_claim_to_calling_instance,
+        paths.record_reported_paths,
+        rules.decide_work_call,
+        calls.decide_block_or_ask,
         recognition.recognise_question,
-        answers.noticed,
-        placing.placed,
+        answers.track_answers,
+        placing.declare_pending_links,
         rediscovery.link_found_discovery,
-        activity.noticed,
-        expiry.checked,
-        offers.changed,
-        transfer.copied,
+        activity.track_claim_activity,
+        expiry.decide_automatic_changes,
+        offers.decide_staffing_change,
+        transfer.record_copied_notes,
     ),
     decision_inputs=(
         activity.NEEDS,
@@ -92,6 +92,6 @@ CLAIMING = Feature(
         rediscovery.NEEDS,
     ),
     workers=(expiry.ClaimWatcher, placing.PlacingWatcher, rediscovery.DiscoveryFinder),
-    final_rules=(writes.due, ending.list_ended),
+    final_rules=(writes.list_claim_actions, ending.list_question_end_edits),
     event_sources=(*EVENTS, hold_events.EVENTS, *news.EVENTS),
 )

@@ -1,4 +1,4 @@
-"""The calls, facts and messages about blockers and questions, and how they change the state."""
+"""Defines the calls, facts and messages about blockers and questions, and folds the facts into the state."""
 
 from typing import ClassVar
 
@@ -24,13 +24,13 @@ from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.vocabulary import CommentId, Index, Instant, IssueId, RepoId, TextId
 
-KEPT_QUESTIONS = 20
-"""Of one issue."""
+MAX_QUESTIONS_PER_ISSUE = 20
+"""The number of most recent questions that are kept for one issue."""
 
 
 @kind("block-called")
 class BlockCalled(FeatureInbound):
-    """``text``: a note. ``sees``: the caller's repositories, since a hidden cycle must not refuse the call."""
+    """A call of the tool ``block``: the holder releases ``item`` because it has to wait for ``blocker``."""
 
     item: IssueId
     by: Holder
@@ -38,24 +38,28 @@ class BlockCalled(FeatureInbound):
     blocker: IssueId
     provenance: Provenance
     sees: tuple[RepoId, ...]
+    """The repositories that the caller may see. A cycle that is hidden from the caller must not refuse the call."""
     text: TextId | None = None
+    """A note to leave at the issue."""
 
 
 @kind("ask-called")
 class AskCalled(FeatureInbound):
-    """``notified``: the logins in ``text`` that have triage rights there."""
+    """A call of the tool ``ask``: the holder releases ``item`` and asks a person the question in ``text``."""
 
     item: IssueId
     by: Holder
     token: Index | None
     text: TextId
     notified: tuple[str, ...] = ()
+    """The logins mentioned in ``text`` that have triage rights in the issue's repository."""
     not_planned: bool = False
+    """Whether the caller proposes to drop the issue."""
 
 
 @kind("answer-submitted")
 class AnswerSubmitted(FeatureInbound):
-    """On the dashboard, ``by`` wrote ``text`` under ``question``."""
+    """The inbound that says that ``by`` answered ``question`` with ``text`` in the dashboard's form."""
 
     item: IssueId
     by: Actor
@@ -73,7 +77,7 @@ class QuestionAsked(Fact):
 
 @kind("question-recognised")
 class QuestionRecognised(Fact):
-    """ecos posted this question in ``comment``, ``at`` a time of which the ledger knows nothing."""
+    """The fact that ecos found one of its own questions in ``comment``, which the ledger lacks."""
 
     item: IssueId
     by: Holder
@@ -81,40 +85,52 @@ class QuestionRecognised(Fact):
     not_planned: bool
     comment: CommentId
     at: Instant
+    """When the question was posted. The ledger knows nothing of that time."""
 
 
 @kind("question-answered")
 class QuestionAnswered(Fact):
-    """The last question has this ``answer``, which may replace an edited one. ``None``: it is open again."""
+    """The fact that the last question about ``item`` got an answer, or lost it."""
 
     item: IssueId
     answer: QuestionAnswer | None
+    """The answer, which may replace an earlier version after an edit. ``None`` means that the question is
+    open again.
+    """
 
 
 @kind("question-settled")
 class QuestionSettled(Fact):
-    """The question about ``item`` needs no answer any more: the issue was closed, or the cause is gone."""
+    """The fact that the question about ``item`` no longer needs an answer: the issue was closed, or the cause
+    is gone.
+    """
 
     item: IssueId
 
 
 @kind("stop-lifted")
 class StopLifted(Fact):
-    """Runners may take ``item`` again, after ``/ecos stop`` or a question of ecos. What it has used still counts."""
+    """The fact that runners may take ``item`` again, after ``/ecos stop`` or a question of ecos.
+
+    What the issue has used so far still counts against its limits.
+    """
 
     item: IssueId
 
 
 @kind("lines-counted")
 class LinesCounted(Detail):
-    """The lines of a comment that are not blank. With no more lines than commands, it answers no question."""
+    """The number of lines in a comment that are not blank.
+
+    A comment that has no more lines than commands answers no question.
+    """
 
     lines: int
 
 
 @kind("question-read")
 class QuestionRead(Detail):
-    """The comment is ecos's, and has a question that the ledger lacks."""
+    """A question that was read from one of ecos's own comments, and that the ledger lacks."""
 
     by: Holder
     text: TextId
@@ -123,14 +139,15 @@ class QuestionRead(Detail):
 
 @kind("end-read")
 class EndRead(Detail):
-    """The comment is ecos's question, and says that its hold has ended. ``login``: by whom, if it says so."""
+    """Says that one of ecos's own question comments states that its hold has ended."""
 
     login: str
+    """The person who ended the hold, or empty if the comment does not say."""
 
 
 @kind("answer-read")
 class AnswerRead(Detail):
-    """The comment is ecos's, and has the answer to the open question that ``login`` gave on the dashboard."""
+    """An answer to the open question that ``login`` gave on the dashboard, read from one of ecos's own comments."""
 
     login: str
     text: TextId
@@ -138,6 +155,8 @@ class AnswerRead(Detail):
 
 @kind("question-posted")
 class QuestionPosted(Message):
+    """The comment with which ecos posts a worker's question on the issue."""
+
     waits: ClassVar[bool] = True
 
     by: Holder
@@ -148,6 +167,8 @@ class QuestionPosted(Message):
 
 @kind("answer-posted")
 class AnswerPosted(Message):
+    """The comment with which ecos quotes an answer that ``login`` gave on the dashboard."""
+
     waits: ClassVar[bool] = True
 
     login: str
@@ -156,68 +177,86 @@ class AnswerPosted(Message):
 
 @kind("finish-posted")
 class FinishPosted(Message):
-    """``by`` finished the thread's issue without a pull request. ``how``: its note."""
+    """The comment that says that ``by`` finished the thread's issue without a pull request."""
 
     waits: ClassVar[bool] = True
 
     by: Holder
     how: TextId | None
+    """The note that the worker gave with ``done``."""
 
 
 @kind("cycle-refused")
 class CycleRefused(Message):
+    """The refusal to let ``item`` wait for ``blocker``, since that would create a dependency cycle."""
+
     failed: ClassVar[bool] = True
 
     item: IssueId
     blocker: IssueId
 
 
-def _ask(branch: State, fact: QuestionAsked, index: Index, now: Instant) -> None:
-    _append(branch, fact.item, Question(fact.by, now, fact.text, fact.not_planned), index)
+def _fold_question_asked(branch: State, fact: QuestionAsked, index: Index, now: Instant) -> None:
+    _append_question(branch, fact.item, Question(fact.by, now, fact.text, fact.not_planned), index)
 
 
-def _recognise(branch: State, fact: QuestionRecognised, index: Index, now: Instant) -> None:
-    asked = Question(fact.by, fact.at, fact.text, fact.not_planned, fact.comment, recognised=True)
-    _append(branch, fact.item, asked, index)
+def _fold_question_recognised(
+    branch: State, fact: QuestionRecognised, index: Index, now: Instant
+) -> None:
+    question = Question(
+        fact.by, fact.at, fact.text, fact.not_planned, fact.comment, recognised=True
+    )
+    _append_question(branch, fact.item, question, index)
 
 
-def _append(branch: State, item: IssueId, question: Question, index: Index) -> None:
+def _append_question(branch: State, item: IssueId, question: Question, index: Index) -> None:
     questions = (*QUESTIONS.of(branch).get(item, ()), question)
-    QUESTIONS.put(branch, item, questions[-KEPT_QUESTIONS:], index)
+    QUESTIONS.put(branch, item, questions[-MAX_QUESTIONS_PER_ISSUE:], index)
 
 
-def _replace_last(branch: State, item: IssueId, question: Question, index: Index) -> None:
+def _replace_last_question(branch: State, item: IssueId, question: Question, index: Index) -> None:
     QUESTIONS.put(branch, item, (*QUESTIONS.of(branch)[item][:-1], question), index)
 
 
-def _answer(branch: State, fact: QuestionAnswered, index: Index, now: Instant) -> None:
+def _fold_question_answered(
+    branch: State, fact: QuestionAnswered, index: Index, now: Instant
+) -> None:
     if questions := QUESTIONS.of(branch).get(fact.item):
-        _replace_last(branch, fact.item, replace(questions[-1], answer=fact.answer), index)
+        _replace_last_question(branch, fact.item, replace(questions[-1], answer=fact.answer), index)
 
 
-def settle(branch: State, item: IssueId, index: Index) -> None:
+def settle_last_question(branch: State, item: IssueId, index: Index) -> None:
+    """Mark the last question about ``item``, if there is one, as no longer needing an answer."""
     if question := find_unsettled_question(item, branch):
-        _replace_last(branch, item, replace(question, settled=True), index)
+        _replace_last_question(branch, item, replace(question, settled=True), index)
 
 
-def _lift(branch: State, fact: StopLifted, index: Index, now: Instant) -> None:
-    if run := AGENT_RUNS.of(branch).get(fact.item):
-        AGENT_RUNS.put(branch, fact.item, replace(run, need=None), index)
+def _fold_stop_lifted(branch: State, fact: StopLifted, index: Index, now: Instant) -> None:
+    if agent_run := AGENT_RUNS.of(branch).get(fact.item):
+        AGENT_RUNS.put(branch, fact.item, replace(agent_run, need=None), index)
 
 
-def _posted(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+def _record_question_comment(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
+    """Once the reply with a question is posted, store the id of its comment in the question."""
     reply = pending.action
     if isinstance(reply, Reply) and (question := find_unsettled_question(reply.item, branch)):
         posts = (message for message in reply.messages if isinstance(message, QuestionPosted))
         if any(post.text == question.text for post in posts):
-            _replace_last(branch, reply.item, replace(question, comment=done.comment), index)
+            _replace_last_question(
+                branch, reply.item, replace(question, comment=done.comment), index
+            )
 
 
 FOLDS = (
-    Fold(StopLifted, _lift),
-    Fold(QuestionAsked, _ask),
-    Fold(QuestionRecognised, _recognise),
-    Fold(QuestionAnswered, _answer),
-    Fold(QuestionSettled, lambda branch, fact, index, now: settle(branch, fact.item, index)),
+    Fold(StopLifted, _fold_stop_lifted),
+    Fold(QuestionAsked, _fold_question_asked),
+    Fold(QuestionRecognised, _fold_question_recognised),
+    Fold(QuestionAnswered, _fold_question_answered),
+    Fold(
+        QuestionSettled,
+        lambda branch, fact, index, now: settle_last_question(branch, fact.item, index),
+    ),
 )
-RECEIPT = ReceiptHandler(Reply, _posted)
+RECEIPT = ReceiptHandler(Reply, _record_question_comment)

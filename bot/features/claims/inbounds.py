@@ -1,4 +1,4 @@
-"""The inbounds besides webhooks: calls of agents, their registration, and timers of claims."""
+"""Defines the inbounds about claims that are not webhooks: calls of agents, their registration, and timers."""
 
 from enum import StrEnum
 
@@ -12,6 +12,8 @@ from bot.vocabulary import Duration, Index, Instant, IssueId, RepoId, TextId
 
 
 class Verb(StrEnum):
+    """What a ``WorkCalled`` asks to do with an issue."""
+
     CLAIM = "claim"
     RENEW = "renew"
     RELEASE = "release"
@@ -21,7 +23,7 @@ class Verb(StrEnum):
 
 
 class Kinship(StrEnum):
-    """What a new issue is to the one at which it was discovered."""
+    """How a newly discovered issue relates to the issue at which it was discovered."""
 
     PART = "part"
     BLOCKER = "blocker"
@@ -30,21 +32,22 @@ class Kinship(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Placement:
-    """A new issue goes into ``repo``, and becomes a part of ``plan``. ``provenance``: of its links."""
+    """Says where a newly discovered issue goes, and how it is linked."""
 
     repo: RepoId
+    """The repository in which the issue is opened."""
     kinship: Kinship
     plan: IssueId | None
+    """The plan of which the issue becomes a part, if any."""
     provenance: Provenance
+    """Who states the issue's links, and with what right."""
 
 
 @kind("work-called")
 class WorkCalled(FeatureInbound):
-    """A call by somebody who may work on ``item``. ``text``: a note, or the body of the new issue with ``title``.
+    """A request to claim, renew, release or finish ``item``, to leave a note, or to file a new issue.
 
-    ``pull``: the pull request with which it is done, or that a claim is to repair. ``own_pull``: the caller may have
-    opened it.
-    ``waits``: it is released because it cannot go on yet. ``posted``: its note may be shown on GitHub.
+    The caller is somebody who may work on ``item``.
     """
 
     item: IssueId
@@ -53,17 +56,23 @@ class WorkCalled(FeatureInbound):
     token: Index | None = None
     lasting: Duration | None = None
     text: TextId | None = None
+    """A note, or the body of the new issue."""
     title: TextId | None = None
+    """The title of the new issue."""
     pull: IssueId | None = None
+    """The pull request with which the issue is done, or that a claim is to repair."""
     own_pull: bool = False
+    """Whether the caller may be the one who opened ``pull``."""
     placement: Placement | None = None
     waits: bool = False
+    """Whether the issue is released because the work cannot go on yet."""
     posted: bool = False
+    """Whether the note may be shown on GitHub."""
 
 
 @kind("claim-refused")
 class ClaimRefused(FeatureInbound):
-    """``by`` asked for ``item`` while somebody else had it. It is logged only for statistics."""
+    """Records that ``by`` asked for ``item`` while somebody else held it. It is logged only for statistics."""
 
     item: IssueId
     by: Holder
@@ -71,24 +80,28 @@ class ClaimRefused(FeatureInbound):
 
 @kind("agent-changed")
 class AgentChanged(FeatureInbound):
-    """The operator added an agent, or removed it (``None``). All have the same ``item``, which keeps them in order."""
+    """The inbound that says that the operator added or removed an agent."""
 
     name: str
     agent: Agent | None
+    """The agent, or ``None`` if it was removed."""
     item: IssueId = IssueId(RepoId(0), 0)
+    """A placeholder that is the same for all of these inbounds, which keeps them in order."""
 
 
 @kind("claim-due")
 class ClaimDue(FeatureInbound):
-    """``may_expire``: ecos has run for long enough to have heard from the holder."""
+    """The inbound that asks to check whether the claim on ``item`` must change its stage or end."""
 
     item: IssueId
     may_expire: bool
+    """Whether ecos has run for long enough to have heard from the holder."""
 
 
 @kind("claim-interrupted")
 class ClaimInterrupted(FeatureInbound):
-    """``periods``: from when to when ecos could not hear or warn the holder."""
+    """The inbound that asks to extend the claim on ``item``, because ecos was away."""
 
     item: IssueId
     periods: tuple[tuple[Instant, Instant], ...]
+    """The start and end of each period in which ecos could not hear or warn the holder."""

@@ -1,8 +1,8 @@
-"""A claim moves to the instance of its agent that uses its token, as when work goes on in a new worktree."""
+"""Moves a claim to the instance of its agent that uses its token, as when work goes on in a new worktree."""
 
 from bot.features.claims.facts import ClaimRenewed
 from bot.features.claims.inbounds import WorkCalled
-from bot.features.claims.rules import holds
+from bot.features.claims.rules import is_called_by_holder
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -17,27 +17,30 @@ from bot.vocabulary import Index, Instant, IssueId
 
 @kind("claim-moved")
 class ClaimMoved(Fact):
+    """The fact that another instance of the same agent now holds the claim on ``item``."""
+
     item: IssueId
     instance: str
 
 
-def moved(inbound: Inbound, situation: Situation) -> Decision:
+def move_claim_to_calling_instance(inbound: Inbound, situation: Situation) -> Decision:
+    """Move and renew a claim if another instance of its agent makes a call with the claim's token."""
     if not isinstance(inbound, WorkCalled):
         return EMPTY_DECISION
     claim = CLAIMS.of(situation.known).get(inbound.item)
-    if claim is None or claim.holder.is_same(inbound.by) or not holds(inbound, claim):
+    if claim is None or claim.holder.is_same(inbound.by) or not is_called_by_holder(inbound, claim):
         return EMPTY_DECISION
     return Decision((ClaimMoved(inbound.item, inbound.by.instance), ClaimRenewed(inbound.item)))
 
 
-def _move(branch: State, fact: ClaimMoved, index: Index, now: Instant) -> None:
+def _fold_claim_moved(branch: State, fact: ClaimMoved, index: Index, now: Instant) -> None:
     if claim := CLAIMS.of(branch).get(fact.item):
         holder = replace(claim.holder, instance=fact.instance)
         CLAIMS.put(branch, fact.item, replace(claim, holder=holder), index)
 
 
-FOLD = Fold(ClaimMoved, _move)
-SENTENCE = LogDescription(
+FOLD = Fold(ClaimMoved, _fold_claim_moved)
+LOG_DESCRIPTION = LogDescription(
     ClaimMoved,
-    lambda one, log: f"the claim of {log.format_item(one.item)} moved to another instance",
+    lambda fact, log: f"the claim of {log.format_item(fact.item)} moved to another instance",
 )

@@ -1,4 +1,4 @@
-"""What ecos answers about claims and agents."""
+"""Defines the messages with which ecos answers commands and calls about claims and agents."""
 
 from enum import StrEnum
 from typing import ClassVar
@@ -10,6 +10,8 @@ from bot.vocabulary import Instant, IssueId
 
 
 class Reason(StrEnum):
+    """The reason why a call or command about an issue was refused."""
+
     TAKEN = "taken"
     NOT_HOLDER = "not-holder"
     NO_TOKEN = "no-token"  # noqa: S105 no secret
@@ -25,46 +27,50 @@ class Reason(StrEnum):
 
 @kind("work-refused")
 class WorkRefused(Message):
-    """``taken``: who had ``item`` at that moment."""
+    """The refusal of a call or command about ``item``."""
 
     failed: ClassVar[bool] = True
 
     item: IssueId
     reason: Reason
     taken: Taken | None = None
+    """Who held ``item`` at the moment of the refusal."""
 
-    def lost_by(self, worker: str) -> bool:
-        """Whether ``worker`` was refused because somebody else has the item."""
+    def is_held_by_other_than(self, worker: str) -> bool:
+        """Return whether the reason for this refusal is that somebody other than ``worker`` holds the item."""
         holder = self.taken.by if self.taken else ""
         return self.reason is Reason.TAKEN and holder not in ("", worker)
 
 
 @kind("ready-shown")
 class ReadyShown(Message):
-    """``worker``: who asked; the offers to them come first. ``labels``, ``without``: as in ``Selection``."""
+    """The reply that lists the issues that are ready to start."""
 
     plan: IssueId | None = None
     worker: str = ""
+    """The worker who asked. The issues that are offered to this worker come first."""
     labels: tuple[str, ...] = ()
+    """The digests of the labels that a listed issue must have."""
     without: tuple[str, ...] = ()
+    """The digests of the labels that a listed issue must not have."""
 
     @property
     def question_key(self) -> str:
-        """The key does not depend on who asks."""
+        """The key that identifies the query which this reply answers. It does not depend on who asks."""
         plan = f"{self.plan.repo}/{self.plan.number}" if self.plan else ""
         return f"ready {plan}+{','.join(sorted(self.labels))}-{','.join(sorted(self.without))}"
 
 
 @kind("claimed-early")
 class ClaimedEarly(Message):
-    """A person claimed ``item``, which was not ready."""
+    """The reply that tells a person that the ``item`` which they claimed is not ready."""
 
     item: IssueId
 
 
 @kind("claim-ending")
 class ClaimEnding(Message):
-    """The claim of ``login`` on the thread's issue expires at ``until``."""
+    """The warning that the claim of ``login`` on the thread's issue expires at ``until``."""
 
     login: str
     until: Instant
@@ -72,15 +78,17 @@ class ClaimEnding(Message):
 
 @kind("claim-lost")
 class ClaimLost(Message):
-    """The claim of ``login`` on the thread's issue expired, or else its pull request was closed unmerged."""
+    """The comment that tells ``login`` that their claim on the thread's issue has ended."""
 
     login: str
     expired: bool
+    """True if the claim expired, false if its pull request was closed without a merge."""
 
 
 @kind("consent-noted")
 class ConsentNoted(Message):
-    """``name`` is empty if no agent of that name asks for the speaker's rights."""
+    """The reply to ``/ecos agent``, which says whether the agent may now act with the speaker's rights."""
 
     name: str = ""
+    """The agent's name. It is empty if no agent of the given name asks for the speaker's rights."""
     given: bool = False

@@ -1,9 +1,16 @@
-"""The events that an issue became ready, that a claimed one was edited, and that the paths of two claims overlap."""
+"""Publishes the events that an issue became ready, that a claimed one was edited, and that two claims' paths
+overlap.
+"""
 
 from collections.abc import Iterator
 
-from bot.features.claims.barriers import policy_barrier
-from bot.features.claims.paths import PATHS, PathsSet, neighbours, overlapping
+from bot.features.claims.barriers import find_policy_barrier
+from bot.features.claims.paths import (
+    CLAIMED_PATHS,
+    PathsSet,
+    find_overlapping_positions,
+    list_paths_of_other_holders,
+)
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Scalar, Transition
 from bot.state.feature_tables.approvals import find_current_approval
@@ -12,25 +19,29 @@ from bot.vocabulary import IssueId
 from bot.work.changes import find_touched_items
 from bot.work.events import compute_work_transition
 
-READY = "ready"
-EDITED = "claim.edited"
-OVERLAP = "claim.overlap"
+READY_EVENT = "ready"
+CLAIM_EDITED_EVENT = "claim.edited"
+CLAIM_OVERLAP_EVENT = "claim.overlap"
 
 
-def _ready(step: Transition) -> Iterator[Change]:
-    """What an import brings is not new, and its links may still be unread."""
-    admitted = _admitted(step)
+def _list_ready_events(transition: Transition) -> Iterator[Change]:
+    """Yield an event for each issue that has become ready.
+
+    Repositories that are being imported get none: their issues are not new, and their links may still be
+    unread.
+    """
+    admitted = _list_newly_admitted_issues(transition)
     openings = [
         opening
-        for opening in compute_work_transition(step).find_newly_ready_items()
+        for opening in compute_work_transition(transition).find_newly_ready_items()
         if opening.item not in admitted
     ]
     for item in admitted:
-        openings += compute_work_transition(step).announce_ready(item)
+        openings += compute_work_transition(transition).announce_ready(item)
     for opening in openings:
-        if opening.item.repo not in step.before.imports:
+        if opening.item.repo not in transition.before.imports:
             yield Change(
-                READY,
+                READY_EVENT,
                 opening.item,
                 opening.other,
                 also=opening.repos,
@@ -38,18 +49,18 @@ def _ready(step: Transition) -> Iterator[Change]:
             )
 
 
-def _admitted(step: Transition) -> list[IssueId]:
-    """The issues that agents may take from now on, since they got the required label or an approval."""
-    before = step.before
-    after = step.after
-    rules = step.after.policy.agent_rules
+def _list_newly_admitted_issues(transition: Transition) -> list[IssueId]:
+    """Return the issues that agents may take from now on, since they got the required label or an approval."""
+    before = transition.before
+    after = transition.after
+    rules = transition.after.policy.agent_rules
     if not (rules.label or rules.approve_filed or rules.skip_unreadable):
         return []
     return sorted(
         item
-        for item in {*find_touched_items(before, step.payload)}
-        if item in before.items and item in after.items and not policy_barrier(item, after)
-        if policy_barrier(item, before)
+        for item in {*find_touched_items(before, transition.payload)}
+        if item in before.items and item in after.items and not find_policy_barrier(item, after)
+        if find_policy_barrier(item, before)
         or (
             rules.skip_unreadable
             and find_current_approval(item, after)
@@ -58,43 +69,55 @@ def _admitted(step: Transition) -> list[IssueId]:
     )
 
 
-def _edited(step: Transition) -> Iterator[Change]:
-    claims = CLAIMS.of(step.after)
-    if not claims or step.before.items is step.after.items:
+def _list_edit_events(transition: Transition) -> Iterator[Change]:
+    """Yield an event for each claimed issue whose title or description has changed."""
+    claims = CLAIMS.of(transition.after)
+    if not claims or transition.before.items is transition.after.items:
         return
     for item in sorted(
-        {item for item in find_touched_items(step.before, step.payload) if item in claims}
+        {
+            item
+            for item in find_touched_items(transition.before, transition.payload)
+            if item in claims
+        }
     ):
-        old = step.before.items.get(item)
-        new = step.after.items.get(item)
+        old = transition.before.items.get(item)
+        new = transition.after.items.get(item)
         if old and new and (old.title, old.body) != (new.title, new.body):
             holder = claims[item].holder
             data: dict[str, Scalar] = {
                 "title": old.title != new.title,
                 "body": old.body != new.body,
             }
-            yield Change(EDITED, item, data=data | {"holder": str(holder)}, inbox=holder.inbox)
+            yield Change(
+                CLAIM_EDITED_EVENT, item, data=data | {"holder": str(holder)}, inbox=holder.inbox
+            )
 
 
-def _overlaps(step: Transition) -> Iterator[Change]:
-    """For the other holder, if more of its paths overlap than before. Who reports hears it in the answer."""
-    claims = CLAIMS.of(step.after)
-    if not isinstance(step.payload, Decided):
+def _list_overlap_events(transition: Transition) -> Iterator[Change]:
+    """Yield an event for each other holder who has paths that newly overlap with those that were just reported.
+
+    The holder who reported the paths gets no event, but learns of the overlap in the answer to the call.
+    """
+    claims = CLAIMS.of(transition.after)
+    if not isinstance(transition.payload, Decided):
         return
-    for fact in step.payload.facts:
+    for fact in transition.payload.facts:
         if not isinstance(fact, PathsSet):
             continue
-        earlier = PATHS.of(step.before).get(fact.item)
-        for item, paths in neighbours(fact.item, step.after):
-            shared = overlapping(paths, fact.paths)
+        earlier_paths = CLAIMED_PATHS.of(transition.before).get(fact.item)
+        for item, paths in list_paths_of_other_holders(fact.item, transition.after):
+            shared = find_overlapping_positions(paths, fact.paths)
             holder = claims[item].holder
-            if {*shared}.difference(overlapping(paths, earlier) if earlier else ()):
+            if {*shared}.difference(
+                find_overlapping_positions(paths, earlier_paths) if earlier_paths else ()
+            ):
                 data = {"holder": str(holder), "by": str(claims[fact.item].holder)}
-                yield Change(OVERLAP, item, fact.item, data, inbox=holder.inbox)
+                yield Change(CLAIM_OVERLAP_EVENT, item, fact.item, data, inbox=holder.inbox)
 
 
 EVENTS = (
-    EventSource((EDITED,), _edited),
-    EventSource((OVERLAP,), _overlaps),
-    EventSource((READY,), _ready),
+    EventSource((CLAIM_EDITED_EVENT,), _list_edit_events),
+    EventSource((CLAIM_OVERLAP_EVENT,), _list_overlap_events),
+    EventSource((READY_EVENT,), _list_ready_events),
 )

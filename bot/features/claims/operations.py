@@ -1,4 +1,4 @@
-"""The tools for claims, and the operations of ``ecos agent``."""
+"""Declares the tools with which agents work on issues, and the operations behind ``ecos agent``."""
 
 from typing import TYPE_CHECKING
 
@@ -13,13 +13,13 @@ if TYPE_CHECKING:
     from bot.features.claims.tools.service import ClaimTools
 
 
-def _tools(parts: Parts) -> "ClaimTools":
+def _get_claim_tools(parts: Parts) -> "ClaimTools":
     from bot.features.claims.tools.service import ClaimTools
 
     return parts[ClaimTools]
 
 
-def _registry(parts: Parts) -> "AgentRegistry":
+def _get_agent_registry(parts: Parts) -> "AgentRegistry":
     from bot.features.claims.tools.registry import AgentRegistry
 
     return parts[AgentRegistry]
@@ -31,7 +31,7 @@ READY = Tool(
     "work.ready",
     types.Ready,
     types.ReadyList,
-    lambda bot: _tools(bot).ready,
+    lambda bot: _get_claim_tools(bot).list_ready_issues,
     READS,
     title="List ready issues",
 )
@@ -39,14 +39,14 @@ NEXT = Tool(
     "work.next",
     types.Next,
     types.NextOutcome,
-    lambda bot: _tools(bot).next,
+    lambda bot: _get_claim_tools(bot).claim_next_issue,
     title="Claim the next issue",
 )
 CLAIM = Tool(
     "work.claim",
     types.Claim,
     Outcome,
-    lambda bot: _tools(bot).claim_with_paths,
+    lambda bot: _get_claim_tools(bot).claim_with_paths,
     title="Claim an issue",
     for_runs=True,
 )
@@ -54,7 +54,7 @@ CONTEXT = Tool(
     "work.context",
     types.Context,
     types.ContextReport,
-    lambda bot: _tools(bot).context,
+    lambda bot: _get_claim_tools(bot).get_issue_context,
     READS,
     slow=True,
     title="Read an issue",
@@ -65,7 +65,7 @@ NOTE = Tool(
     "work.note",
     types.Note,
     Outcome,
-    lambda bot: _tools(bot).note,
+    lambda bot: _get_claim_tools(bot).add_note,
     title="Leave a note",
     for_runs=True,
 )
@@ -73,18 +73,22 @@ DISCOVERED = Tool(
     "work.discovered",
     types.Discovered,
     Outcome,
-    lambda bot: _tools(bot).discovered,
+    lambda bot: _get_claim_tools(bot).file_discovered_issue,
     title="File an issue",
     for_runs=True,
 )
 RELEASE = Tool(
-    "work.release", types.Release, Outcome, lambda bot: _tools(bot).release, title="Release a claim"
+    "work.release",
+    types.Release,
+    Outcome,
+    lambda bot: _get_claim_tools(bot).release_claim,
+    title="Release a claim",
 )
 BLOCK = Tool(
     "work.block",
     types.Block,
     Outcome,
-    lambda bot: _tools(bot).holds.block,
+    lambda bot: _get_claim_tools(bot).holds.block_issue,
     title="Wait for a blocker",
     for_runs=True,
 )
@@ -92,7 +96,7 @@ ASK = Tool(
     "work.ask",
     types.Ask,
     Outcome,
-    lambda bot: _tools(bot).holds.ask,
+    lambda bot: _get_claim_tools(bot).holds.ask_question,
     title="Ask a person",
     for_runs=True,
 )
@@ -100,7 +104,7 @@ DONE = Tool(
     "work.done",
     types.Done,
     Outcome,
-    lambda bot: _tools(bot).done,
+    lambda bot: _get_claim_tools(bot).finish_issue,
     Effect.IRREVERSIBLE,
     title="Finish an issue",
 )
@@ -108,13 +112,15 @@ INBOX = Tool(
     "work.inbox",
     types.Inbox,
     types.InboxContents,
-    lambda bot: _tools(bot).inbox,
+    lambda bot: _get_claim_tools(bot).read_inbox,
     slow=True,
     title="Read the inbox",
 )
 
-ADD_AGENT = Operation("agents.add", AgentRow, Added, lambda bot: _registry(bot).add)
+ADD_AGENT = Operation("agents.add", AgentRow, Added, lambda bot: _get_agent_registry(bot).add_agent)
 LIST_AGENTS = Operation(
-    "agents.list", Nothing, list[AgentRow], lambda bot: _registry(bot).rows, READS
+    "agents.list", Nothing, list[AgentRow], lambda bot: _get_agent_registry(bot).list_agents, READS
 )
-REVOKE_AGENT = Operation("agents.revoke", Named, str, lambda bot: _registry(bot).revoke)
+REVOKE_AGENT = Operation(
+    "agents.revoke", Named, str, lambda bot: _get_agent_registry(bot).revoke_agent
+)

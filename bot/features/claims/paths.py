@@ -1,6 +1,7 @@
-"""The paths that the holder of a claim changes, and where they overlap with those of other claims.
+"""Tracks the file paths that the holder of a claim changes, and finds where they overlap with those of other claims.
 
-The state has only digests of them. Their words are a text, which is erased with the issue.
+The state has only digests of the paths. The paths themselves are stored as a text, which is erased with the
+issue.
 """
 
 from collections.abc import Iterator, Sequence
@@ -19,87 +20,98 @@ from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.vocabulary import Index, IssueId, TextId
 
-WIDTH = 8
-"""Characters of a digest for each part of a path."""
+DIGEST_CHARS_PER_SEGMENT = 8
+"""The number of characters that each segment of a path contributes to the path's digest."""
 
 
 @dataclass(frozen=True, slots=True)
 class Paths:
-    """``token``: that of their claim. ``text`` has a line for each of the ``digests``."""
+    """The file paths that the holder of one claim changes."""
 
     token: Index
+    """The token of the claim to which the paths belong."""
     text: TextId
+    """The stored text with the paths, one line for each of the ``digests``."""
     digests: tuple[str, ...]
 
 
-PATHS = FeatureTable("paths", IssueId, Paths)
-"""A row ends with its claim."""
+CLAIMED_PATHS = FeatureTable("paths", IssueId, Paths)
+"""The table of the paths that the holder of each issue changes. An entry is removed when its claim ends."""
 
 
 @kind("paths-reported")
 class PathsReported(FeatureInbound):
+    """The inbound with which the holder of ``item`` names the file paths that it changes."""
+
     item: IssueId
     paths: Paths
 
 
 @kind("paths-set")
 class PathsSet(Fact):
+    """The fact that the work on ``item`` changes these file paths."""
+
     item: IssueId
     paths: Paths
 
 
-def digest(parts: Sequence[str]) -> str:
-    """That of a folder begins those of all that is in it."""
-    return "".join(sha256(part.encode()).hexdigest()[:WIDTH] for part in parts)
+def digest_path(segments: Sequence[str]) -> str:
+    """Return the digest of a path, such that a folder's digest is a prefix of the digests of everything in it."""
+    return "".join(
+        sha256(segment.encode()).hexdigest()[:DIGEST_CHARS_PER_SEGMENT] for segment in segments
+    )
 
 
-def overlapping(own: Paths, other: Paths) -> list[int]:
-    """The positions of the ``own`` paths that are, contain or lie in one of the ``other``."""
-    theirs = {*other.digests}
-    above = {folder for path in theirs for folder in _folders(path)}
+def find_overlapping_positions(own: Paths, other: Paths) -> list[int]:
+    """Return the positions of those ``own`` paths that equal, contain or lie inside one of the ``other`` paths."""
+    other_digests = {*other.digests}
+    other_prefixes = {folder for path in other_digests for folder in _list_path_prefixes(path)}
     return [
-        nth
-        for nth, path in enumerate(own.digests)
-        if path in above or not theirs.isdisjoint(_folders(path))
+        position
+        for position, path in enumerate(own.digests)
+        if path in other_prefixes or not other_digests.isdisjoint(_list_path_prefixes(path))
     ]
 
 
-def _folders(path: str) -> Iterator[str]:
-    """From the root to ``path`` itself."""
-    return (path[:end] for end in range(0, len(path) + 1, WIDTH))
+def _list_path_prefixes(path: str) -> Iterator[str]:
+    """Return the digests of all folders that contain the digested ``path``, from the root down to ``path`` itself."""
+    return (path[:end] for end in range(0, len(path) + 1, DIGEST_CHARS_PER_SEGMENT))
 
 
-def neighbours(item: IssueId, state: State) -> list[tuple[IssueId, Paths]]:
-    """The paths of the other holders in the repository of the claimed ``item``."""
+def list_paths_of_other_holders(item: IssueId, state: State) -> list[tuple[IssueId, Paths]]:
+    """Return the issues that other holders have claimed in the repository of the claimed ``item``, with their paths."""
     claims = CLAIMS.of(state)
     rows = (
         (other, paths)
-        for other, paths in PATHS.of(state).items()
+        for other, paths in CLAIMED_PATHS.of(state).items()
         if other.repo == item.repo and other in claims
         if not claims[other].holder.is_same(claims[item].holder)
     )
     return sorted(rows, key=lambda row: row[0])
 
 
-def reported(inbound: Inbound, situation: Situation) -> Decision:
-    """The paths of a claim that has ended meanwhile are dropped."""
+def record_reported_paths(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the paths that a holder has reported. They are ignored if the claim has ended meanwhile."""
     if not isinstance(inbound, PathsReported):
         return EMPTY_DECISION
     claim = CLAIMS.of(situation.known).get(inbound.item)
-    held = claim is not None and claim.token == inbound.paths.token
-    facts = (PathsSet(inbound.item, inbound.paths),) if held else ()
+    is_claim_current = claim is not None and claim.token == inbound.paths.token
+    facts = (PathsSet(inbound.item, inbound.paths),) if is_claim_current else ()
     return Decision((*facts, OperatorAnswered(())))
 
 
-FOLD = Fold(PathsSet, lambda state, fact, index, _: PATHS.put(state, fact.item, fact.paths, index))
-SENTENCES = (
+FOLD = Fold(
+    PathsSet, lambda state, fact, index, _: CLAIMED_PATHS.put(state, fact.item, fact.paths, index)
+)
+LOG_DESCRIPTIONS = (
     LogDescription(
-        PathsReported, lambda one, log: f"the holder of {log.format_item(one.item)} named its paths"
+        PathsReported,
+        lambda inbound, log: f"the holder of {log.format_item(inbound.item)} named its paths",
     ),
     LogDescription(
         PathsSet,
-        lambda one, log: (
-            f"the work on {log.format_item(one.item)} changes {log.quote_text(one.paths.text)}"
+        lambda fact, log: (
+            f"the work on {log.format_item(fact.item)} changes {log.quote_text(fact.paths.text)}"
         ),
     ),
 )

@@ -1,13 +1,14 @@
-"""Who may claim, renew, release and finish an issue. Pure; the same for comments, agents and the terminal.
+"""Decides who may claim, renew, release and finish an issue.
 
-A claim lasts until an entry of the log ends it. So a late act is refused only if another one could have taken over.
+The rules are pure, and the same for comments, agents and the terminal. A claim lasts until an entry of the
+log ends it. So a late call is refused only if somebody else could have taken over.
 """
 
 from collections.abc import Iterator
 
 from bot.features.claims.discoveries import filing
 from bot.features.claims.facts import (
-    LAPSED,
+    EXPIRED_CLAIMS,
     NOTES,
     AgentRegistered,
     ClaimEnded,
@@ -62,93 +63,117 @@ from bot.work.reasons import ReasonKind, Status
 from bot.work.reasons import StatusReason as WorkReason
 from bot.work.status import Work, is_workable
 
-FOR_AGENTS = HOUR
-FOR_PEOPLE = Duration(7 * DAY)
-LONGEST = Duration(30 * DAY)
-"""How long a claim lasts without a sign of life: the two defaults, and the maximum."""
-MOST_NOTES = 200
-"""The most notes of one issue."""
+DEFAULT_AGENT_CLAIM_DURATION = HOUR
+"""How long an agent's claim lasts without a sign of life, by default."""
+DEFAULT_PERSON_CLAIM_DURATION = Duration(7 * DAY)
+"""How long a person's claim lasts without a sign of life, by default."""
+MAX_CLAIM_DURATION = Duration(30 * DAY)
+"""The longest time that any claim may last without a sign of life."""
+MAX_NOTES_PER_ISSUE = 200
+"""The maximum number of notes that one issue can have."""
 
 
-def called(inbound: Inbound, situation: Situation) -> Decision:
-    """Answer a call; an answer without a message says that it was done."""
+def decide_work_call(inbound: Inbound, situation: Situation) -> Decision:
+    """Decide a call about an issue, or the registration of an agent. An answer without a message means success."""
     if isinstance(inbound, AgentChanged):
         return Decision((AgentRegistered(inbound.name, inbound.agent), OperatorAnswered(())))
     if not isinstance(inbound, WorkCalled):
         return EMPTY_DECISION
-    done = act(inbound, situation.known, situation.now, maintainer=inbound.by == TERMINAL_HOLDER)
-    if isinstance(done, WorkRefused):
-        return Decision((OperatorAnswered((done,)),))
-    actions = (filing.action_for(inbound),) if inbound.verb is Verb.FILE else ()
-    return Decision((*done, OperatorAnswered(())), actions)
+    outcome = evaluate_work_call(
+        inbound, situation.known, situation.now, is_maintainer=inbound.by == TERMINAL_HOLDER
+    )
+    if isinstance(outcome, WorkRefused):
+        return Decision((OperatorAnswered((outcome,)),))
+    actions = (filing.build_file_issue_action(inbound),) if inbound.verb is Verb.FILE else ()
+    return Decision((*outcome, OperatorAnswered(())), actions)
 
 
-def act(
-    call: WorkCalled, state: State, now: Instant, *, maintainer: bool = False
+def evaluate_work_call(
+    call: WorkCalled, state: State, now: Instant, *, is_maintainer: bool = False
 ) -> tuple[Fact, ...] | WorkRefused:
-    """The facts that follow from ``call``. A ``maintainer`` may also release the claims of others."""
-    done = _facts(call, state, now, maintainer) if call.item in state.items else Reason.NO_WORK
-    if isinstance(done, Reason):
-        return WorkRefused(call.item, done, find_taken_reason(call.item, state))
+    """Return the facts that follow from ``call``, or its refusal.
+
+    With ``is_maintainer``, the caller may also release the claims of others.
+    """
+    outcome = (
+        _evaluate_verb(call, state, now, is_maintainer)
+        if call.item in state.items
+        else Reason.NO_WORK
+    )
+    if isinstance(outcome, Reason):
+        return WorkRefused(call.item, outcome, find_taken_reason(call.item, state))
     if call.verb is Verb.DONE:
-        done += repairs.finished(call, state)
+        outcome += repairs.finish_repair(call, state)
     if call.waits:
-        done += repairs.postponed(call.item, state)
+        outcome += repairs.uncount_postponed_repair(call.item, state)
     if call.text and call.verb is not Verb.FILE:
-        if len(NOTES.of(state).get(call.item, ())) >= MOST_NOTES:
+        if len(NOTES.of(state).get(call.item, ())) >= MAX_NOTES_PER_ISSUE:
             return WorkRefused(call.item, Reason.NOTES_FULL, find_taken_reason(call.item, state))
-        return (NoteAdded(call.item, call.by, call.text), *done)
-    return done
+        return (NoteAdded(call.item, call.by, call.text), *outcome)
+    return outcome
 
 
-def forbidden(call: WorkCalled, work: Work, *, is_runner: bool = False) -> WorkRefused | None:
-    """The refusal if the item's status, as the caller sees it, forbids the call. People may claim unready items."""
+def find_status_refusal(
+    call: WorkCalled, work: Work, *, is_runner: bool = False
+) -> WorkRefused | None:
+    """Return a refusal if the item's status, as the caller sees it, forbids the call, else ``None``.
+
+    People may claim items that are not ready.
+    """
     item = call.item
     claim = CLAIMS.of(work.state).get(call.item)
     if call.verb is Verb.DONE:
-        closes = claim is not None and claim.pull is None and call.pull is None
-        unfinished = (
-            closes
+        would_close_issue = claim is not None and claim.pull is None and call.pull is None
+        is_unfinished = (
+            would_close_issue
             and find_closing_pull(item, work.state) is None
             and work.find_reasons_against_closing(item)
         )
-        return WorkRefused(item, Reason.UNFINISHED) if unfinished else None
-    is_agents_claim = call.verb is Verb.CLAIM and not _is_person(call)
+        return WorkRefused(item, Reason.UNFINISHED) if is_unfinished else None
+    is_agents_claim = call.verb is Verb.CLAIM and not _is_called_by_person(call)
     if (
         is_agents_claim
         and not is_runner
         and call.pull
-        and _builds_on_unmerged(call.pull, work.state)
+        and _is_built_on_unmerged_pull(call.pull, work.state)
     ):
         return WorkRefused(item, Reason.NOT_READY)
     in_review = call.pull or (call.token and find_closing_pull(item, work.state))
-    wanted = Status.IN_REVIEW if in_review else Status.READY
-    if call.verb is not Verb.CLAIM or _is_person(call) or work.get_status(item) is wanted:
+    required_status = Status.IN_REVIEW if in_review else Status.READY
+    if (
+        call.verb is not Verb.CLAIM
+        or _is_called_by_person(call)
+        or work.get_status(item) is required_status
+    ):
         return None
     return WorkRefused(
         item, Reason.BLOCKED if work.find_reasons_against_closing(item) else Reason.NOT_READY
     )
 
 
-def _builds_on_unmerged(pull: IssueId, state: State) -> bool:
-    """Only a runner has the code that such a pull request of a joint run needs."""
+def _is_built_on_unmerged_pull(pull: IssueId, state: State) -> bool:
+    """Return whether ``pull`` belongs to a joint run and builds on a pull request that is not merged yet.
+
+    Only a runner has the code that such a pull request needs.
+    """
     return find_last_dependency_merge_time(pull, state) == FOREVER
 
 
-def hindrances(item: IssueId, work: Work) -> list[WorkReason]:
-    """The reasons why ``item`` is not ready, other than being taken."""
+def list_reasons_not_ready(item: IssueId, work: Work) -> list[WorkReason]:
+    """Return the reasons why ``item`` is not ready, other than that it is taken or is a master issue."""
     return [
-        one
-        for one in work.explain_status(item).reasons
-        if one.taken is None and one.why is not ReasonKind.MASTER
+        reason
+        for reason in work.explain_status(item).reasons
+        if reason.taken is None and reason.why is not ReasonKind.MASTER
     ]
 
 
-def _is_person(call: WorkCalled) -> bool:
+def _is_called_by_person(call: WorkCalled) -> bool:
     return not call.by.agent or call.by == TERMINAL_HOLDER
 
 
-def holds(call: WorkCalled, claim: Claim | None) -> bool:
+def is_called_by_holder(call: WorkCalled, claim: Claim | None) -> bool:
+    """Return whether ``call`` comes from the holder of ``claim``, in any instance, and has the claim's token."""
     return (
         claim is not None
         and claim.holder.is_same_agent_or_person(call.by)
@@ -156,76 +181,97 @@ def holds(call: WorkCalled, claim: Claim | None) -> bool:
     )
 
 
-def lapsed(call: WorkCalled, state: State) -> Claim | None:
-    """The expired claim that has the call's token, if nobody has claimed the issue since."""
-    claim = LAPSED.of(state).get(call.item)
-    return claim if holds(call, claim) else None
+def find_expired_claim(call: WorkCalled, state: State) -> Claim | None:
+    """Return the expired claim that has the call's token, if nobody has claimed the issue since."""
+    claim = EXPIRED_CLAIMS.of(state).get(call.item)
+    return claim if is_called_by_holder(call, claim) else None
 
 
-def resumable(call: WorkCalled, state: State) -> Claim | None:
-    """The :func:`lapsed` claim, if its issue is free, or in review with what may be the holder's own work."""
-    claim = lapsed(call, state)
-    if claim is None or (obstacle := _obstacle(call, state, person=False)) is None:
+def find_resumable_claim(call: WorkCalled, state: State) -> Claim | None:
+    """Return the caller's expired claim if the caller may take it back, else ``None``.
+
+    That is allowed if the issue is free, or is in review with a pull request that may be the holder's own
+    work.
+    """
+    claim = find_expired_claim(call, state)
+    if (
+        claim is None
+        or (obstacle := _find_claim_refusal_reason(call, state, is_person=False)) is None
+    ):
         return claim
     pull = find_closing_pull(call.item, state)
     if obstacle is not Reason.TAKEN or pull is None or not is_open_same_repo_pull(pull.id, state):
         return None
-    made = claim.was_made_by_time(pull.created_at) and claim.holder.may_be_author(pull.author)
-    return claim if made or pull.id == claim.pull else None
+    may_be_own_pull = claim.was_made_by_time(pull.created_at) and claim.holder.may_be_author(
+        pull.author
+    )
+    return claim if may_be_own_pull or pull.id == claim.pull else None
 
 
-def _resumed(call: WorkCalled, state: State) -> tuple[Fact, ...] | Reason:
-    """The token stays valid, since nobody had another in between. The lapse still counts."""
-    if (claim := resumable(call, state)) is None:
+def _resume_expired_claim(call: WorkCalled, state: State) -> tuple[Fact, ...] | Reason:
+    """Return the facts that give the caller its expired claim back, or the reason for refusing that.
+
+    The token stays valid, since nobody had another one in between. The expiry still counts against the issue.
+    """
+    if (claim := find_resumable_claim(call, state)) is None:
         return Reason.NOT_HOLDER
     claimed = ItemClaimed(call.item, call.by, call.lasting or claim.lasting, claim.token)
     return (claimed, RepairBegun(call.item, call.pull)) if call.pull else (claimed,)
 
 
-def _facts(
-    call: WorkCalled, state: State, now: Instant, maintainer: bool
+def _evaluate_verb(
+    call: WorkCalled, state: State, now: Instant, is_maintainer: bool
 ) -> tuple[Fact, ...] | Reason:
+    """Return the facts that the verb of ``call`` causes, or the reason for refusing it."""
     item = call.item
     claim = CLAIMS.of(state).get(call.item)
-    held = holds(call, claim)
-    person = _is_person(call)
-    cleared = tuple(_cleared(call, state, now)) if person else ()
-    if call.token is not None and not held:
-        return _resumed(call, state) if call.verb is Verb.CLAIM else Reason.NOT_HOLDER
+    is_holder = is_called_by_holder(call, claim)
+    is_person = _is_called_by_person(call)
+    hold_endings = tuple(_end_waits_for_person(call, state, now)) if is_person else ()
+    if call.token is not None and not is_holder:
+        return _resume_expired_claim(call, state) if call.verb is Verb.CLAIM else Reason.NOT_HOLDER
     match call.verb:
         case Verb.CLAIM if call.pull is not None:
-            return repairs.begun(call, call.lasting or FOR_AGENTS, state, now)
+            return repairs.begin_repair(
+                call, call.lasting or DEFAULT_AGENT_CLAIM_DURATION, state, now
+            )
         case Verb.CLAIM:
-            lasting = call.lasting or (FOR_PEOPLE if person else FOR_AGENTS)
-            return _obstacle(call, state, person) or (*cleared, ItemClaimed(item, call.by, lasting))
+            lasting = call.lasting or (
+                DEFAULT_PERSON_CLAIM_DURATION if is_person else DEFAULT_AGENT_CLAIM_DURATION
+            )
+            return _find_claim_refusal_reason(call, state, is_person) or (
+                *hold_endings,
+                ItemClaimed(item, call.by, lasting),
+            )
         case Verb.NOTE:
             return ()
         case Verb.FILE:
             return (
                 (filing.IssueDiscovered(call.by),)
-                if filing.left(call.by, state, now)
+                if filing.count_remaining_filings(call.by, state, now)
                 else Reason.BUDGET
             )
-        case Verb.RENEW if held or (claim and claim.holder.is_same(call.by)):
+        case Verb.RENEW if is_holder or (claim and claim.holder.is_same(call.by)):
             return (ClaimRenewed(item, call.lasting),)
-        case Verb.DONE if held and call.pull is not None:
-            by = Provenance(call.by.user, call.by.agent, Permission.TRIAGE)
-            return (LinkDeclared(Link(call.pull, Relation.CLOSES, item), None, by, now),)
-        case Verb.DONE if held:
+        case Verb.DONE if is_holder and call.pull is not None:
+            provenance = Provenance(call.by.user, call.by.agent, Permission.TRIAGE)
+            return (LinkDeclared(Link(call.pull, Relation.CLOSES, item), None, provenance, now),)
+        case Verb.DONE if is_holder:
             staged = ClaimStaged(item, ClaimStage.DONE, how=call.text if call.posted else None)
             return () if claim and claim.pull else (ClaimRenewed(item), staged)
-        case Verb.RELEASE if held or (claim and maintainer):
-            return (ClaimEnded(item, End.RELEASED if held else End.REMOVED, call.waits),)
-        case Verb.RELEASE if cleared and claim is None and not call.waits:
-            return cleared
+        case Verb.RELEASE if is_holder or (claim and is_maintainer):
+            return (ClaimEnded(item, End.RELEASED if is_holder else End.REMOVED, call.waits),)
+        case Verb.RELEASE if hold_endings and claim is None and not call.waits:
+            return hold_endings
         case _:
             return Reason.NO_TOKEN if claim and claim.holder.is_same(call.by) else Reason.NOT_HOLDER
 
 
-def wait_version(item: IssueId, state: State) -> TextId | None:
-    """Names the wait for a person that a release would end: the open question, or empty for a stop without one.
+def identify_wait_for_person(item: IssueId, state: State) -> TextId | None:
+    """Return an id of the wait for a person that releasing ``item`` would end.
 
-    ``None`` if there is no such wait, or the release would end a claim instead.
+    It is the text id of the open question, or an empty id for a stop without a question. The result is
+    ``None`` if there is no such wait, or if the release would end a claim instead.
     """
     if item in CLAIMS.of(state):
         return None
@@ -236,8 +282,8 @@ def wait_version(item: IssueId, state: State) -> TextId | None:
     )
 
 
-def _cleared(call: WorkCalled, state: State, now: Instant) -> Iterator[Fact]:
-    """A person's claim or release ends each wait for a person."""
+def _end_waits_for_person(call: WorkCalled, state: State, now: Instant) -> Iterator[Fact]:
+    """Yield the facts by which a person's claim or release ends everything for which the issue waits for a person."""
     if has_lapses(call.item, state):
         yield LapsesCleared(call.item)
     if find_intervention_reason(call.item, state) is InterventionReason.STOPPED:
@@ -246,14 +292,21 @@ def _cleared(call: WorkCalled, state: State, now: Instant) -> Iterator[Fact]:
         yield QuestionAnswered(call.item, QuestionAnswer(call.by.login or str(call.by), now))
 
 
-def _obstacle(call: WorkCalled, state: State, person: bool) -> Reason | None:
-    """Why a claim is refused. Even an agent's own claim refuses it: another process may have the same name."""
+def _find_claim_refusal_reason(call: WorkCalled, state: State, is_person: bool) -> Reason | None:
+    """Return the reason why the caller may not claim the issue, or ``None`` if it may.
+
+    An agent is refused even if it holds the claim itself, since another process may have the same name.
+    """
     if not is_workable(call.item, state):
         return Reason.NO_WORK
-    if not person and call.item in find_master_issues(state):
+    if not is_person and call.item in find_master_issues(state):
         return Reason.MASTER
-    known = find_taken_reason(call.item, state)
+    occupancy = find_taken_reason(call.item, state)
     on_hold = find_open_question(call.item, state) or list_excess_release_times(call.item, state)
-    if known is None and on_hold and not person:
+    if occupancy is None and on_hold and not is_person:
         return Reason.NOT_READY
-    return None if known is None or (person and known.stage is ClaimStage.STUCK) else Reason.TAKEN
+    return (
+        None
+        if occupancy is None or (is_person and occupancy.stage is ClaimStage.STUCK)
+        else Reason.TAKEN
+    )

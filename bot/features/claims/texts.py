@@ -1,10 +1,10 @@
-"""The replies in threads, the same sentences for agents, and those of `ecos why`."""
+"""Renders the replies about claims, both for threads and for agents, and the descriptions for `ecos why`."""
 
 from functools import partial
 
 from bot.features.claims import facts
 from bot.features.claims.barriers import WorkBarred
-from bot.features.claims.discoveries.filing import BUDGET
+from bot.features.claims.discoveries.filing import MAX_FILED_ISSUES_PER_DAY
 from bot.features.claims.inbounds import (
     AgentChanged,
     ClaimDue,
@@ -21,8 +21,8 @@ from bot.features.claims.messages import (
     Reason,
     WorkRefused,
 )
-from bot.features.claims.rules import MOST_NOTES, hindrances
-from bot.features.claims.teams.offers import offered_to
+from bot.features.claims.rules import MAX_NOTES_PER_ISSUE, list_reasons_not_ready
+from bot.features.claims.teams.offers import get_offered_worker
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.wording import format_day, format_minute
@@ -41,116 +41,147 @@ from bot.work.status import Work
 from bot.work.texts import ItemNamer, render_reasons, render_taken
 
 TEXTS = Texts(__file__)
-ROWS = 10
+MAX_READY_ROWS = 10
+"""The maximum number of issues that the reply to ``/ecos ready`` lists."""
 
 
-def why(one: RankedItem, name: ItemNamer, language: Language = Language.ENGLISH) -> Markdown:
-    """The reasons for an item's rank."""
+def render_rank_reasons(
+    ranked: RankedItem, name: ItemNamer, language: Language = Language.ENGLISH
+) -> Markdown:
+    """Render the reasons for an item's position in the list of ready issues."""
     return TEXTS[language].why(
-        frees=one.frees,
-        more=one.frees >= MAX_COUNTED_DEPENDENTS,
-        path=one.path,
-        plan=name(one.plan) if one.plan else "",
-        priority=one.priority,
-        since=format_day(one.created),
+        frees=ranked.frees,
+        more=ranked.frees >= MAX_COUNTED_DEPENDENTS,
+        path=ranked.path,
+        plan=name(ranked.plan) if ranked.plan else "",
+        priority=ranked.priority,
+        since=format_day(ranked.created),
     )
 
 
-def refusal(
+def render_work_refusal(
     message: WorkRefused, work: Work, name: ItemNamer, language: Language = Language.ENGLISH
 ) -> Markdown:
-    explains = message.reason in (Reason.BLOCKED, Reason.NOT_READY, Reason.UNFINISHED)
-    reasons = (
+    shows_reasons = message.reason in (Reason.BLOCKED, Reason.NOT_READY, Reason.UNFINISHED)
+    list_reasons = (
         work.find_reasons_against_closing
         if message.reason is Reason.UNFINISHED
-        else partial(hindrances, work=work)
+        else partial(list_reasons_not_ready, work=work)
     )
     return TEXTS[language].refused(
         reason=message.reason.value,
         name=name(message.item),
         status=render_taken(message.taken, language) if message.taken else "",
         stage=message.taken.stage.value if message.taken else "",
-        reasons=render_reasons(reasons(message.item), name, language) if explains else "",
-        most=BUDGET if message.reason is Reason.BUDGET else MOST_NOTES,
+        reasons=render_reasons(list_reasons(message.item), name, language) if shows_reasons else "",
+        most=MAX_FILED_ISSUES_PER_DAY if message.reason is Reason.BUDGET else MAX_NOTES_PER_ISSUE,
     )
 
 
-def barred(
+def render_barrier_refusal(
     message: WorkBarred, state: State, name: ItemNamer, language: Language = Language.ENGLISH
 ) -> Markdown:
-    return TEXTS[language].barred(name=name(message.item), why=_barrier(message, state, language))
+    return TEXTS[language].barred(
+        name=name(message.item), why=_render_barrier_reason(message, state, language)
+    )
 
 
-def skipped(first: WorkBarred, count: int, names: list[Markdown], state: State) -> str:
-    """For ``count`` issues with the barrier of ``first``, of which ``names`` are the best."""
+def render_skipped_issues(
+    first: WorkBarred, count: int, names: list[Markdown], state: State
+) -> str:
+    """Render the sentence that ``count`` issues were skipped because of the same barrier as in ``first``.
+
+    ``names`` are the names of the best ranked of these issues.
+    """
     listed = ", ".join(map(str, names)) + (", …" if count > len(names) else "")
-    return f"Skipped {count} ({listed}): {_barrier(first, state, Language.ENGLISH)}"
+    return f"Skipped {count} ({listed}): {_render_barrier_reason(first, state, Language.ENGLISH)}"
 
 
-def _barrier(message: WorkBarred, state: State, language: Language) -> Markdown:
+def _render_barrier_reason(message: WorkBarred, state: State, language: Language) -> Markdown:
     label = state.policy.agent_rules.label or ""
     return TEXTS[language].barrier(barrier=message.barrier.value, agent=message.agent, label=label)
 
 
-def _barred(message: WorkBarred, audience: Audience) -> str:
+def _render_barred_reply(message: WorkBarred, audience: Audience) -> str:
     if not audience.can_see_item(message.item):
         return TEXTS[audience.language].gone()
-    return barred(message, audience.state, audience.render_item_link, audience.language)
+    return render_barrier_refusal(
+        message, audience.state, audience.render_item_link, audience.language
+    )
 
 
-def early(
+def render_early_claim_warning(
     item: IssueId, work: Work, name: ItemNamer, language: Language = Language.ENGLISH
 ) -> Markdown:
-    """For a person who claimed ``item`` although it is not ready."""
-    reasons = render_reasons(hindrances(item, work), name, language)
+    """Render the warning for a person who claimed ``item`` although it is not ready."""
+    reasons = render_reasons(list_reasons_not_ready(item, work), name, language)
     return TEXTS[language].early(name=name(item), reasons=reasons)
 
 
-def _sorted(message: ReadyShown, audience: Audience) -> ItemsByStatus:
+def _rank_selected_issues(message: ReadyShown, audience: Audience) -> ItemsByStatus:
+    """Sort the open issues that ``message`` selects by their status, and rank the ready ones."""
     work = audience.work
-    wanted = ItemFilter(None, message.labels, message.without)
+    selection = ItemFilter(None, message.labels, message.without)
     return group_by_status(
-        (one for one in find_open_items(work, message.plan) if wanted.matches(one, work.state)),
+        (
+            item
+            for item in find_open_items(work, message.plan)
+            if selection.matches(item, work.state)
+        ),
         work,
     )
 
 
-def _row(one: RankedItem, audience: Audience) -> Markdown:
-    name = audience.render_item_link(one.item) + audience.render_title(one.item)
-    worker = offered_to(one.item, audience.state)
+def _render_ready_row(ranked: RankedItem, audience: Audience) -> Markdown:
+    name = audience.render_item_link(ranked.item) + audience.render_title(ranked.item)
+    worker = get_offered_worker(ranked.item, audience.state)
     offer = (TEXTS[audience.language].offered(worker=worker),) if worker else ()
     return Markdown(" · ").join(
-        (name, *offer, why(one, audience.render_item_link, audience.language))
+        (name, *offer, render_rank_reasons(ranked, audience.render_item_link, audience.language))
     )
 
 
-def _ready_shown(message: ReadyShown, audience: Audience) -> str:
-    found = _sorted(message, audience)
+def _render_ready_list(message: ReadyShown, audience: Audience) -> str:
+    ranking = _rank_selected_issues(message, audience)
     say = TEXTS[audience.language]
     ready = sorted(
-        found.ready, key=lambda one: offered_to(one.item, audience.state) != message.worker
+        ranking.ready,
+        key=lambda ranked: get_offered_worker(ranked.item, audience.state) != message.worker,
     )
-    rows = (f"{nth}. {_row(one, audience)}" for nth, one in enumerate(ready[:ROWS], 1))
-    head = say.ready(**found.count_by_status())
+    rows = (
+        f"{position}. {_render_ready_row(ranked, audience)}"
+        for position, ranked in enumerate(ready[:MAX_READY_ROWS], 1)
+    )
+    heading = say.ready(**ranking.count_by_status())
     if not ready:
-        return head
+        return heading
     return "\n".join(
-        (head, "", *rows, "", say.take(first=str(audience.render_short_name(ready[0].item))))
+        (heading, "", *rows, "", say.take(first=str(audience.render_short_name(ready[0].item))))
     )
 
 
-def _refused(message: WorkRefused, audience: Audience) -> str:
+def _render_refused_reply(message: WorkRefused, audience: Audience) -> str:
+    """Render a refusal for a thread. If the issue is taken, the best ready issue is suggested instead."""
     say = TEXTS[audience.language]
     if not audience.can_see_item(message.item):
         return say.gone()
-    best = _sorted(ReadyShown(), audience).ready[:1] if message.reason is Reason.TAKEN else ()
-    others = (say.next_best(row=_row(one, audience)) for one in best)
+    best = (
+        _rank_selected_issues(ReadyShown(), audience).ready[:1]
+        if message.reason is Reason.TAKEN
+        else ()
+    )
+    suggestions = (say.next_best(row=_render_ready_row(ranked, audience)) for ranked in best)
     return " ".join(
-        (refusal(message, audience.work, audience.render_item_link, audience.language), *others)
+        (
+            render_work_refusal(
+                message, audience.work, audience.render_item_link, audience.language
+            ),
+            *suggestions,
+        )
     )
 
 
-def _marks(fact: facts.MarksObserved, log: LogFormatter) -> str:
+def _describe_marks_observed(fact: facts.MarksObserved, log: LogFormatter) -> str:
     marks = fact.marked.marks
     assigned = ", ".join(marks.assignees) or "nobody"
     return (
@@ -158,83 +189,98 @@ def _marks(fact: facts.MarksObserved, log: LogFormatter) -> str:
     )
 
 
-WORDINGS = (
-    MessageRenderer(ReadyShown, _ready_shown),
-    MessageRenderer(WorkRefused, _refused),
-    MessageRenderer(WorkBarred, _barred),
+MESSAGE_RENDERERS = (
+    MessageRenderer(ReadyShown, _render_ready_list),
+    MessageRenderer(WorkRefused, _render_refused_reply),
+    MessageRenderer(WorkBarred, _render_barred_reply),
     MessageRenderer(
         ClaimedEarly,
-        lambda message, to: early(message.item, to.work, to.render_item_link, to.language),
+        lambda message, audience: render_early_claim_warning(
+            message.item, audience.work, audience.render_item_link, audience.language
+        ),
     ),
     MessageRenderer(
         ClaimEnding,
-        lambda message, to: TEXTS[to.language].ending(
+        lambda message, audience: TEXTS[audience.language].ending(
             login=message.login, until=format_minute(message.until)
         ),
     ),
     MessageRenderer(
         ClaimLost,
-        lambda message, to: TEXTS[to.language].lost(login=message.login, expired=message.expired),
+        lambda message, audience: TEXTS[audience.language].lost(
+            login=message.login, expired=message.expired
+        ),
     ),
     MessageRenderer(
         ConsentNoted,
-        lambda message, to: TEXTS[to.language].consent(name=message.name, given=message.given),
+        lambda message, audience: TEXTS[audience.language].consent(
+            name=message.name, given=message.given
+        ),
     ),
 )
-SENTENCES = (
+LOG_DESCRIPTIONS = (
     LogDescription(
-        WorkCalled, lambda one, log: f"{one.by} called {one.verb} for {log.format_item(one.item)}"
+        WorkCalled,
+        lambda call, log: f"{call.by} called {call.verb} for {log.format_item(call.item)}",
     ),
     LogDescription(
         ClaimRefused,
-        lambda one, log: f"{one.by} was refused {log.format_item(one.item)}: it was taken",
-    ),
-    LogDescription(AgentChanged, lambda one, log: f"the operator changed the agent {one.name}"),
-    LogDescription(
-        ClaimDue, lambda one, log: f"the claim of {log.format_item(one.item)} needs a look"
-    ),
-    LogDescription(
-        ClaimInterrupted,
-        lambda one, log: f"ecos was away while {log.format_item(one.item)} was claimed",
-    ),
-    LogDescription(
-        facts.ClaimExtended,
-        lambda one, log: (
-            f"the claim of {log.format_item(one.item)} lasts {one.by // 60_000} min longer"
+        lambda inbound, log: (
+            f"{inbound.by} was refused {log.format_item(inbound.item)}: it was taken"
         ),
     ),
     LogDescription(
-        facts.ItemClaimed, lambda one, log: f"{one.holder} claimed {log.format_item(one.item)}"
+        AgentChanged, lambda inbound, log: f"the operator changed the agent {inbound.name}"
     ),
     LogDescription(
-        facts.ClaimRenewed, lambda one, log: f"the claim of {log.format_item(one.item)} is renewed"
+        ClaimDue, lambda inbound, log: f"the claim of {log.format_item(inbound.item)} needs a look"
+    ),
+    LogDescription(
+        ClaimInterrupted,
+        lambda inbound, log: f"ecos was away while {log.format_item(inbound.item)} was claimed",
+    ),
+    LogDescription(
+        facts.ClaimExtended,
+        lambda fact, log: (
+            f"the claim of {log.format_item(fact.item)} lasts {fact.by // 60_000} min longer"
+        ),
+    ),
+    LogDescription(
+        facts.ItemClaimed, lambda fact, log: f"{fact.holder} claimed {log.format_item(fact.item)}"
+    ),
+    LogDescription(
+        facts.ClaimRenewed,
+        lambda fact, log: f"the claim of {log.format_item(fact.item)} is renewed",
     ),
     LogDescription(
         facts.ClaimStaged,
-        lambda one, log: f"the claim of {log.format_item(one.item)} is {one.stage}",
+        lambda fact, log: f"the claim of {log.format_item(fact.item)} is {fact.stage}",
     ),
     LogDescription(
         facts.ClaimEnded,
-        lambda one, log: f"the claim of {log.format_item(one.item)} ended: {one.end}",
+        lambda fact, log: f"the claim of {log.format_item(fact.item)} ended: {fact.end}",
     ),
     LogDescription(
-        facts.LapsesCleared, lambda one, log: f"a person looked at {log.format_item(one.item)}"
+        facts.LapsesCleared, lambda fact, log: f"a person looked at {log.format_item(fact.item)}"
     ),
-    LogDescription(facts.NoteAdded, lambda one, log: f"{one.by} noted {log.quote_text(one.text)}"),
+    LogDescription(
+        facts.NoteAdded, lambda fact, log: f"{fact.by} noted {log.quote_text(fact.text)}"
+    ),
     LogDescription(
         facts.NotesCopied,
-        lambda one, log: f"the notes of {log.format_item(one.item)} moved with it",
+        lambda fact, log: f"the notes of {log.format_item(fact.item)} moved with it",
     ),
     LogDescription(
-        facts.HolderAddressed, lambda one, log: f"the holder of {log.format_item(one.item)} is told"
+        facts.HolderAddressed,
+        lambda fact, log: f"the holder of {log.format_item(fact.item)} is told",
     ),
-    LogDescription(facts.MarksObserved, _marks),
+    LogDescription(facts.MarksObserved, _describe_marks_observed),
     LogDescription(
         facts.AgentRegistered,
-        lambda one, log: f"the agent {one.name} is {'added' if one.agent else 'removed'}",
+        lambda fact, log: f"the agent {fact.name} is {'added' if fact.agent else 'removed'}",
     ),
     LogDescription(
         facts.ConsentChanged,
-        lambda one, log: f"the agent {one.name} is {'confirmed' if one.consent else 'stopped'}",
+        lambda fact, log: f"the agent {fact.name} is {'confirmed' if fact.consent else 'stopped'}",
     ),
 )

@@ -1,4 +1,7 @@
-"""Keeps the notes and questions of a transferred issue. The fold moves its rows, but its old texts are erased."""
+"""Copies the texts of a transferred issue's notes and questions, so that they survive the transfer.
+
+The fold moves the issue's rows, but its old texts are erased.
+"""
 
 from bot.features.claims.facts import NOTES, NotesCopied
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -20,32 +23,44 @@ from bot.vocabulary import TextId
 
 @kind("note-copies")
 class NoteCopies(Detail):
+    """The copies that were made of the texts of a transferred issue's notes, questions and answers."""
+
     texts: tuple[tuple[TextId, TextId], ...]
+    """The id of each old text, paired with the id of its copy."""
 
 
-async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
-    moved = asked.inbound
-    if not isinstance(moved, ItemTransferred) or moved.to is None:
+async def _copy_texts_to_new_place(
+    request: GatherRequest, fetcher: GatherSources
+) -> GatheredDetails:
+    """For a transferred issue, copy the texts of its notes, questions and dashboard answers to its new place."""
+    transfer = request.inbound
+    if not isinstance(transfer, ItemTransferred) or transfer.to is None:
         return (), ()
-    notes = [note.text for note in NOTES.of(asked.state).get(moved.item, ())]
-    questions = QUESTIONS.of(asked.state).get(moved.item, ())
+    notes = [note.text for note in NOTES.of(request.state).get(transfer.item, ())]
+    questions = QUESTIONS.of(request.state).get(transfer.item, ())
     answers = filter(None, (question.answer for question in questions))
-    of_forms = [one.text for one in answers if one.text and one.comment is None]
-    if not (texts := (*notes, *(question.text for question in questions), *of_forms)):
+    dashboard_answers = [
+        answer.text for answer in answers if answer.text and answer.comment is None
+    ]
+    if not (texts := (*notes, *(question.text for question in questions), *dashboard_answers)):
         return (), ()
-    words = (await asking.read_texts(TextRequest(texts, (), grammar()))).contents
-    to = moved.to.id
+    contents = (await fetcher.read_texts(TextRequest(texts, (), grammar()))).contents
+    destination = transfer.to.id
     copies = {
-        one: make_salted_text(words[one], asked.salt(), Place(to.repo, to.number)) for one in words
+        text_id: make_salted_text(
+            contents[text_id], request.salt(), Place(destination.repo, destination.number)
+        )
+        for text_id in contents
     }
     return (NoteCopies(tuple((old, new.id) for old, new in copies.items())),), (*copies.values(),)
 
 
-def copied(inbound: Inbound, situation: Situation) -> Decision:
+def record_copied_notes(inbound: Inbound, situation: Situation) -> Decision:
+    """Record that the notes and questions of a transferred issue now use the copies of their texts."""
     copies = situation.observed.details.get(NoteCopies)
     if copies is None or not isinstance(inbound, ItemTransferred) or inbound.to is None:
         return EMPTY_DECISION
     return Decision((NotesCopied(inbound.to.id, copies.texts),))
 
 
-NEEDS = DecisionNeeds(lambda *_: (), ask=_ask)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_copy_texts_to_new_place)

@@ -1,4 +1,6 @@
-"""Shows claims on GitHub, an agent's as a label and a person's as an assignment, and closes finished issues.
+"""Shows claims on GitHub, and closes finished issues.
+
+An agent's claim is shown as a label, and a person's as an assignment.
 
 https://docs.github.com/rest/issues/assignees
 """
@@ -42,13 +44,13 @@ from bot.vocabulary import Instant, IssueId
 from bot.work.endings import is_done
 from bot.work.status import is_workable
 
-LABEL = "claimed"
-CLAIM_LABEL = Aspect("claim-label")
+CLAIMED_LABEL_NAME = "claimed"
+CLAIM_LABEL_ASPECT = Aspect("claim-label")
 
 
 @kind("assign")
 class Assign(DesiredAction):
-    """Assign ``login`` while they hold the claim, and take that back when it has ended."""
+    """The action that assigns ``login`` to ``item`` while they hold its claim, and unassigns them when it has ended."""
 
     item: IssueId
     login: str
@@ -60,92 +62,133 @@ class Assign(DesiredAction):
 
 @kind("close")
 class Close(Action):
-    """Close ``item``, whose holder said ``at`` this time that it is done."""
+    """The action that closes the issue ``item``, because its holder said that it is done."""
 
     item: IssueId
     at: Instant
+    """The time at which the holder said so."""
 
 
-def due(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
+def list_claim_actions(
+    inbound: Inbound, situation: Situation, changes: DecisionChanges
+) -> Iterator[Action]:
+    """Yield the writes on GitHub that changed claims need: labels, assignments, closings and final comments."""
     before = CLAIMS.of(changes.before)
     after = CLAIMS.of(changes.after)
     for item in sorted({*table.find_changed_keys(before, after), *changes.again}):
-        was = before.get(item)
-        now = after.get(item)
+        old_claim = before.get(item)
+        new_claim = after.get(item)
         if item not in changes.after.items:
             continue
-        same = was.holder.is_same_agent_or_person(now.holder) if was and now else was is now
-        if not same or item in changes.again:
-            for holder in (one.holder for one in (was, now) if one):
-                yield Refresh(item, CLAIM_LABEL) if holder.agent else Assign(item, holder.login)
-        elif was and now and now.stage is ClaimStage.DONE and now != was:
+        has_same_holder = (
+            old_claim.holder.is_same_agent_or_person(new_claim.holder)
+            if old_claim and new_claim
+            else old_claim is new_claim
+        )
+        if not has_same_holder or item in changes.again:
+            for holder in (claim.holder for claim in (old_claim, new_claim) if claim):
+                yield (
+                    Refresh(item, CLAIM_LABEL_ASPECT)
+                    if holder.agent
+                    else Assign(item, holder.login)
+                )
+        elif (
+            old_claim
+            and new_claim
+            and new_claim.stage is ClaimStage.DONE
+            and new_claim != old_claim
+        ):
             yield Close(item, situation.now)
-        if was and not now and _needs_comment(item, was, changes.after, situation.now):
-            yield Reply(item, (FinishPosted(was.holder, was.how),))
+        if (
+            old_claim
+            and not new_claim
+            and _needs_finish_comment(item, old_claim, changes.after, situation.now)
+        ):
+            yield Reply(item, (FinishPosted(old_claim.holder, old_claim.how),))
     for item in sorted(MARKS.find_changed_keys(changes.before, changes.after)):
         if before.get(item) == after.get(item):  # An assignment may arrive after its claim ended.
-            late = {*get_stored_marks(item, changes.after).ours} - {
+            late_assignees = {*get_stored_marks(item, changes.after).ours} - {
                 *get_stored_marks(item, changes.before).ours
             }
-            yield from (Assign(item, login) for login in sorted(late))
+            yield from (Assign(item, login) for login in sorted(late_assignees))
     if isinstance(inbound, ThreadLeft):
         # This includes an assignment whose removal is waiting because the thread is muted.
         yield from (
-            Assign(inbound.item, one) for one in get_stored_marks(inbound.item, changes.after).ours
+            Assign(inbound.item, login)
+            for login in get_stored_marks(inbound.item, changes.after).ours
         )
 
 
-def _needs_comment(item: IssueId, ended: Claim, state: State, now: Instant) -> bool:
-    """Whether `done` closed ``item``, and neither a pull request nor a person's command shows who did."""
-    finished = ended.stage is ClaimStage.DONE and bool(ended.holder.agent) and is_done(item, state)
+def _needs_finish_comment(item: IssueId, ended_claim: Claim, state: State, now: Instant) -> bool:
+    """Return whether an agent's ``done`` closed ``item``, and ecos should say so in a comment.
+
+    That is needed if neither a pull request nor a person's command shows who finished the issue.
+    """
+    is_finished_by_agent = (
+        ended_claim.stage is ClaimStage.DONE
+        and bool(ended_claim.holder.agent)
+        and is_done(item, state)
+    )
     return (
-        finished and find_closing_pull(item, state) is None and get_silence_end(item, state) <= now
+        is_finished_by_agent
+        and find_closing_pull(item, state) is None
+        and get_silence_end(item, state) <= now
     )
 
 
-def _label(task: Task, action: Refresh, audience: Audience) -> Task:
-    """A runner's claim gets no label, since the comment of its run shows it."""
+def _attach_claim_label(task: Task, action: Refresh, audience: Audience) -> Task:
+    """Return ``task`` with the label for claims, and with whether the issue should have it.
+
+    A runner's claim gets no label, since the comment about its run already shows the claim.
+    """
     state = audience.state
     item = action.item
     claim = CLAIMS.of(state).get(item)
-    labelled = bool(claim and claim.holder.agent) and not is_claimed_by_runner(item, state)
-    present = labelled and adoption.is_adopted(item.repo, state)
-    return replace(task, plan=Label(LABEL), present=present)
+    needs_label = bool(claim and claim.holder.agent) and not is_claimed_by_runner(item, state)
+    present = needs_label and adoption.is_adopted(item.repo, state)
+    return replace(task, plan=Label(CLAIMED_LABEL_NAME), present=present)
 
 
-def _assignment(task: Task, action: Assign, audience: Audience) -> Task:
-    """``task`` with the wanted assignment. Whoever finished an issue stays assigned, as is usual on GitHub."""
+def _attach_assignment_call(task: Task, action: Assign, audience: Audience) -> Task:
+    """Return ``task`` with the call that assigns or unassigns the person, if one is needed.
+
+    Whoever finished an issue stays assigned, as is usual on GitHub.
+    """
     state = audience.state
     item = action.item
     claim = CLAIMS.of(state).get(item)
-    held = claim is not None and not claim.holder.agent and claim.holder.login == action.login
-    merged = (pull := find_closing_pull(item, state)) is not None and not pull.is_open_pull
+    is_holder = claim is not None and not claim.holder.agent and claim.holder.login == action.login
+    is_merged = (pull := find_closing_pull(item, state)) is not None and not pull.is_open_pull
     if (
         action.login not in get_stored_marks(item, state).ours
-        or merged
+        or is_merged
         or not is_workable(item, state)
     ):
         return task
     path = f"{thread_path(task)}/assignees"
     body = {"assignees": [action.login]}
     return replace(
-        task, plan=Call(task.installation, "POST" if held else "DELETE", path, body=body)
+        task, plan=Call(task.installation, "POST" if is_holder else "DELETE", path, body=body)
     )
 
 
-def _closing(task: Task, action: Close, audience: Audience) -> Task:
-    known = find_taken_reason(action.item, audience.state)
+def _attach_close_call(task: Task, action: Close, audience: Audience) -> Task:
+    """Return ``task`` with the call that closes the issue, if it is still reported as done and nothing blocks it."""
+    occupancy = find_taken_reason(action.item, audience.state)
     if (
-        known is None
-        or known.stage is not ClaimStage.DONE
+        occupancy is None
+        or occupancy.stage is not ClaimStage.DONE
         or audience.work.find_reasons_against_closing(action.item)
     ):
         return task
     return replace(task, plan=closing_call(task))
 
 
-def _after_webhooks(action: Close, context: Context) -> Instant:
-    """Delay the closing, so that the webhook of a pull request opened just before `done` arrives first."""
+def _find_earliest_close_time(action: Close, context: Context) -> Instant:
+    """Return the earliest time at which the issue may be closed.
+
+    The delay lets the webhook of a pull request that was opened just before ``done`` arrive first.
+    """
     return Instant(
         0
         if is_beyond_clock_skew(action.at, context.now)
@@ -153,18 +196,20 @@ def _after_webhooks(action: Close, context: Context) -> Instant:
     )
 
 
-KEPT = MaintainedAspect(CLAIM_LABEL, stands)
-WRITES = (
+KEPT_LABEL = MaintainedAspect(CLAIM_LABEL_ASPECT, stands)
+WRITE_KINDS = (
     WriteKind(
         action=Refresh,
-        aspect=CLAIM_LABEL,
-        target=make_item_target(CLAIM_LABEL),
+        aspect=CLAIM_LABEL_ASPECT,
+        target=make_item_target(CLAIM_LABEL_ASPECT),
         urgency=Urgency.KEPT,
         late_duplicate=LateWriteHarm.STALE,
         perform=write_label,
         settle=settle_label,
-        describe=lambda action, log: f"update the label {LABEL} of {log.format_item(action.item)}",
-        worded=_label,
+        describe=lambda action, log: (
+            f"update the label {CLAIMED_LABEL_NAME} of {log.format_item(action.item)}"
+        ),
+        worded=_attach_claim_label,
     ),
     WriteKind(
         action=Assign,
@@ -176,7 +221,7 @@ WRITES = (
         describe=lambda action, log: (
             f"update whether {action.login} has {log.format_item(action.item)}"
         ),
-        worded=_assignment,
+        worded=_attach_assignment_call,
         idle=lambda task, _: unplanned(task),
     ),
     WriteKind(
@@ -187,8 +232,8 @@ WRITES = (
         perform=send_planned,
         settle=send_again,
         describe=lambda action, log: f"close {log.format_item(action.item)}",
-        worded=_closing,
-        rested=_after_webhooks,
+        worded=_attach_close_call,
+        rested=_find_earliest_close_time,
         idle=lambda task, _: unplanned(task),
     ),
 )

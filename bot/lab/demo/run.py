@@ -25,7 +25,7 @@ from bot.config.policy import policy_in
 from bot.config.research import stand_ins_at
 from bot.config.settings import Settings
 from bot.crews.settings import CrewSettings
-from bot.features.claims.expiry import next_time
+from bot.features.claims.expiry import find_next_deadline
 from bot.features.drafts.table import OPEN
 from bot.lab.demo.chaos import FASTER, Chaos
 from bot.lab.demo.chaos import TIMEOUTS as CHAOS_TIMEOUTS
@@ -115,7 +115,7 @@ class DemoRun:
     async def approach(self, at: Instant) -> None:
         """Stop at each time before ``at`` when a claim changes: if ecos polls, it extends one that it is late for."""
         while self.polled is not None:
-            times = map(next_time, CLAIMS.of(self.run.bot.state).values())
+            times = map(find_next_deadline, CLAIMS.of(self.run.bot.state).values())
             due = min((t for t in times if t and self.clock() < t < at), default=None)
             if due is None:
                 return

@@ -127,7 +127,7 @@ class Lab:
         stage = self.stage
         stage.clock.leap(Instant(stage.clock() + milliseconds))
         stage.run.bot.shell.run_due_timers()
-        stage.run.bot.claims.backlog.waiting.wake()
+        stage.run.bot.claims.backlog.waiting_calls.wake()
 
     def open(self, repository: str, title: str, body: str = "", by: str = USER) -> str:
         """Open an issue, and return its name, such as ``shop/api#1``."""

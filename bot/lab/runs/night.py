@@ -8,7 +8,7 @@ from asyncio.subprocess import PIPE
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
-from bot.features.claims.runs.limits import DEFAULTS, bookings
+from bot.features.claims.runs.limits import DEFAULT_LIMITS, list_running_bookings
 from bot.lab.audit.teamwork import ref_named
 from bot.lab.runs.check import BROKEN
 from bot.lab.runs.ci import UNTIDY, ScriptedCi
@@ -171,7 +171,9 @@ class Night:
 
     async def _sleep(self) -> None:
         """An agent is at work when the laptop falls asleep, and a check fails meanwhile."""
-        await self._work_until(lambda: any(booking.time for booking in bookings(self._state)))
+        await self._work_until(
+            lambda: any(booking.time for booking in list_running_bookings(self._state))
+        )
         self.tell("The laptop sleeps for two hours")
         self._ci.slow.clear()
         self._ci.run_jobs()
@@ -206,7 +208,7 @@ class Night:
             nonlocal last_work
             self._pulls = self.lab.pulls()
             self._ci.run_jobs()
-            if bookings(self._state):
+            if list_running_bookings(self._state):
                 last_work = time.monotonic()
             elif skips_waits and time.monotonic() > last_work + IDLE_SECONDS:
                 last_work = time.monotonic()
@@ -251,7 +253,7 @@ class Night:
             run = AGENT_RUNS.of(self._state)[self.lab.issue(item).at]
             if self._has_question(item) != is_hard:
                 yield f"{item} has {'no' if is_hard else 'a'} question"
-            if run.total.attempts != (DEFAULTS["attempts"] if is_hard else 1):
+            if run.total.attempts != (DEFAULT_LIMITS["attempts"] if is_hard else 1):
                 yield f"{item} has used {run.total.attempts} attempts"
             repairs = [start for start in self.lab.scripts.starts(item) if _REPAIR in start.prompt]
             if bool(repairs) != (item == self._untidy):

@@ -17,7 +17,7 @@ from bot.config.profiles import profile_in
 from bot.config.values import quoted
 from bot.config.variables import is_credential
 from bot.errors import Misconfigured
-from bot.features.claims.runs.arguments import MOST_NAMED_SIBLINGS
+from bot.features.claims.runs.arguments import MAX_NAMED_SIBLINGS
 from bot.record.policy import AGENT_NAME_PATTERN
 from bot.runner.agents.output import READERS_BY_FORMAT
 from bot.system.places import get_config_folder
@@ -368,8 +368,8 @@ def _parse_repositories(entry: Entry) -> dict[str, RepositorySteps]:
 
 def _parse_siblings(entry: Entry) -> tuple[str, ...]:
     rows = list(entry.rows("[acme/api]"))
-    if len(rows) > MOST_NAMED_SIBLINGS:
-        raise entry.mistake(f"name at most {MOST_NAMED_SIBLINGS} repositories")
+    if len(rows) > MAX_NAMED_SIBLINGS:
+        raise entry.mistake(f"name at most {MAX_NAMED_SIBLINGS} repositories")
     for row in rows:
         if not re.fullmatch(r"[\w-]{1,50}/[\w.-]{1,100}", row.text()):
             raise row.mistake("name a repository with its owner, such as acme/api")

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import msgspec
 
-from bot.features.claims.runs.arguments import MOST_GIVEN_BACK
+from bot.features.claims.runs.arguments import MAX_ATTEMPTS_GIVEN_BACK
 from bot.runner.blame.likeness import FailureSignature, is_same_error
 from bot.runner.git.program import Git
 from bot.system.files import replace_file
@@ -85,7 +85,7 @@ class AgentFailures:
         async with self._edit_history() as history:
             if history.is_fault_of_issue(attempt):
                 return []
-            history.failed = [*history.failed, attempt][-MOST_GIVEN_BACK:]
+            history.failed = [*history.failed, attempt][-MAX_ATTEMPTS_GIVEN_BACK:]
             similar_tokens = [past.token for past in history.list_similar_failures(attempt.failure)]
             is_known_outage = history.outage and is_same_error(
                 history.outage.failure, attempt.failure
@@ -123,7 +123,7 @@ class AgentFailures:
                 failure = await trial(outage.item)
                 if failure and is_same_error(failure, outage.failure):
                     issue_faults = history.hard + history.list_similar_failures(outage.failure)
-                    history.hard = issue_faults[-MOST_GIVEN_BACK:]
+                    history.hard = issue_faults[-MAX_ATTEMPTS_GIVEN_BACK:]
             history.forget_failures()
 
     @asynccontextmanager

@@ -20,7 +20,7 @@ WORK = "gerivdb/WAZAA#100"
 def test_calls_that_wait_at_followers_are_woken_also_after_a_change_of_leader(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(next_issue, "RECHECK", 600.0)
+    monkeypatch.setattr(next_issue, "RECHECK_INTERVAL_SECONDS", 600.0)
 
     async def play() -> None:
         async with (
@@ -31,8 +31,8 @@ def test_calls_that_wait_at_followers_are_woken_also_after_a_change_of_leader(
 
             async def waiting(who: str, at: str) -> "asyncio.Task[Any]":
                 call = asyncio.create_task(ecos.call("work.next", who, at, wait=600))
-                calls = group.up[at].bot.claims.backlog.waiting
-                await group.until(lambda: calls._turns or call.done())
+                calls = group.up[at].bot.claims.backlog.waiting_calls
+                await group.until(lambda: calls._notifiers or call.done())
                 assert not call.done()
                 return call
 

@@ -13,7 +13,7 @@ from bot.api.mcp_request import compact
 from bot.api.operation import Operation, Parts, Tool
 from bot.features.claims.runs.service.handlers import RunService
 from bot.features.claims.teams.operations import RESET
-from bot.features.claims.teams.planner import Planner
+from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.roster import Roster
 from bot.features.claims.teams.staffing import Staffing
 from bot.features.claims.tools import arguments as tools
@@ -70,18 +70,20 @@ class Services:
         self.calls = calls = Calls(replica, ports, salt)
         self.claims = ClaimTools(calls, self.feed, partial(nearest, self.sessions), Grants(history))
         self.runs = RunService(calls, self.claims, Grants(history), Group())
-        self.staffing = Staffing(Roster(calls, access, self.claims.released), Planner())
+        self.staffing = Staffing(
+            Roster(calls, access, self.claims.list_released_issues), TeamPlanner()
+        )
         sessions = SessionTools(calls, self.sessions, Group())
         parts = Parts(calls, self.claims, self.runs, self.staffing, sessions)
         self.runner = OperationRunner(
-            parts, access, ports, self.claims.renew, self.runs.reports.get_fingerprints
+            parts, access, ports, self.claims.renew_claims, self.runs.reports.get_fingerprints
         )
         replica._context._ports = ports
         replica._context.session = ports.session
 
     def _folded(self, *around: Any) -> None:
-        self.claims.folded(*around)
-        self.runs.folded(around[-1])
+        self.claims.on_entry_folded(*around)
+        self.runs.on_entry_folded(around[-1])
         self.sessions.folded(*around)
 
     async def request(
@@ -149,7 +151,7 @@ class AgentHarness(ReplicaHarness):
     def staff(self, asked: object) -> Any:
         """A request of `ecos team` or `ecos crewai`, after which offers follow."""
         answer = self.run(self.request(OPERATOR, asked))
-        self.run(self.staffing.follow())
+        self.run(self.staffing.update_offers())
         return answer
 
     def settle(self) -> None:

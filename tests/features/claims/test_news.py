@@ -9,8 +9,8 @@ from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.teams.model import AssignTasks
 from bot.features.claims.tools.arguments import Claim, Context, Done, Inbox, Next, Note, Release
-from bot.features.claims.tools.service import MOST_CLAIMS
-from bot.features.claims.tools.waiting import MOST_OF_AGENT
+from bot.features.claims.tools.service import MAX_CLAIMS_PER_AGENT
+from bot.features.claims.tools.waiting import MAX_WAITING_CALLS_PER_AGENT
 from bot.lab.sandbox import acts
 from bot.messaging.events.reader import Reader
 from bot.messaging.tokens import OPERATOR
@@ -127,7 +127,7 @@ def test_rights_that_change_during_the_wait_count(harness: AgentHarness) -> None
 
 
 def test_an_agent_has_only_so_many_waiting_calls(harness: AgentHarness) -> None:
-    waiting(harness, *(f"ada/{nth}" for nth in range(MOST_OF_AGENT)))
+    waiting(harness, *(f"ada/{nth}" for nth in range(MAX_WAITING_CALLS_PER_AGENT)))
 
     with pytest.raises(Outage, match="wait already"):
         harness.call("ada/more", WAITING)
@@ -288,7 +288,7 @@ def test_a_sign_of_life_does_not_move_a_claim_back(harness: AgentHarness) -> Non
 def test_offers_limits_and_consent_stay_the_agent_s(harness: AgentHarness) -> None:
     harness.staff(AssignTasks(apply=True))
     assert news(harness, "ada/left") == news(harness, "ada/right") == ["offer.changed"]
-    items = [harness.open("anna", "WAZAA", f"Step {nth}") for nth in range(MOST_CLAIMS)]
+    items = [harness.open("anna", "WAZAA", f"Step {nth}") for nth in range(MAX_CLAIMS_PER_AGENT)]
     harness.settle()
     assert all(harness.call(f"toms/{nth}", Claim(item))["ok"] for nth, item in enumerate(items))
     with pytest.raises(UserMistake, match="other instances"):

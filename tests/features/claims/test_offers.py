@@ -9,9 +9,9 @@ from bot.api.arguments import Named
 from bot.cli.agents.crewai import _team
 from bot.config.policy import policy_hash
 from bot.errors import Misconfigured, UserMistake
-from bot.features.claims.teams.fit import ordered
-from bot.features.claims.teams.model import AssignTasks, FormTeam, ProfileChange, Task, Wanted
-from bot.features.claims.teams.offers import OFFERS, ROUNDS
+from bot.features.claims.teams.fit import validate_and_sort_input
+from bot.features.claims.teams.model import AssignTasks, FormTeam, ProfileChange, Task, TeamCriteria
+from bot.features.claims.teams.offers import OFFER_ROUNDS, OFFERS
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
@@ -39,7 +39,7 @@ def harness() -> AgentHarness:
 
 
 def offers(harness: AgentHarness) -> dict[str, str]:
-    harness.run(harness.staffing.follow())
+    harness.run(harness.staffing.update_offers())
     return {harness.written(item): one.worker for item, one in OFFERS.of(harness.state).items()}
 
 
@@ -64,12 +64,12 @@ def test_items_go_to_those_with_rights_and_skills(harness: AgentHarness) -> None
 
 
 def test_links_bring_a_team_closer(harness: AgentHarness) -> None:
-    apart = harness.staff(FormTeam(Wanted(size=3)))
+    apart = harness.staff(FormTeam(TeamCriteria(size=3)))
     harness.says("stranger", NET, f"Uses {BOARD}")
-    assert harness.staff(FormTeam(Wanted(size=3))) == apart
+    assert harness.staff(FormTeam(TeamCriteria(size=3))) == apart
     harness.says("anna", NET, f"Uses {BOARD}")
 
-    assert harness.staff(FormTeam(Wanted(size=3)))["communication"] < apart["communication"]
+    assert harness.staff(FormTeam(TeamCriteria(size=3)))["communication"] < apart["communication"]
     assert (apart["covered"], apart["missing"]) == (["docs", "net", "python"], ["rust"])
 
 
@@ -121,7 +121,7 @@ def test_offers_expire_and_follow_no_more(harness: AgentHarness) -> None:
     harness.staff(ProfileChange("bob", capacity="5"))
 
     assert (offers(harness), news(harness, "bob")) == ({}, ["made", "expired"])
-    assert not ROUNDS.of(harness.state)
+    assert not OFFER_ROUNDS.of(harness.state)
 
 
 def test_offers_follow_and_claims_stay(harness: AgentHarness) -> None:
@@ -212,10 +212,10 @@ def test_less_capacity_keeps_the_best_of_all_rounds(harness: AgentHarness, urgen
 def test_too_many_skills_are_assigned_by_issue(
     harness: AgentHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.features.claims.teams.fit.MOST_SKILLS", 1)
-    monkeypatch.setattr("bot.features.claims.teams.staffing.MOST_SKILLS", 1)
+    monkeypatch.setattr("bot.features.claims.teams.fit.MAX_SKILLS", 1)
+    monkeypatch.setattr("bot.features.claims.teams.staffing.MAX_SKILLS", 1)
     with pytest.raises(UserMistake, match="--issue"):
-        ordered([], [Task("a", "b", frozenset({"docs", "net"}))])
+        validate_and_sort_input([], [Task("a", "b", frozenset({"docs", "net"}))])
     for item in (CHORE, NET):
         harness.staff(replace(APPLY, issue=item))
     harness.staff(ProfileChange("@tom", capacity="0"))
@@ -228,7 +228,7 @@ def test_applying_again_renews(harness: AgentHarness) -> None:
     harness.wait(HOUR)
     assert harness.staff(APPLY)["new_offers"] == 0
     ends = {one.until for one in OFFERS.of(harness.state).values()}
-    assert ends == {one.until for one in ROUNDS.of(harness.state).values()}
+    assert ends == {one.until for one in OFFER_ROUNDS.of(harness.state).values()}
     assert min(ends) >= first + HOUR
     assert news(harness, "bob") == ["made"]
 

@@ -8,9 +8,14 @@ from typing import Any
 import pytest
 
 from bot.cli.agents.performance import _lines
-from bot.features.claims.performance.progress import Progress
-from bot.features.claims.performance.report import WORK, Report, Values, report
-from bot.features.claims.performance.samples import Samples
+from bot.features.claims.performance.progress import StatusTracker
+from bot.features.claims.performance.report import (
+    WORK_METRICS,
+    MetricValues,
+    Report,
+    build_performance_report,
+)
+from bot.features.claims.performance.samples import SampleCollector
 from bot.features.claims.tools.arguments import Claim, Done, Release
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
@@ -55,13 +60,13 @@ def story() -> Story:
 
 
 def reported(harness: AgentHarness, since: int = 0, issue: str | None = None) -> Report:
-    samples = Samples(harness.history.read(), Instant(since))
-    return report(samples, WORK, harness.id(issue) if issue else None)
+    samples = SampleCollector(harness.history.read(), Instant(since))
+    return build_performance_report(samples, WORK_METRICS, harness.id(issue) if issue else None)
 
 
-def row(values: Values) -> Any:
+def row(values: MetricValues) -> Any:
     """Times in minutes."""
-    found = ((values[one.name], one.unit) for one in WORK)
+    found = ((values[one.name], one.unit) for one in WORK_METRICS)
     minutes = [round(one / MINUTE) if one and unit == "ms" else one for one, unit in found]
     return pytest.approx(minutes, abs=0.005)
 
@@ -118,7 +123,7 @@ def test_a_verdict_needs_an_hour_of_work(story: Story) -> None:
     for minute, said in ((0, "is not met"), (60, "too little to judge")):
         found = reported(harness, start + minute * MINUTE)
         result = {"since": 0, "until": 0, "workers": {}, "teams": {}, "all": found.total}
-        assert said in "".join(_lines(result, WORK, found.worked, claimed=True))
+        assert said in "".join(_lines(result, WORK_METRICS, found.worked, claimed=True))
 
 
 def test_a_lost_race_counts_once() -> None:
@@ -139,14 +144,19 @@ def test_a_superseded_decision_does_not_count(story: Story) -> None:
     entry = replace(lapse.entry, payload=codec.encode(stale, lapse.entry.key).payload)
 
     for last, lapsed in ((lapse, 1), (replace(lapse, entry=entry), 0)):
-        assert report(Samples([*entries[:nth], last]), WORK).total["lapsed"] == lapsed
+        assert (
+            build_performance_report(SampleCollector([*entries[:nth], last]), WORK_METRICS).total[
+                "lapsed"
+            ]
+            == lapsed
+        )
 
 
 @pytest.mark.parametrize(
     "seed", [1, *(pytest.param(one, marks=pytest.mark.long) for one in range(2, 31))]
 )
 def test_ready_is_what_the_ranking_says_after_each_entry(seed: int) -> None:
-    harness, dice, progress = AgentHarness(), random.Random(seed), Progress()
+    harness, dice, progress = AgentHarness(), random.Random(seed), StatusTracker()
     items = (PLAN, CHORE, "WAZAA#30", "FLUENCE#20", "Vault#7", "DevTools#162")
     for _ in range(40):
         here, other = map(place, dice.sample(items, 2))
@@ -179,7 +189,7 @@ def test_ready_is_what_the_ranking_says_after_each_entry(seed: int) -> None:
             harness.act(act)
         harness.settle()
     for one in harness.history.read():
-        [*progress.fold(one, codec.decode(one.entry) if one.first else None)]
+        [*progress.fold_entry(one, codec.decode(one.entry) if one.first else None)]
         state, status = progress.state, progress.status
         work = build_work_for_readers(state, None)
         ready = {each.item for each in group_by_status(find_open_items(work), work).ready}

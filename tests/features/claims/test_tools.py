@@ -8,8 +8,8 @@ import pytest
 
 from bot.api.comments import fetch_thread
 from bot.errors import UserMistake
-from bot.features.claims.discoveries.filing import BUDGET
-from bot.features.claims.rules import MOST_NOTES
+from bot.features.claims.discoveries.filing import MAX_FILED_ISSUES_PER_DAY
+from bot.features.claims.rules import MAX_NOTES_PER_ISSUE
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note, Ready, Release
 from bot.github.own.agent_mark import write_agent_mark
 from bot.lab.sandbox import acts
@@ -135,7 +135,7 @@ def test_a_thousand_notes_and_long_texts() -> None:
     harness.rewrite("anna", CHORE, '"é\n' * 5_000)
     token = harness.call("ada", Claim(CHORE))["token"]
     answers = [harness.call("ada", Note(CHORE, f"note {nth}")) for nth in range(1_000)]
-    assert [one["ok"] for one in answers] == [nth < MOST_NOTES for nth in range(1_000)]
+    assert [one["ok"] for one in answers] == [nth < MAX_NOTES_PER_ISSUE for nth in range(1_000)]
     assert "Nothing was done" in harness.call("ada", Release(CHORE, token, "more"))["message"]
     with pytest.raises(UserMistake, match="this one has 10,000,000"):
         harness.call("ada", Note(CHORE, "x" * 10_000_000))
@@ -143,7 +143,7 @@ def test_a_thousand_notes_and_long_texts() -> None:
     for size in (2_000, 16_000, 1_000_000):
         told = harness.call("ada", Context(CHORE, size))
         assert len(json.dumps(told, ensure_ascii=False)) <= size
-        assert len(told["notes"]) + told["left_out"].get("notes", 0) == MOST_NOTES
+        assert len(told["notes"]) + told["left_out"].get("notes", 0) == MAX_NOTES_PER_ISSUE
         assert (told["notes"][0]["text"], "cut" in told) == ("note 199", size < 1_000_000)
 
 
@@ -183,8 +183,11 @@ def test_a_discovered_issue_is_marked_linked_ready_and_counted() -> None:
     assert harness.links() == {("WAZAA#32", "relates", CHORE)}
     assert "WAZAA#32" in harness.ready()
     assert harness.call("ada", Discovered("A flaky test", body))["item"] == "gerivdb/WAZAA#32"
-    more = [harness.call("ada", Discovered(f"Number {nth}"))["ok"] for nth in range(BUDGET)]
-    assert more == [True] * (BUDGET - 1) + [False]
+    more = [
+        harness.call("ada", Discovered(f"Number {nth}"))["ok"]
+        for nth in range(MAX_FILED_ISSUES_PER_DAY)
+    ]
+    assert more == [True] * (MAX_FILED_ISSUES_PER_DAY - 1) + [False]
 
 
 @pytest.mark.parametrize("step", range(2, 7))
@@ -208,7 +211,7 @@ def test_the_late_decision_of_a_former_leader_is_not_the_token() -> None:
     harness.propose(decided, decided.cause)
     harness.flow()
 
-    assert harness.claims._calls.token(decided.cause, harness.id(CHORE)) == token
+    assert harness.claims._calls.find_claim_token(decided.cause, harness.id(CHORE)) == token
 
 
 def test_a_call_whose_outcome_is_unknown_is_sent_again_and_counts_once(

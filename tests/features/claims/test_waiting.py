@@ -21,7 +21,7 @@ WAITING = Next(repository="WAZAA", wait=600)
 @pytest.fixture(autouse=True)
 def only_woken(monkeypatch: pytest.MonkeyPatch) -> None:
     """A waiting call does not look again by itself."""
-    monkeypatch.setattr(next_issue, "RECHECK", HOUR / 1_000)
+    monkeypatch.setattr(next_issue, "RECHECK_INTERVAL_SECONDS", HOUR / 1_000)
 
 
 def test_a_call_at_a_follower_is_woken_and_outlasts_the_leader() -> None:

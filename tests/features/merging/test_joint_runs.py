@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.features.claims.runs.service.merge_hold import WAITS_TO_MERGE
+from bot.features.claims.runs.service.merge_hold import WAITS_TO_MERGE_MESSAGE
 from bot.features.merging.arguments import ListMerge, RequestMerge, Shown
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
@@ -119,7 +119,7 @@ def test_nothing_joins_a_pull_request_that_waits_to_be_merged():
     running = harness.job()
     request_merge(harness, harness.plan)
     beat = harness.beat(running)
-    assert (beat.stop, beat.stale) == (None, WAITS_TO_MERGE)
+    assert (beat.stop, beat.stale) == (None, WAITS_TO_MERGE_MESSAGE)
     assert "waits to be merged" in harness.next(2).message
     harness.ask(RequestMerge(harness.plan, cancel=True))
     assert not harness.beat(running).stale

@@ -139,7 +139,7 @@ def test_a_credential_is_refused_under_another_name(tmp_path: Path, value: str) 
 
 def test_the_limits_are_those_of_the_bot() -> None:
     assert get_args(arguments.LimitName) == profiles.LIMIT_NAMES
-    assert arguments.MOST_SLOTS == profiles.MAX_SLOTS
+    assert arguments.MAX_SLOTS == profiles.MAX_SLOTS
 
 
 def test_the_manual_has_valid_examples_and_names_everything(tmp_path: Path) -> None:

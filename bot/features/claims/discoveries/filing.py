@@ -1,8 +1,11 @@
-"""Opens an issue that an agent discovered, exactly once, where the readers may know what it worked on."""
+"""Opens an issue that an agent discovered, exactly once.
+
+It is opened only in a repository whose readers may know of the issue that the agent was working on.
+"""
 
 from dataclasses import replace
 
-from bot.features.claims.discoveries.mark import DiscoveryMark, write_discovery_mark
+from bot.features.claims.discoveries.mark import DiscoveryMark, format_discovery_mark
 from bot.features.claims.inbounds import Kinship, Placement, WorkCalled
 from bot.frozen import dataclass
 from bot.github.writes.marker import digest
@@ -28,48 +31,52 @@ from bot.text.escape import fenced
 from bot.text.templates import Markdown, Texts
 from bot.vocabulary import DAY, Index, Instant, IssueId, Permission, Relation, RepoId, TextId
 
-BUDGET = 10
-"""Issues that one agent may file within a day."""
+MAX_FILED_ISSUES_PER_DAY = 10
+"""The maximum number of issues that one agent may file within a day."""
 TEXTS = Texts(__file__)
-FILED = FeatureTable("filed", str, tuple[Instant, ...], whole=True)
-"""When each agent last filed issues."""
+FILING_TIMES = FeatureTable("filed", str, tuple[Instant, ...], whole=True)
+"""The table of the times at which each agent most recently filed issues."""
 
 
 @dataclass(frozen=True, slots=True)
-class Unplaced:
+class PendingLinks:
+    """The links that a newly filed issue has yet to get, and who stated them."""
+
     links: tuple[Link, ...]
     provenance: Provenance
 
 
-UNPLACED = FeatureTable("unplaced", IssueId, Unplaced)
-"""The links of new issues that ``placing`` has yet to declare."""
+PENDING_LINKS = FeatureTable("unplaced", IssueId, PendingLinks)
+"""The table of the links of new issues that the module ``placing`` has yet to declare."""
 
 
 @dataclass(frozen=True, slots=True)
 class Discovery:
-    """``call`` and ``marker`` are empty if the log has the filing.
-
-    Else they are the digest of the call, and the marker of the action that filed the issue.
-    """
+    """Identifies how a discovered issue was filed. Both fields are empty if the log has the filing."""
 
     call: str = ""
+    """The digest of the call that filed the issue."""
     marker: str = ""
+    """The marker of the action that filed the issue."""
 
 
-DISCOVERED = FeatureTable("discovered", IssueId, Discovery)
-"""The discovered issues that got their links."""
+DISCOVERED_ISSUES = FeatureTable("discovered", IssueId, Discovery)
+"""The table of the discovered issues that have got their links."""
 
 
 @kind("issue-discovered")
 class IssueDiscovered(Fact):
+    """The fact that ``by`` files a new issue, which counts against its daily limit."""
+
     by: Holder
 
 
 @kind("file-issue")
 class FileIssue(Action):
-    """``item``: the issue during whose work it was discovered."""
+    """The action that opens an issue which an agent discovered."""
 
     item: IssueId
+    """The issue that the agent was working on when it discovered the new one."""
     by: Holder
     title: TextId
     body: TextId | None
@@ -84,108 +91,125 @@ class FileIssue(Action):
         return self.item.repo, self.repo
 
 
-def left(by: Holder, state: State, now: Instant) -> int:
-    return BUDGET - sum(abs(now - at) < DAY for at in FILED.of(state).get(by.agent, ()))
+def count_remaining_filings(holder: Holder, state: State, now: Instant) -> int:
+    """Return how many more issues the agent may file now within its daily limit."""
+    return MAX_FILED_ISSUES_PER_DAY - sum(
+        abs(now - filed_at) < DAY for filed_at in FILING_TIMES.of(state).get(holder.agent, ())
+    )
 
 
-def action_for(call: WorkCalled) -> FileIssue:
+def build_file_issue_action(call: WorkCalled) -> FileIssue:
     assert call.title is not None
     return FileIssue(call.item, call.by, call.title, call.text, call.placement)
 
 
-def _count(branch: State, fact: IssueDiscovered, index: Index, now: Instant) -> None:
-    times = (*FILED.of(branch).get(fact.by.agent, ()), now)
-    FILED.put(branch, fact.by.agent, times[-BUDGET:], index)
+def _fold_issue_discovered(
+    branch: State, fact: IssueDiscovered, index: Index, now: Instant
+) -> None:
+    times = (*FILING_TIMES.of(branch).get(fact.by.agent, ()), now)
+    FILING_TIMES.put(branch, fact.by.agent, times[-MAX_FILED_ISSUES_PER_DAY:], index)
 
 
-def _link(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Record the links of the new issue, since texts by ecos state none."""
+def _record_links_of_filed_issue(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
+    """Record the links of a newly filed issue. That is needed since texts written by ecos state no links."""
     action = pending.action
     filed = done.details.get(IssueFiled)
     if not isinstance(action, FileIssue) or filed is None:
         return
     placement = action.placement
-    new = IssueId(action.repo, filed.number)
-    if new.repo not in branch.repositories:
+    new_issue = IssueId(action.repo, filed.number)
+    if new_issue.repo not in branch.repositories:
         return
-    DISCOVERED.put(branch, new, Discovery(), index)
+    DISCOVERED_ISSUES.put(branch, new_issue, Discovery(), index)
     if placement is not None:
-        links = list_links(new, action.item, placement.kinship, placement.plan)
-        UNPLACED.put(branch, new, Unplaced(links, placement.provenance), index)
+        links = list_discovery_links(new_issue, action.item, placement.kinship, placement.plan)
+        PENDING_LINKS.put(branch, new_issue, PendingLinks(links, placement.provenance), index)
     elif action.item in branch.items:
-        link = Link(new, Relation.RELATES, action.item)
-        by = Provenance(action.by.user, action.by.agent, Permission.TRIAGE)
-        graph.declare_link(branch, link, Declaration(by, None, now), index)
+        link = Link(new_issue, Relation.RELATES, action.item)
+        provenance = Provenance(action.by.user, action.by.agent, Permission.TRIAGE)
+        graph.declare_link(branch, link, Declaration(provenance, None, now), index)
 
 
-def list_links(
-    new: IssueId, item: IssueId, kinship: Kinship, plan: IssueId | None
+def list_discovery_links(
+    new_issue: IssueId, item: IssueId, kinship: Kinship, plan: IssueId | None
 ) -> tuple[Link, ...]:
-    """List the links of the issue ``new``, which was found at ``item``."""
+    """Return the links that ``new_issue`` gets, which was discovered during the work on ``item``."""
     link = {
-        Kinship.PART: Link(new, Relation.PART_OF, item),
-        Kinship.BLOCKER: Link(item, Relation.DEPENDS_ON, new),
-        Kinship.RELATED: Link(new, Relation.RELATES, item),
+        Kinship.PART: Link(new_issue, Relation.PART_OF, item),
+        Kinship.BLOCKER: Link(item, Relation.DEPENDS_ON, new_issue),
+        Kinship.RELATED: Link(new_issue, Relation.RELATES, item),
     }[kinship]
-    return (link, Link(new, Relation.PART_OF, plan)) if plan else (link,)
+    return (link, Link(new_issue, Relation.PART_OF, plan)) if plan else (link,)
 
 
-def _worded(task: Task, action: FileIssue, audience: Audience) -> Task:
-    """Without a text if the readers of the other repository may no longer know the item."""
+def _attach_new_issue(task: Task, action: FileIssue, audience: Audience) -> Task:
+    """Return ``task`` with the title and body of the issue to open.
+
+    The task gets no text if the issue goes into another repository whose readers may no longer know of the
+    original item.
+    """
     state = audience.state
     item = action.item
     name = f"#{action.item.number}"
     if action.placement and (repo := action.placement.repo) != item.repo:
-        home = state.repositories.get(repo)
+        repository = state.repositories.get(repo)
         if (
-            home is None
-            or home.installation is None
+            repository is None
+            or repository.installation is None
             or not may_readers_know(state, item.repo, repo)
         ):
             return task
-        task = replace(task, repo=home.snapshot.name, installation=home.installation)
-        audience = replace(audience, where=home.snapshot)
+        task = replace(task, repo=repository.snapshot.name, installation=repository.installation)
+        audience = replace(audience, where=repository.snapshot)
         name = str(get_issue_ref(state, item))
-    by = action.by
+    author = action.by
     body = audience.words(action.body) if action.body else None
-    head = TEXTS[audience.language].filed(agent=by.agent, login=by.login, name=Markdown(name))
-    text = f"{head}\n\n{fenced(body)}" if body else str(head)
+    introduction = TEXTS[audience.language].filed(
+        agent=author.agent, login=author.login, name=Markdown(name)
+    )
+    text = f"{introduction}\n\n{fenced(body)}" if body else str(introduction)
     title = audience.words(action.title)
-    text += write_discovery_mark(_make_mark(action, title or "", body or ""))
+    text += format_discovery_mark(_build_discovery_mark(action, title or "", body or ""))
     return replace(task, plan=None if title is None else NewIssue(title), text=text)
 
 
-def _make_mark(action: FileIssue, title: str, body: str) -> DiscoveryMark:
+def _build_discovery_mark(action: FileIssue, title: str, body: str) -> DiscoveryMark:
     placement = action.placement
-    call = _digest_call(action, title, body)
+    call_digest = _digest_call(action, title, body)
     if placement is None:
-        return DiscoveryMark(Kinship.RELATED, action.item, None, Permission.TRIAGE, call)
+        return DiscoveryMark(Kinship.RELATED, action.item, None, Permission.TRIAGE, call_digest)
     right = placement.provenance.right
-    return DiscoveryMark(placement.kinship, action.item, placement.plan, right, call)
+    return DiscoveryMark(placement.kinship, action.item, placement.plan, right, call_digest)
 
 
-def find_recognised(call: WorkCalled, title: str, body: str, state: State) -> IssueId | None:
-    """Find the issue that the same call filed at a time of which the log knows nothing."""
-    wanted = _digest_call(call, title, body)
-    known = DISCOVERED.of(state).items()
-    return min((item for item, discovery in known if discovery.call == wanted), default=None)
+def find_issue_filed_by_same_call(
+    call: WorkCalled, title: str, body: str, state: State
+) -> IssueId | None:
+    """Return the issue that an identical call filed at a time of which the log knows nothing, as before a restore."""
+    call_digest = _digest_call(call, title, body)
+    discoveries = DISCOVERED_ISSUES.of(state).items()
+    return min(
+        (item for item, discovery in discoveries if discovery.call == call_digest), default=None
+    )
 
 
 def _digest_call(call: WorkCalled | FileIssue, title: str, body: str) -> str:
-    """Digest what makes two calls the same."""
+    """Return a digest of the agent, the item, the placement and the text, by which a repeated call is recognised."""
     placement = call.placement and f"{call.placement.repo} {call.placement.kinship}"
     return digest(
         f"{call.by.agent} {call.item.repo}/{call.item.number} {placement}\n{title}\n{body}"
     )
 
 
-FOLD = Fold(IssueDiscovered, _count)
-RECEIPT = ReceiptHandler(FileIssue, _link)
-SENTENCES = (
+FOLD = Fold(IssueDiscovered, _fold_issue_discovered)
+RECEIPT = ReceiptHandler(FileIssue, _record_links_of_filed_issue)
+LOG_DESCRIPTIONS = (
     LogDescription(IssueDiscovered, lambda fact, log: f"{fact.by} discovered an issue"),
     LogDescription(IssueFiled, lambda ended, log: f"as #{ended.number}"),
 )
-WRITE = WriteKind(
+WRITE_KIND = WriteKind(
     action=FileIssue,
     target=make_item_target("discovered"),
     urgency=Urgency.ONCE,
@@ -195,5 +219,5 @@ WRITE = WriteKind(
     describe=lambda action, log: (
         f"file {log.quote_text(action.title)}, found at {log.format_item(action.item)}"
     ),
-    worded=_worded,
+    worded=_attach_new_issue,
 )

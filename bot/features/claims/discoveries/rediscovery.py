@@ -1,12 +1,17 @@
-"""Links the issues that agents discovered and the ledger lacks, as after a restore or in a new data folder.
+"""Links the issues that agents discovered but that the ledger lacks, as after a restore or in a new data folder.
 
-Only issues of ecos's own account count.
+Only issues that ecos's own account opened are considered.
 """
 
 from collections.abc import Iterator
 
-from bot.features.claims.discoveries.filing import DISCOVERED, Discovery, FileIssue, list_links
-from bot.features.claims.discoveries.mark import DiscoveryMark, read_discovery_mark
+from bot.features.claims.discoveries.filing import (
+    DISCOVERED_ISSUES,
+    Discovery,
+    FileIssue,
+    list_discovery_links,
+)
+from bot.features.claims.discoveries.mark import DiscoveryMark, parse_discovery_mark
 from bot.github.writes.marker import marker_of
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.needs import DecisionNeeds
@@ -26,91 +31,103 @@ from bot.vocabulary import Index, Instant, IssueId, Permission
 
 @kind("discovery-found")
 class DiscoveryFound(FeatureInbound):
-    """``item`` has this ``mark``, and the ``marker`` of the action that filed it."""
+    """The inbound that says that the issue ``item`` carries the ``mark`` of a discovery which the ledger lacks."""
 
     item: IssueId
     mark: DiscoveryMark
     marker: str
+    """The marker of the action that filed the issue."""
 
 
 @kind("discovery-recognised")
 class DiscoveryRecognised(Fact):
+    """The fact that the discovered issue ``item`` was recognised by its mark, and has its links again."""
+
     item: IssueId
     discovery: Discovery
 
 
 class DiscoveryFinder(OwnIssueFinder[DiscoveryFound]):
-    """Finds the issues with the mark of a discovery."""
+    """Finds ecos's own issues that carry the mark of a discovery, and proposes to link them."""
 
     @property
     def busy(self) -> bool:
-        return bool(self._list_due())
+        return bool(self._list_linkable_issues())
 
     def _is_recorded(self, item: IssueId) -> bool:
-        return item in DISCOVERED.of(self._context.state)
+        return item in DISCOVERED_ISSUES.of(self._context.state)
 
     def _read_mark(self, item: IssueId, body: str) -> DiscoveryFound | None:
-        mark = read_discovery_mark(body)
+        mark = parse_discovery_mark(body)
         return None if mark is None else DiscoveryFound(item, mark, marker_of(body) or "")
 
     async def _link_ready_issues(self) -> None:
-        for item in self._list_due():
+        for item in self._list_linkable_issues():
             if not self._is_recorded(item):
                 cause = f"discovery:{item.repo}/{item.number}"
                 await self._context.propose(Received(self._unlinked[item]), cause)
             del self._unlinked[item]
 
-    def _list_due(self) -> list[IssueId]:
-        """An issue that is being filed may be seen before its receipt, and any before the item where it was found."""
+    def _list_linkable_issues(self) -> list[IssueId]:
+        """Return the found issues that can be linked now.
+
+        An issue has to wait while a filing for the same item is under way, since it may be seen before its
+        receipt. It also waits until the item at which it was discovered is known.
+        """
         state = self._context.state
         if not self._unlinked or self._context.is_upgrading:
             return []
         actions = (pending.action for pending in state.outbox.values())
-        filing_at = {action.item for action in actions if isinstance(action, FileIssue)}
+        items_with_pending_filing = {
+            action.item for action in actions if isinstance(action, FileIssue)
+        }
         return sorted(
             item
-            for item, found in self._unlinked.items()
-            if found.mark.item in state.items and found.mark.item not in filing_at
+            for item, discovery in self._unlinked.items()
+            if discovery.mark.item in state.items
+            and discovery.mark.item not in items_with_pending_filing
         )
 
 
 def link_found_discovery(inbound: Inbound, situation: Situation) -> Decision:
-    """Declare the links with at most the right that the agent had."""
+    """Declare the links that the mark of a found issue names, with at most the permission that the agent had."""
     if not isinstance(inbound, DiscoveryFound):
         return EMPTY_DECISION
-    new = inbound.item
+    new_issue = inbound.item
     mark = inbound.mark
     state = situation.known
-    if new not in state.items or new in DISCOVERED.of(state):
+    if new_issue not in state.items or new_issue in DISCOVERED_ISSUES.of(state):
         return EMPTY_DECISION
     right = Permission.TRIAGE if mark.right.is_at_least(Permission.TRIAGE) else mark.right
-    by = Provenance(situation.own_user, "ecos", right)
+    provenance = Provenance(situation.own_user, "ecos", right)
     declared = (
-        LinkDeclared(link, Origin(link.source), by, situation.now)
-        for link in list_links(new, mark.item, mark.kinship, mark.plan)
+        LinkDeclared(link, Origin(link.source), provenance, situation.now)
+        for link in list_discovery_links(new_issue, mark.item, mark.kinship, mark.plan)
         if link.source != link.target
         if link.source in state.items and link.target.repo in state.repositories
         if may_readers_know(state, link.target.repo, link.source.repo)
     )
     discovery = Discovery(mark.call, inbound.marker)
-    return Decision((*declared, DiscoveryRecognised(new, discovery)))
+    return Decision((*declared, DiscoveryRecognised(new_issue, discovery)))
 
 
-def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, DiscoveryFound):
         yield from map(make_item_key, filter(None, (inbound.mark.item, inbound.mark.plan)))
 
 
-def _recognise(branch: State, fact: DiscoveryRecognised, index: Index, now: Instant) -> None:
-    DISCOVERED.put(branch, fact.item, fact.discovery, index)
+def _fold_discovery_recognised(
+    branch: State, fact: DiscoveryRecognised, index: Index, now: Instant
+) -> None:
+    DISCOVERED_ISSUES.put(branch, fact.item, fact.discovery, index)
 
 
-FOLD = Fold(DiscoveryRecognised, _recognise)
-NEEDS = DecisionNeeds(_list_keys)
-SENTENCES = (
+FOLD = Fold(DiscoveryRecognised, _fold_discovery_recognised)
+NEEDS = DecisionNeeds(_list_read_keys)
+LOG_DESCRIPTIONS = (
     LogDescription(
         DiscoveryFound,
-        lambda found, log: f"{log.format_item(found.item)} says that an agent discovered it",
+        lambda inbound, log: f"{log.format_item(inbound.item)} says that an agent discovered it",
     ),
     LogDescription(
         DiscoveryRecognised, lambda fact, log: f"{log.format_item(fact.item)} has its links again"

@@ -1,6 +1,6 @@
-"""What webhooks mean for a question: a comment answers it, a deletion or the issue's closing ends it.
+"""Decides when a question about an issue is answered or ended.
 
-The dashboard's form answers it too.
+A comment or the dashboard's form answers it. Deleting its comment or closing the issue ends it.
 """
 
 from collections.abc import Iterator
@@ -43,9 +43,12 @@ from bot.text.relations import grammar
 from bot.vocabulary import ItemState, Permission
 
 
-def noticed(inbound: Inbound, situation: Situation) -> Decision:
+def track_answers(inbound: Inbound, situation: Situation) -> Decision:
+    """Record how a comment, a deletion, a change of the issue or the dashboard's form affects the issue's
+    last question.
+    """
     if isinstance(inbound, AnswerSubmitted):
-        return _submitted(inbound, situation)
+        return _decide_dashboard_answer(inbound, situation)
     if not isinstance(inbound, (CommentWritten, CommentDeleted, ItemWritten)):
         return EMPTY_DECISION
     item = inbound.item.id
@@ -53,27 +56,34 @@ def noticed(inbound: Inbound, situation: Situation) -> Decision:
     if not (questions := QUESTIONS.of(state).get(item)):
         return EMPTY_DECISION
     facts: list[Fact] = []
-    if isinstance(inbound, CommentWritten) and _may_answer(inbound, state):
-        facts += _commented(inbound, questions[-1], situation)
-    elif isinstance(inbound, CommentWritten) and _ended_by_command(questions[-1], situation):
-        facts += _commented(inbound, replace(questions[-1], answer=None), situation)
+    if isinstance(inbound, CommentWritten) and _may_be_answer(inbound, state):
+        facts += _evaluate_comment_as_answer(inbound, questions[-1], situation)
+    elif isinstance(inbound, CommentWritten) and _is_ended_by_command_in_comment(
+        questions[-1], situation
+    ):
+        facts += _evaluate_comment_as_answer(
+            inbound, replace(questions[-1], answer=None), situation
+        )
     elif isinstance(inbound, CommentDeleted):
-        facts += _deleted(inbound, questions[-1], situation)
+        facts += _evaluate_deleted_comment(inbound, questions[-1], situation)
     if isinstance(inbound, CommentWritten) and not facts:
-        facts += _released_before(inbound, situation)
+        facts += _replay_earlier_release(inbound, situation)
     if find_unsettled_question(item, state) and get_item_state(state, item) is not ItemState.OPEN:
         facts.append(QuestionSettled(item))
     return Decision(tuple(facts))
 
 
-def _submitted(form: AnswerSubmitted, situation: Situation) -> Decision:
-    """Ecos quotes the answer on the issue, where the question is."""
+def _decide_dashboard_answer(form: AnswerSubmitted, situation: Situation) -> Decision:
+    """Accept or refuse an answer from the dashboard's form.
+
+    ecos quotes an accepted answer on the issue, where the question is.
+    """
     item = form.item
     question = find_open_question(form.item, situation.known)
     right = build_submitter_provenance(form.by, item.repo, situation).right
     if not (_is_person(form.by, situation.known) and right.is_at_least(Permission.TRIAGE)):
-        refused = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
-        return Decision((OperatorAnswered((refused,)),))
+        refusal = MistakeNoted(MistakeKind.NOT_PERMITTED, None, "release", "triage")
+        return Decision((OperatorAnswered((refusal,)),))
     if question is None or question.not_planned or question.text != form.question:
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
     answered = QuestionAnswered(item, QuestionAnswer(form.by.login, situation.now, text=form.text))
@@ -81,81 +91,111 @@ def _submitted(form: AnswerSubmitted, situation: Situation) -> Decision:
     return Decision((answered, LapsesCleared(item), OperatorAnswered(()))) + posted
 
 
-def _may_answer(written: CommentWritten, state: State) -> bool:
-    """Whether it is the answer, or follows an open question. Only closing or a release decides on "not planned"."""
+def _may_be_answer(written: CommentWritten, state: State) -> bool:
+    """Return whether the comment is the stored answer of the last question, or follows an open question.
+
+    No comment answers a proposal to drop the issue as "not planned": only closing it or a release decides
+    that.
+    """
     questions = QUESTIONS.of(state).get(written.item.id)
     if not questions:
         return False
     question = questions[-1]
     if question.answer is not None:
         return question.answer.comment == written.comment.id
-    return not (question.settled or question.not_planned) and _follows(written.comment, question)
+    return not (question.settled or question.not_planned) and _is_after_question(
+        written.comment, question
+    )
 
 
-def _ended_by_command(question: Question, situation: Situation) -> bool:
-    """Whether a command in this very comment ended the hold. The comment's other lines are still the answer."""
+def _is_ended_by_command_in_comment(question: Question, situation: Situation) -> bool:
+    """Return whether a command in the comment that is being decided has just ended the hold of ``question``.
+
+    The comment's other lines still count as the answer.
+    """
     was_open = situation.observed.details.get(LinesCounted) is not None
     answer = question.answer
     return was_open and answer is not None and (answer.comment, answer.at) == (None, situation.now)
 
 
-def _follows_recognised(written: CommentWritten, state: State) -> bool:
+def _is_after_recognised_question(written: CommentWritten, state: State) -> bool:
+    """Return whether the comment follows an open question that was recovered from ecos's own comment."""
     question = find_open_question(written.item.id, state)
-    return question is not None and question.recognised and _follows(written.comment, question)
-
-
-def _released_before(written: CommentWritten, situation: Situation) -> Iterator[Fact]:
-    """End a recognised question at the command that ended it the first time. That command may not run again."""
-    item = written.item.id
-    comment = written.comment
-    if not _follows_recognised(written, situation.known) or not _have_rights(written, situation):
-        return
-    heard = (text for text in situation.heard if text.incoming.origin == Origin(item, comment.id))
-    if any(_ends_hold_here(key) for text in heard for key in text.keys):
-        yield QuestionAnswered(item, QuestionAnswer(comment.author.login, comment.created_at))
-
-
-def _ends_hold_here(command: str) -> bool:
-    """Whether the canonical ``command`` is a claim or a release that names no item."""
-    return command.partition(" ")[0] in ("claim", "release") and "#" not in command
-
-
-def _have_rights(written: CommentWritten, situation: Situation) -> bool:
-    return all(
-        _is_person(writer, situation.known)
-        and situation.get_permission(writer.id, written.item.id.repo).is_at_least(Permission.TRIAGE)
-        for writer in _writers(written)
+    return (
+        question is not None
+        and question.recognised
+        and _is_after_question(written.comment, question)
     )
 
 
-def _follows(comment: CommentSnapshot, question: Question) -> bool:
-    """GitHub's ids grow. Its clock may differ from ours, and has whole seconds."""
+def _replay_earlier_release(written: CommentWritten, situation: Situation) -> Iterator[Fact]:
+    """Yield the fact that ends a recovered question, if this comment has the command that ended it the first time.
+
+    This is needed since that old command may not be run again.
+    """
+    item = written.item.id
+    comment = written.comment
+    if not _is_after_recognised_question(written, situation.known) or not _may_writers_answer(
+        written, situation
+    ):
+        return
+    texts = (text for text in situation.heard if text.incoming.origin == Origin(item, comment.id))
+    if any(_is_claim_or_release_of_thread(key) for text in texts for key in text.keys):
+        yield QuestionAnswered(item, QuestionAnswer(comment.author.login, comment.created_at))
+
+
+def _is_claim_or_release_of_thread(command: str) -> bool:
+    """Return whether the canonical ``command`` is a claim or a release that names no item."""
+    return command.partition(" ")[0] in ("claim", "release") and "#" not in command
+
+
+def _may_writers_answer(written: CommentWritten, situation: Situation) -> bool:
+    """Return whether the comment's author and its editor are both people with triage rights."""
+    return all(
+        _is_person(writer, situation.known)
+        and situation.get_permission(writer.id, written.item.id.repo).is_at_least(Permission.TRIAGE)
+        for writer in _list_comment_writers(written)
+    )
+
+
+def _is_after_question(comment: CommentSnapshot, question: Question) -> bool:
+    """Return whether ``comment`` was written after ``question``.
+
+    Comment ids are compared if possible, since GitHub's ids grow. GitHub's clock may differ from ours, and
+    has only whole seconds.
+    """
     if question.comment is not None:
         return comment.id > question.comment
     return comment.created_at // 1_000 >= question.at // 1_000
 
 
-def _writers(written: CommentWritten) -> tuple[Actor, ...]:
+def _list_comment_writers(written: CommentWritten) -> tuple[Actor, ...]:
+    """Return the comment's author, and also its editor if a webhook shows another one."""
     author = written.comment.author
     return (author,) if written.imported else (*dict.fromkeys((author, written.source.sender)),)
 
 
-def _commented(written: CommentWritten, question: Question, situation: Situation) -> Iterator[Fact]:
+def _evaluate_comment_as_answer(
+    written: CommentWritten, question: Question, situation: Situation
+) -> Iterator[Fact]:
+    """Yield the facts that make the comment the answer to ``question``, update that answer, or withdraw it."""
     item = written.item.id
     comment = written.comment
     state = situation.known
     origin = Origin(item, comment.id)
-    counted = situation.observed.details.get(LinesCounted)
+    line_count = situation.observed.details.get(LinesCounted)
     statement = state.statements.get(origin)
     if statement is not None and (
         statement.at == DELETED_TEXT_TIME or statement.at > comment.updated_at
     ):
         return
-    heard = (text for text in situation.heard if text.incoming.origin == origin)
-    commands = sum(max(len(text.reading.placed), len(text.keys)) for text in heard)
+    texts = (text for text in situation.heard if text.incoming.origin == origin)
+    command_count = sum(max(len(text.reading.placed), len(text.keys)) for text in texts)
     answer = QuestionAnswer(comment.author.login, comment.updated_at, comment.id, comment.body)
-    if not (_have_rights(written, situation) and counted and counted.lines > commands):
-        yield from _withdrawn(written, question)
+    if not (
+        _may_writers_answer(written, situation) and line_count and line_count.lines > command_count
+    ):
+        yield from _withdraw_answer(written, question)
     elif question.answer is None:
         yield from (QuestionAnswered(item, answer), LapsesCleared(item))
     elif question.answer.at < answer.at or (written.edited and question.answer.at == answer.at):
@@ -163,7 +203,10 @@ def _commented(written: CommentWritten, question: Question, situation: Situation
 
 
 def _is_person(writer: Actor, state: State) -> bool:
-    """With a user's token, too, ecos's own comments arrive as a bot's."""
+    """Return whether ``writer`` is a person, and neither a bot nor an agent's account.
+
+    ecos's own comments arrive as those of a bot, even if it writes with a user's token.
+    """
     return (
         bool(writer.login)
         and not writer.bot
@@ -171,11 +214,16 @@ def _is_person(writer: Actor, state: State) -> bool:
     )
 
 
-def _deleted(deleted: CommentDeleted, question: Question, situation: Situation) -> Iterator[Fact]:
+def _evaluate_deleted_comment(
+    deleted: CommentDeleted, question: Question, situation: Situation
+) -> Iterator[Fact]:
+    """Yield the facts for a deleted comment: deleting the answer withdraws it, and deleting the question ends
+    the hold.
+    """
     sender = deleted.source.sender
     if question.answer is not None:
         if question.answer.comment == deleted.comment:
-            yield from _withdrawn(deleted, question)
+            yield from _withdraw_answer(deleted, question)
     elif (
         question.comment == deleted.comment
         and sender.id != situation.own_user
@@ -184,30 +232,39 @@ def _deleted(deleted: CommentDeleted, question: Question, situation: Situation) 
         yield QuestionAnswered(deleted.item.id, QuestionAnswer(sender.login, situation.now))
 
 
-def _withdrawn(inbound: CommentWritten | CommentDeleted, question: Question) -> Iterator[Fact]:
-    """The question is open again, unless work went on meanwhile."""
+def _withdraw_answer(
+    inbound: CommentWritten | CommentDeleted, question: Question
+) -> Iterator[Fact]:
+    """Yield the fact that removes the answer of ``question``, if it has one.
+
+    The question is then open again, unless work has gone on meanwhile.
+    """
     if question.answer is not None:
         emptied = replace(question.answer, comment=None, text=None)
         yield QuestionAnswered(inbound.item.id, emptied if question.settled else None)
 
 
-def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
+def _list_users_to_authorize(inbound: Inbound, state: State) -> Iterator[Actor]:
+    """Yield the people who may be answering a question, since their permissions must be fetched."""
     if isinstance(inbound, AnswerSubmitted):
         yield inbound.by
     if isinstance(inbound, CommentWritten) and (
-        _may_answer(inbound, state) or _follows_recognised(inbound, state)
+        _may_be_answer(inbound, state) or _is_after_recognised_question(inbound, state)
     ):
-        yield from (writer for writer in _writers(inbound) if _is_person(writer, state))
+        yield from (
+            writer for writer in _list_comment_writers(inbound) if _is_person(writer, state)
+        )
 
 
-async def _count_lines(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
-    written = asked.inbound
-    if not isinstance(written, CommentWritten) or not _may_answer(written, asked.state):
+async def _count_comment_lines(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+    """Count the lines that are not blank in a comment that may answer a question."""
+    written = request.inbound
+    if not isinstance(written, CommentWritten) or not _may_be_answer(written, request.state):
         return (), ()
     if (body := written.comment.body) is None:
         return (), ()
-    words = (await asking.read_texts(TextRequest((body,), (), grammar()))).contents.get(body, "")
-    return (LinesCounted(sum(bool(line.strip()) for line in words.splitlines())),), ()
+    content = (await fetcher.read_texts(TextRequest((body,), (), grammar()))).contents.get(body, "")
+    return (LinesCounted(sum(bool(line.strip()) for line in content.splitlines())),), ()
 
 
-NEEDS = DecisionNeeds(lambda *_: (), _people, _count_lines)
+NEEDS = DecisionNeeds(lambda *_: (), _list_users_to_authorize, _count_comment_lines)

@@ -1,4 +1,7 @@
-"""Decides ``block`` and ``ask``. Each ends the claim and says what the issue waits for, in one decision."""
+"""Decides calls of the tools ``block`` and ``ask``.
+
+Each ends the claim and records what the issue waits for, in one decision.
+"""
 
 from collections.abc import Iterator
 from itertools import islice
@@ -12,7 +15,7 @@ from bot.features.claims.hold_facts import (
 )
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import WorkRefused
-from bot.features.claims.rules import act
+from bot.features.claims.rules import evaluate_work_call
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.needs import DecisionNeeds
 from bot.orchestrator.inputs.situation import Situation
@@ -30,63 +33,79 @@ from bot.work.graph import find_reachable
 from bot.work.grounds import find_status_inputs
 from bot.work.status import Work
 
-MOST_READ = 500
-"""The most items that a decision reads to find a cycle. The tool has looked at all of them just before."""
+MAX_ITEMS_READ_FOR_CYCLE = 500
+"""The maximum number of items that a decision reads to find a dependency cycle.
+
+The limit is acceptable because the tool has looked at all items just before.
+"""
 
 
-def called(inbound: Inbound, situation: Situation) -> Decision:
+def decide_block_or_ask(inbound: Inbound, situation: Situation) -> Decision:
+    """Release the caller's claim and record the blocker or the question, or answer with a refusal."""
     if not isinstance(inbound, (BlockCalled, AskCalled)):
         return EMPTY_DECISION
     item = inbound.item
     state = situation.known
-    released = release(inbound, state, situation.now)
-    if isinstance(released, WorkRefused):
-        return Decision((OperatorAnswered((released,)),))
+    release_outcome = evaluate_release(inbound, state, situation.now)
+    if isinstance(release_outcome, WorkRefused):
+        return Decision((OperatorAnswered((release_outcome,)),))
     if isinstance(inbound, AskCalled):
-        asked = QuestionAsked(item, inbound.by, inbound.text, inbound.not_planned)
+        question_fact = QuestionAsked(item, inbound.by, inbound.text, inbound.not_planned)
         post = QuestionPosted(inbound.by, inbound.text, inbound.notified, inbound.not_planned)
-        return Decision((*released, asked, OperatorAnswered(())), (Reply(item, (post,)),))
+        return Decision(
+            (*release_outcome, question_fact, OperatorAnswered(())), (Reply(item, (post,)),)
+        )
     if not may_link_items(state, item, inbound.blocker):
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
-    if makes_cycle(item, inbound.blocker, _work(inbound, state)):
+    if would_create_cycle(item, inbound.blocker, _build_callers_work_view(inbound, state)):
         return Decision((OperatorAnswered((CycleRefused(item, inbound.blocker),)),))
     link = Link(item, Relation.DEPENDS_ON, inbound.blocker)
     declared = LinkDeclared(link, Origin(item), inbound.provenance, situation.now)
-    return Decision((*released, declared, OperatorAnswered(())))
+    return Decision((*release_outcome, declared, OperatorAnswered(())))
 
 
-def release(
+def evaluate_release(
     call: BlockCalled | AskCalled, state: State, now: Instant
 ) -> tuple[Fact, ...] | WorkRefused:
-    return act(as_release(call), state, now)
+    """Return the facts that release the caller's claim as part of ``call``, or the refusal."""
+    return evaluate_work_call(build_release_call(call), state, now)
 
 
-def as_release(call: BlockCalled | AskCalled) -> WorkCalled:
+def build_release_call(call: BlockCalled | AskCalled) -> WorkCalled:
+    """Return the call that releases the claim because the issue waits, as ``block`` and ``ask`` imply."""
     note = call.text if isinstance(call, BlockCalled) else None
     return WorkCalled(call.item, Verb.RELEASE, call.by, call.token, text=note, waits=True)
 
 
-def makes_cycle(item: IssueId, blocker: IssueId, work: Work) -> bool:
-    """Whether ``blocker`` waits for ``item``, or for a part that would inherit the dependency."""
-    inherited = item not in work.find_ancestors(blocker)
+def would_create_cycle(item: IssueId, blocker: IssueId, work: Work) -> bool:
+    """Return whether making ``item`` depend on ``blocker`` would create a cycle.
+
+    It would if ``blocker`` waits for ``item``, or for a part of ``item`` that would inherit the dependency.
+    """
+    parts_inherit = item not in work.find_ancestors(blocker)
     return any(
-        awaited == item or (inherited and item in work.find_ancestors(awaited))
+        awaited == item or (parts_inherit and item in work.find_ancestors(awaited))
         for awaited in (blocker, *find_reachable(blocker, work.list_awaited_items))
     )
 
 
-def _work(call: BlockCalled, state: State) -> Work:
+def _build_callers_work_view(call: BlockCalled, state: State) -> Work:
+    """Return the model of work, limited to the repositories that the caller may see."""
     return Work(state, frozenset(call.sees).__contains__)
 
 
-def _keys(inbound: Inbound, state: State) -> Iterator[str]:
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, (BlockCalled, AskCalled)):
         yield from map(make_item_key, find_closing_items(inbound.item, state))
     if isinstance(inbound, BlockCalled):
-        awaited = find_reachable(inbound.blocker, _work(inbound, state).list_awaited_items)
-        items = (inbound.blocker, *islice(awaited, MOST_READ))
-        read = dict.fromkeys(ground for item in items for ground in find_status_inputs(item, state))
-        yield from map(make_item_key, islice(read, MOST_READ))
+        awaited = find_reachable(
+            inbound.blocker, _build_callers_work_view(inbound, state).list_awaited_items
+        )
+        items = (inbound.blocker, *islice(awaited, MAX_ITEMS_READ_FOR_CYCLE))
+        inputs = dict.fromkeys(
+            input_item for item in items for input_item in find_status_inputs(item, state)
+        )
+        yield from map(make_item_key, islice(inputs, MAX_ITEMS_READ_FOR_CYCLE))
 
 
-NEEDS = DecisionNeeds(_keys)
+NEEDS = DecisionNeeds(_list_read_keys)

@@ -1,6 +1,6 @@
-"""Makes ecos's comment with a question say that its hold has ended, if no answer in the thread shows that.
+"""Edits ecos's comment with a question to say that the hold has ended, if no answer in the thread shows that.
 
-Readers then know, and so does a ledger that was restored from before the end.
+This tells the readers, and also a ledger that was restored from before the hold's end.
 """
 
 from collections.abc import Iterator
@@ -28,66 +28,71 @@ from bot.vocabulary import CommentId, IssueId
 
 @kind("end-question")
 class EndQuestion(Action):
-    """``login``: who ended the hold; empty if the issue was closed or taken."""
+    """The action that edits the question in ``comment`` to say that its hold has ended."""
 
     item: IssueId
     comment: CommentId
     login: str
+    """The person who ended the hold. It is empty if the issue was closed or taken."""
 
 
 @kind("question-ended")
 class QuestionEnded(WriteDetail):
-    """``was``: the digest of the comment's text before the edit."""
+    """Records that the comment with a question was edited to say that its hold has ended."""
 
     was: str
+    """The digest of the comment's text before the edit."""
 
 
-def list_ended(
+def list_question_end_edits(
     inbound: Inbound, situation: Situation, changes: DecisionChanges
 ) -> Iterator[Action]:
-    """List an edit for each posted question that this decision ends without an answer in words."""
+    """Yield an edit for each posted question that this decision ends without a written answer."""
     for item in sorted(QUESTIONS.find_changed_keys(changes.before, changes.after)):
-        asked = find_open_question(item, changes.before)
+        question = find_open_question(item, changes.before)
         questions = QUESTIONS.of(changes.after).get(item)
-        if asked is None or asked.comment is None or not questions:
+        if question is None or question.comment is None or not questions:
             continue
         answer = questions[-1].answer
-        has_words = answer is not None and (answer.comment or answer.text)
-        if find_open_question(item, changes.after) is None and not has_words:
-            yield EndQuestion(item, asked.comment, answer.login if answer else "")
+        has_written_answer = answer is not None and (answer.comment or answer.text)
+        if find_open_question(item, changes.after) is None and not has_written_answer:
+            yield EndQuestion(item, question.comment, answer.login if answer else "")
 
 
-def _add_text(task: Task, action: EndQuestion, audience: Audience) -> Task:
+def _attach_hold_ended_text(task: Task, action: EndQuestion, audience: Audience) -> Task:
     return replace(task, text=str(TEXTS[audience.language].hold_ended(login=action.login)))
 
 
-async def _edit_question(task: Task) -> Result:
-    """Replace the comment's last line. One that is gone, or was reworded, stays as it is."""
+async def _edit_question_comment(task: Task) -> Result:
+    """Replace the last line of the question's comment with the notice that the hold has ended.
+
+    A comment that was deleted or reworded is left as it is.
+    """
     assert isinstance(task.action, EndQuestion)
     comment = task.action.comment
     path = comment_path(task, comment)
-    answer = await ask(task, Call(task.installation, "GET", path), read_comment)
-    if isinstance(answer, Success):
-        seen = answer.body
-        body = end_question(seen.body, task.text or "")
-        if body is None or seen.author != task.me:
-            return Performed(answer.status, already=True)
-        answer = await ask(task, Call(task.installation, "PATCH", path, body={"body": body}))
-        if isinstance(answer, Success):
-            details = Details(QuestionEnded(digest(text_of(seen.body))))
-            return Performed(answer.status, comment, digest(text_of(body)), details=details)
-    if isinstance(answer, Denied) and answer.status in (404, 410):
-        return Performed(answer.status, already=True)
-    return failure(task, answer)
+    response = await ask(task, Call(task.installation, "GET", path), read_comment)
+    if isinstance(response, Success):
+        current = response.body
+        body = end_question(current.body, task.text or "")
+        if body is None or current.author != task.me:
+            return Performed(response.status, already=True)
+        response = await ask(task, Call(task.installation, "PATCH", path, body={"body": body}))
+        if isinstance(response, Success):
+            details = Details(QuestionEnded(digest(text_of(current.body))))
+            return Performed(response.status, comment, digest(text_of(body)), details=details)
+    if isinstance(response, Denied) and response.status in (404, 410):
+        return Performed(response.status, already=True)
+    return failure(task, response)
 
 
-WRITE = WriteKind(
+WRITE_KIND = WriteKind(
     action=EndQuestion,
     target=make_item_target("questions"),
     urgency=Urgency.ONCE,
     late_duplicate=LateWriteHarm.NONE,
-    perform=_edit_question,
+    perform=_edit_question_comment,
     describe=lambda action, log: f"say that the hold of {log.format_item(action.item)} has ended",
-    worded=_add_text,
+    worded=_attach_hold_ended_text,
 )
-SENTENCES = (LogDescription(QuestionEnded, lambda *_: "it no longer asks for an answer"),)
+LOG_DESCRIPTIONS = (LogDescription(QuestionEnded, lambda *_: "it no longer asks for an answer"),)

@@ -1,4 +1,4 @@
-"""Tells the agent that asked when a person has ended the hold."""
+"""Publishes the event that tells the agent which asked a question that a person has ended the hold."""
 
 from collections.abc import Iterator
 
@@ -8,18 +8,18 @@ from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Scalar, Transition
 from bot.state.feature_tables.holds import find_open_question
 
-ANSWERED = "claim.answered"
+CLAIM_ANSWERED_EVENT = "claim.answered"
 
 
-def _changes(step: Transition) -> Iterator[Change]:
-    facts = step.payload.facts if isinstance(step.payload, Decided) else ()
+def _list_answer_events(transition: Transition) -> Iterator[Change]:
+    facts = transition.payload.facts if isinstance(transition.payload, Decided) else ()
     answers = {fact.item: fact.answer for fact in facts if isinstance(fact, QuestionAnswered)}
     for item, answer in answers.items():
-        if answer and (question := find_open_question(item, step.before)):
+        if answer and (question := find_open_question(item, transition.before)):
             asker = question.by
             comment = build_comment_anchor(answer.comment) if answer.comment else None
             data: dict[str, Scalar] = {"holder": str(asker), "by": answer.login, "comment": comment}
-            yield Change(ANSWERED, item, data=data, inbox=asker.inbox)
+            yield Change(CLAIM_ANSWERED_EVENT, item, data=data, inbox=asker.inbox)
 
 
-EVENTS = EventSource((ANSWERED,), _changes)
+EVENTS = EventSource((CLAIM_ANSWERED_EVENT,), _list_answer_events)

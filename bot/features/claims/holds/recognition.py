@@ -1,7 +1,7 @@
-"""Recognises a question that ecos posted and the ledger lacks, as after a restore or in a new data folder.
+"""Recovers a question that ecos posted but that the ledger lacks, as after a restore or in a new data folder.
 
-Only comments of ecos's own account count, so a copy holds nothing up. The later comments of the thread are decided
-after it, and answer it as they did the first time.
+Only comments of ecos's own account count, so somebody else's copy of a question puts nothing on hold. The
+later comments of the thread are decided afterwards, and answer the question as they did the first time.
 """
 
 from bot.features.claims.hold_facts import (
@@ -39,70 +39,82 @@ def recognise_question(inbound: Inbound, situation: Situation) -> Decision:
     comment = inbound.comment
     details = situation.observed.details
     facts: list[Fact] = []
-    if (asked := details.get(QuestionRead)) is not None:
+    if (question_read := details.get(QuestionRead)) is not None:
         fact = QuestionRecognised(
             item=item,
-            by=asked.by,
-            text=asked.text,
-            not_planned=asked.not_planned,
+            by=question_read.by,
+            text=question_read.text,
+            not_planned=question_read.not_planned,
             comment=comment.id,
             at=comment.created_at,
         )
         facts.append(fact)
-    if (ended := details.get(EndRead)) is not None:
-        answer = QuestionAnswer(ended.login, comment.updated_at)
-        facts.append(QuestionAnswered(item, answer) if ended.login else QuestionSettled(item))
-    if (answered := details.get(AnswerRead)) is not None:
-        answer = QuestionAnswer(answered.login, comment.created_at, text=answered.text)
+    if (end_read := details.get(EndRead)) is not None:
+        answer = QuestionAnswer(end_read.login, comment.updated_at)
+        facts.append(QuestionAnswered(item, answer) if end_read.login else QuestionSettled(item))
+    if (answer_read := details.get(AnswerRead)) is not None:
+        answer = QuestionAnswer(answer_read.login, comment.created_at, text=answer_read.text)
         facts.append(QuestionAnswered(item, answer))
     return Decision(tuple(facts))
 
 
-async def _read_own_comment(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
-    written = asked.inbound
-    if not isinstance(written, CommentWritten) or written.comment.author.id != asked.app.user:
+async def _read_own_comment(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+    """Parse one of ecos's own comments for a question, an answer or the end of a hold that the ledger lacks."""
+    written = request.inbound
+    if not isinstance(written, CommentWritten) or written.comment.author.id != request.app.user:
         return (), ()
     item = written.item
     body = written.comment.body
     is_open_issue = (item.kind, item.state) == (ItemKind.ISSUE, ItemState.OPEN)
-    waiting = find_open_question(item.id, asked.state)
-    is_waiting = waiting is not None and waiting.comment == written.comment.id
-    is_news = is_waiting or _follows_known_questions(written, asked.state)
-    if body is None or not is_open_issue or not is_news:
+    pending_question = find_open_question(item.id, request.state)
+    is_pending_question = (
+        pending_question is not None and pending_question.comment == written.comment.id
+    )
+    is_relevant = is_pending_question or _is_after_all_known_questions(written, request.state)
+    if body is None or not is_open_issue or not is_relevant:
         return (), ()
-    questions = QUESTIONS.of(asked.state).get(item.id, ())
+    questions = QUESTIONS.of(request.state).get(item.id, ())
     unposted = [question.text for question in questions if question.comment is None]
-    words = (await asking.read_texts(TextRequest((body, *unposted), (), grammar()))).contents
+    contents = (await fetcher.read_texts(TextRequest((body, *unposted), (), grammar()))).contents
     place = Place(item.id.repo, item.id.number)
 
-    if (question := read_question(words.get(body, ""))) is not None:
+    if (question := read_question(contents.get(body, ""))) is not None:
         ended = () if question.ended_by is None else (EndRead(question.ended_by),)
-        if is_waiting:
+        if is_pending_question:
             return ended, ()
         # A known question has no comment before its receipt, and after a transfer.
-        if any(_has_same_words(words.get(text), question) for text in unposted):
+        if any(_is_same_question_text(contents.get(text), question) for text in unposted):
             return (), ()
-        text = make_salted_text(question.words, asked.salt(), place)
-        by = Holder(question.agent, question.login) if question.agent else TERMINAL_HOLDER
-        return (QuestionRead(by, text.id, question.not_planned), *ended), (text,)
+        text = make_salted_text(question.words, request.salt(), place)
+        asker = Holder(question.agent, question.login) if question.agent else TERMINAL_HOLDER
+        return (QuestionRead(asker, text.id, question.not_planned), *ended), (text,)
 
-    answer = read_answer(words.get(body, ""))
-    if answer is None or is_waiting or waiting is None or waiting.comment is None:
+    answer = read_answer(contents.get(body, ""))
+    if (
+        answer is None
+        or is_pending_question
+        or pending_question is None
+        or pending_question.comment is None
+    ):
         return (), ()
-    text = make_salted_text(answer.words, asked.salt(), place)
+    text = make_salted_text(answer.words, request.salt(), place)
     return (AnswerRead(answer.login, text.id),), (text,)
 
 
-def _follows_known_questions(written: CommentWritten, state: State) -> bool:
+def _is_after_all_known_questions(written: CommentWritten, state: State) -> bool:
     questions = QUESTIONS.of(state).get(written.item.id, ())
     return all(written.comment.id > (question.comment or 0) for question in questions)
 
 
-def _has_same_words(known: str | None, posted: PostedQuestion) -> bool:
-    """Compare only letters and digits, since posting changes blanks and signs. An erased text may be the same."""
-    if known is None:
+def _is_same_question_text(stored_text: str | None, posted: PostedQuestion) -> bool:
+    """Return whether a stored question and a posted one have the same text.
+
+    Only letters and digits are compared, since posting changes blanks and punctuation. An erased text may be
+    the same, and so counts as equal.
+    """
+    if stored_text is None:
         return True
-    return [*filter(str.isalnum, known)] == [*filter(str.isalnum, posted.words)]
+    return [*filter(str.isalnum, stored_text)] == [*filter(str.isalnum, posted.words)]
 
 
 NEEDS = DecisionNeeds(lambda *_: (), ask=_read_own_comment)

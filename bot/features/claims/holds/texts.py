@@ -1,4 +1,4 @@
-"""The comments that ecos posts for an agent, and the sentences of `ecos why`."""
+"""Renders the comments that ecos posts for an agent, and the descriptions of holds for `ecos why`."""
 
 from bot.features.claims import hold_facts as facts
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -11,63 +11,63 @@ from bot.vocabulary import TextId
 TEXTS = Texts(__file__)
 
 
-def _quote(text: TextId | None, audience: Audience) -> Markdown:
-    """An agent's words as a quotation that mentions nobody, links nothing and has no markup."""
+def _render_quote(text: TextId | None, audience: Audience) -> Markdown:
+    """Render an agent's text as a quotation that mentions nobody, links to nothing and has no markup."""
     words = (audience.words(text) if text else None) or ""
     lines = (f"> {inert(line.strip())}".rstrip() for line in words.strip().splitlines())
     return Markdown("\n".join(lines))
 
 
-def _who(by: Holder, audience: Audience) -> Markdown:
-    agent = "" if by.is_same_agent_or_person(TERMINAL_HOLDER) else by.agent
-    return TEXTS[audience.language].who(agent=agent, login=by.login)
+def _render_holder_name(holder: Holder, audience: Audience) -> Markdown:
+    agent = "" if holder.is_same_agent_or_person(TERMINAL_HOLDER) else holder.agent
+    return TEXTS[audience.language].who(agent=agent, login=holder.login)
 
 
-def _question(message: facts.QuestionPosted, audience: Audience) -> str:
+def _render_question(message: facts.QuestionPosted, audience: Audience) -> str:
     return TEXTS[audience.language].question(
-        who=_who(message.by, audience),
-        quote=_quote(message.text, audience),
+        who=_render_holder_name(message.by, audience),
+        quote=_render_quote(message.text, audience),
         mentions=Markdown(" ".join(f"@{login}" for login in message.notified)),
         not_planned=message.not_planned,
     )
 
 
-def _answer(message: facts.AnswerPosted, audience: Audience) -> str:
+def _render_answer(message: facts.AnswerPosted, audience: Audience) -> str:
     return TEXTS[audience.language].answer(
-        login=message.login, quote=_quote(message.text, audience)
+        login=message.login, quote=_render_quote(message.text, audience)
     )
 
 
-def _finish(message: facts.FinishPosted, audience: Audience) -> str:
-    who = _who(message.by, audience)
-    quote = _quote(message.how, audience)
-    return TEXTS[audience.language].finished(who=who, quote=quote)
+def _render_finish_comment(message: facts.FinishPosted, audience: Audience) -> str:
+    holder_name = _render_holder_name(message.by, audience)
+    quote = _render_quote(message.how, audience)
+    return TEXTS[audience.language].finished(who=holder_name, quote=quote)
 
 
-def _cycle(message: facts.CycleRefused, audience: Audience) -> str:
+def _render_cycle_refusal(message: facts.CycleRefused, audience: Audience) -> str:
     item = audience.render_item_link(message.item)
     blocker = audience.render_item_link(message.blocker)
     return TEXTS[audience.language].cycle(item=item, blocker=blocker)
 
 
-def _asked(asked: facts.AskCalled | facts.QuestionAsked, log: LogFormatter) -> str:
-    verb = "proposed to drop" if asked.not_planned else "asked about"
-    return f"{asked.by} {verb} {log.format_item(asked.item)}: {log.quote_text(asked.text)}"
+def _describe_question(question: facts.AskCalled | facts.QuestionAsked, log: LogFormatter) -> str:
+    verb = "proposed to drop" if question.not_planned else "asked about"
+    return f"{question.by} {verb} {log.format_item(question.item)}: {log.quote_text(question.text)}"
 
 
-def _answered(fact: facts.QuestionAnswered, log: LogFormatter) -> str:
+def _describe_question_answered(fact: facts.QuestionAnswered, log: LogFormatter) -> str:
     if fact.answer is None:
         return f"the question about {log.format_item(fact.item)} is open again"
     return f"{fact.answer.login} answered the question about {log.format_item(fact.item)}"
 
 
-WORDINGS = (
-    MessageRenderer(facts.QuestionPosted, _question),
-    MessageRenderer(facts.AnswerPosted, _answer),
-    MessageRenderer(facts.FinishPosted, _finish),
-    MessageRenderer(facts.CycleRefused, _cycle),
+MESSAGE_RENDERERS = (
+    MessageRenderer(facts.QuestionPosted, _render_question),
+    MessageRenderer(facts.AnswerPosted, _render_answer),
+    MessageRenderer(facts.FinishPosted, _render_finish_comment),
+    MessageRenderer(facts.CycleRefused, _render_cycle_refusal),
 )
-SENTENCES = (
+LOG_DESCRIPTIONS = (
     LogDescription(
         facts.BlockCalled,
         lambda call, log: (
@@ -77,21 +77,21 @@ SENTENCES = (
     LogDescription(
         facts.StopLifted, lambda fact, log: f"runners may take {log.format_item(fact.item)} again"
     ),
-    LogDescription(facts.AskCalled, _asked),
+    LogDescription(facts.AskCalled, _describe_question),
     LogDescription(
         facts.AnswerSubmitted,
         lambda form, log: (
             f"on the dashboard, {form.by.login} wrote an answer about {log.format_item(form.item)}"
         ),
     ),
-    LogDescription(facts.QuestionAsked, _asked),
+    LogDescription(facts.QuestionAsked, _describe_question),
     LogDescription(
         facts.QuestionRecognised,
         lambda fact, log: (
             f"comment {fact.comment} is ecos's question about {log.format_item(fact.item)}"
         ),
     ),
-    LogDescription(facts.QuestionAnswered, _answered),
+    LogDescription(facts.QuestionAnswered, _describe_question_answered),
     LogDescription(
         facts.QuestionSettled,
         lambda fact, log: (

@@ -1,1 +1,4 @@
-"""Performance figures, computed from the log alone. Pure: ``samples`` reads the log, ``report`` adds up."""
+"""Computes performance metrics from the log alone.
+
+The code is pure: ``samples`` reads the log, and ``report`` adds up the samples.
+"""

@@ -1,4 +1,7 @@
-"""Folds the log, and reports after each entry which statuses changed. It checks only what the entry wrote."""
+"""Replays the log, and reports after each entry which issues changed their status.
+
+Only the items that an entry wrote, and those that they affect, are checked.
+"""
 
 from collections.abc import Iterator
 from typing import Any, Self
@@ -22,21 +25,24 @@ from bot.work.status import Work, build_work_for_readers
 
 @dataclass(frozen=True, slots=True)
 class Status:
-    """``holders``: by a claim or an assignment. ``working``: it is held, and neither done nor in review."""
+    """The status of an issue, reduced to what the performance metrics need."""
 
     ready: bool = False
     holders: tuple[str, ...] = ()
+    """The workers who hold the issue, by a claim or by an assignment."""
     working: bool = False
+    """Whether the issue is held, and neither done nor in review."""
     blocked: bool = False
     finished: bool = False
 
 
-NO_WORK = Status()
-FINISHED = Status(finished=True)
+NO_WORK_STATUS = Status()
+"""The status of an item that is neither open work nor finished."""
+FINISHED_STATUS = Status(finished=True)
 
 
-class _Watched(Transient[Any, Any]):
-    """Adds each key that is written to ``written``."""
+class _WriteTrackingTable(Transient[Any, Any]):
+    """A mutable table that adds each key which is set or deleted to the set ``written``."""
 
     __slots__ = ("_written",)
 
@@ -52,74 +58,90 @@ class _Watched(Transient[Any, Any]):
         return super().delete(key)
 
 
-class Progress:
+class StatusTracker:
+    """Folds log entries into a state of its own, and tracks the status of each issue."""
+
     def __init__(self) -> None:
         state = State().to_transient()
         self.state = state
         self.status: dict[IssueId, Status] = {}
         self.link_changes = 0
-        self._items = set[IssueId]()
-        self._links = set[Link]()
-        state.items = _Watched(self._items)
-        state.links = _Watched(self._links)
+        self._changed_items = set[IssueId]()
+        self._changed_links = set[Link]()
+        state.items = _WriteTrackingTable(self._changed_items)
+        state.links = _WriteTrackingTable(self._changed_links)
         state.tables = state.tables.update(
-            {one.name: _Watched(self._items) for one in WORK_MODEL_TABLES}
+            {table.name: _WriteTrackingTable(self._changed_items) for table in WORK_MODEL_TABLES}
         )
         self._shapes: dict[IssueId, object] = {}
         self._work = build_work_for_readers(state, None)
-        self._setting: object = None
+        self._settings_key: object = None
 
-    def fold(
+    def fold_entry(
         self, committed: CommittedEntry, payload: Payload | None
     ) -> Iterator[tuple[IssueId, Status, Status]]:
-        """Each item that the entry changed, with its status before and after."""
+        """Apply one log entry, and yield each item whose status it changed, with the status before and after."""
         state = evolve.fold_decoded_entry(self.state, committed, payload)
         self.state = state
         if state.applied in (state.get_version(keys.POLICY), state.get_version(keys.REPOSITORIES)):
-            self._check_setting()
-        self.link_changes += len(self._links)
-        self._items.update(end for link in self._links for end in (link.source, link.target))
-        if not self._items:
+            self._invalidate_all_if_settings_changed()
+        self.link_changes += len(self._changed_links)
+        self._changed_items.update(
+            end for link in self._changed_links for end in (link.source, link.target)
+        )
+        if not self._changed_items:
             return
-        earlier = self._work
+        earlier_work = self._work
         self._work = build_work_for_readers(state, None)
-        self._work.reuse_cache(earlier, self._items)
-        found = find_affected_items(dict.fromkeys(self._items, True), self._shapes.get, self._work)
-        for item in {*found, *self._items}:
+        self._work.reuse_cache(earlier_work, self._changed_items)
+        affected_items = find_affected_items(
+            dict.fromkeys(self._changed_items, True), self._shapes.get, self._work
+        )
+        for item in {*affected_items, *self._changed_items}:
             self._shapes[item] = (
                 compute_graph_fingerprint(item, self._work) if item in state.links_of else None
             )
-            before = self.status.get(item, NO_WORK)
-            after = _status(item, self._work)
+            before = self.status.get(item, NO_WORK_STATUS)
+            after = _compute_status(item, self._work)
             if before != after:
                 self.status[item] = after
                 yield item, before, after
-        self._items.clear()
-        self._links.clear()
+        self._changed_items.clear()
+        self._changed_links.clear()
 
-    def _check_setting(self) -> None:
-        """A change of the policy or of a repository may concern any item."""
+    def _invalidate_all_if_settings_changed(self) -> None:
+        """Mark all items as changed if the policy or a repository has changed, since that may affect any item."""
         state = self.state
         repos = {
-            (repo, one.installation, one.snapshot.archived, one.snapshot.visibility, one.readers)
-            for repo, one in state.repositories.items()
+            (
+                repo,
+                repository.installation,
+                repository.snapshot.archived,
+                repository.snapshot.visibility,
+                repository.readers,
+            )
+            for repo, repository in state.repositories.items()
         }
-        if (setting := (state.policy_hash, find_master_issues(state), repos)) != self._setting:
-            self._setting = setting
-            self._items.update(state.items)
+        if (
+            settings_key := (state.policy_hash, find_master_issues(state), repos)
+        ) != self._settings_key:
+            self._settings_key = settings_key
+            self._changed_items.update(state.items)
 
 
-def _status(item: IssueId, work: Work) -> Status:
+def _compute_status(item: IssueId, work: Work) -> Status:
     state = work.state
     if not is_in_backlog(item, work):
-        return FINISHED if is_done(item, state) else NO_WORK
-    known = find_taken_reason(item, state)
+        return FINISHED_STATUS if is_done(item, state) else NO_WORK_STATUS
+    occupancy = find_taken_reason(item, state)
     blocked = bool(work.find_reasons_against_closing(item))
-    if known is None:
+    if occupancy is None:
         return Status(ready=not work.explain_status(item).reasons, blocked=blocked)
-    if known.stage is ClaimStage.MERGED:
-        return FINISHED
+    if occupancy.stage is ClaimStage.MERGED:
+        return FINISHED_STATUS
     claim = CLAIMS.of(state).get(item)
     assigned = get_stored_marks(item, state).manual_assignees
-    holders = (str(claim.holder),) if claim else tuple(f"@{one}" for one in assigned)
-    return Status(False, holders, known.stage in (ClaimStage.CLAIMED, ClaimStage.ASSIGNED), blocked)
+    holders = (str(claim.holder),) if claim else tuple(f"@{login}" for login in assigned)
+    return Status(
+        False, holders, occupancy.stage in (ClaimStage.CLAIMED, ClaimStage.ASSIGNED), blocked
+    )

@@ -1,4 +1,4 @@
-"""The figures with their definitions, and their values for each worker, each team and all."""
+"""Defines the performance metrics, and computes their values for each worker, for each team and in total."""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -6,188 +6,261 @@ from statistics import median
 from typing import Literal
 
 from bot.errors import UserMistake
-from bot.features.claims.performance.samples import Sample, Samples
-from bot.features.claims.performance.slots import plan_work
+from bot.features.claims.performance.samples import Sample, SampleCollector
+from bot.features.claims.performance.slots import list_work_of_plan
 from bot.frozen import dataclass
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR
 from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import HOUR, IssueId
 
-AIM = 0.8
+TARGET_SHARE = 0.8
 """The target for utilization, and for the share of time on unblocked work."""
-ENOUGH = HOUR
-"""The minimum working time for comparing with the target."""
+MIN_TIME_TO_COMPARE = HOUR
+"""The minimum working time that is needed to compare a value with the target."""
 
-Measured = Mapping[str, Sequence[int]]
-Values = dict[str, float | None]
-"""By the names of figures. ``None``: no data."""
+MeasurementsByName = Mapping[str, Sequence[int]]
+"""The values of samples, grouped by the name of what was measured."""
+MetricValues = dict[str, float | None]
+"""The value of each metric by its name. ``None`` means that there is no data."""
 
 
 @dataclass(frozen=True, slots=True)
-class Figure:
+class Metric:
+    """A performance metric: its name, its definition for users, its unit, and the function that computes it."""
+
     name: str
     definition: str
     unit: Literal["count", "ms", "share", "ratio", "dollars"]
-    value: Callable[[Measured], float | None]
+    value: Callable[[MeasurementsByName], float | None]
 
 
-def _count(
+def _define_count_metric(
     name: str, definition: str, among: str | None = None, how: Callable[[Sequence[int]], int] = sum
-) -> Figure:
-    """A count. It has no value if the count ``among`` is zero too."""
+) -> Metric:
+    """Return a metric that counts the samples called ``name``, using the function ``how``.
 
-    def value(found: Measured) -> int | None:
-        return how(found[name]) if among is None or found[among] or found[name] else None
+    If ``among`` is given, the metric has no value when there are no samples of either ``name`` or ``among``.
+    """
 
-    return Figure(name, definition, "count", value)
+    def compute_value(measurements: MeasurementsByName) -> int | None:
+        return (
+            how(measurements[name])
+            if among is None or measurements[among] or measurements[name]
+            else None
+        )
+
+    return Metric(name, definition, "count", compute_value)
 
 
-def _distinct(values: Sequence[int]) -> int:
+def _count_distinct(values: Sequence[int]) -> int:
     return len({*values})
 
 
-def _time(name: str, definition: str, of: str, how: Callable[[Sequence[int]], float]) -> Figure:
-    return Figure(
-        name, definition, "ms", lambda found: round(how(found[of])) if found[of] else None
+def _define_duration_metric(
+    name: str, definition: str, sample_name: str, aggregate: Callable[[Sequence[int]], float]
+) -> Metric:
+    """Return a metric in milliseconds that applies ``aggregate`` to the samples called ``sample_name``."""
+    return Metric(
+        name,
+        definition,
+        "ms",
+        lambda measurements: (
+            round(aggregate(measurements[sample_name])) if measurements[sample_name] else None
+        ),
     )
 
 
-def _ratio(part: float, whole: float) -> float | None:
+def _divide_or_none(part: float, whole: float) -> float | None:
     return part / whole if whole else None
 
 
-def _dollars(found: Measured, among: int = 1) -> float | None:
-    return _ratio(sum(found["cost"]) / MICROS_PER_DOLLAR, among) if found["cost"] else None
+def _compute_dollars(measurements: MeasurementsByName, divisor: int = 1) -> float | None:
+    """Return the total cost in dollars divided by ``divisor``, or ``None`` without a cost or a divisor."""
+    return (
+        _divide_or_none(sum(measurements["cost"]) / MICROS_PER_DOLLAR, divisor)
+        if measurements["cost"]
+        else None
+    )
 
 
-WORK = (
-    _count(
+WORK_METRICS = (
+    _define_count_metric(
         "claims",
         "issues taken, by a claim or an assignment on GitHub; each counts once",
-        how=_distinct,
+        how=_count_distinct,
     ),
-    _count(
-        "finished", "issues that were closed as completed or merged while held", "worked", _distinct
+    _define_count_metric(
+        "finished",
+        "issues that were closed as completed or merged while held",
+        "worked",
+        _count_distinct,
     ),
-    _time("wait", "median time from when an issue last became ready to its claim", "wait", median),
-    _time("max-wait", "longest time from ready to claimed", "wait", max),
-    _count("lapsed", "claims that expired", "worked"),
-    _count(
+    _define_duration_metric(
+        "wait", "median time from when an issue last became ready to its claim", "wait", median
+    ),
+    _define_duration_metric("max-wait", "longest time from ready to claimed", "wait", max),
+    _define_count_metric("lapsed", "claims that expired", "worked"),
+    _define_count_metric(
         "avoided",
         "double work avoided: asked for what another held; once per claim and asker",
         "worked",
     ),
-    _count(
+    _define_count_metric(
         "rework",
         "claims whose pull request was closed unmerged, and finished issues that were reopened",
         "worked",
     ),
-    _time("worked", "time for which issues were held, until done or in review", "worked", sum),
-    Figure(
+    _define_duration_metric(
+        "worked", "time for which issues were held, until done or in review", "worked", sum
+    ),
+    Metric(
         "unblocked",
-        f"share of the time worked without an open blocker or part; the aim is over {AIM:.0%}",
+        f"share of the time worked without an open blocker or part; the aim is over {TARGET_SHARE:.0%}",
         "share",
-        lambda found: _ratio(sum(found["unblocked"]), sum(found["worked"])),
+        lambda measurements: _divide_or_none(
+            sum(measurements["unblocked"]), sum(measurements["worked"])
+        ),
     ),
 )
-RUNNER = (
-    _count("attempts", "attempts of `ecos run` that ended, repairs included", "attempts"),
-    _count("issues", "issues with such an attempt", "attempts", _distinct),
-    Figure(
+RUNNER_METRICS = (
+    _define_count_metric(
+        "attempts", "attempts of `ecos run` that ended, repairs included", "attempts"
+    ),
+    _define_count_metric("issues", "issues with such an attempt", "attempts", _count_distinct),
+    Metric(
         "merged",
         "share of these issues whose pull request was merged",
         "share",
-        lambda found: _ratio(_distinct(found["merged"]), _distinct(found["issues"])),
+        lambda measurements: _divide_or_none(
+            _count_distinct(measurements["merged"]), _count_distinct(measurements["issues"])
+        ),
     ),
-    Figure(
+    Metric(
         "utilization",
-        f"time with a live agent, of the slot time during which work was ready; the aim is over {AIM:.0%}",
+        f"time with a live agent, of the slot time during which work was ready; the aim is over {TARGET_SHARE:.0%}",
         "share",
-        lambda found: _ratio(sum(found["live"]), sum(found["slot-time"])),
+        lambda measurements: _divide_or_none(
+            sum(measurements["live"]), sum(measurements["slot-time"])
+        ),
     ),
-    Figure("cost", "what agents reported, or were charged in its place", "dollars", _dollars),
-    Figure(
+    Metric(
+        "cost", "what agents reported, or were charged in its place", "dollars", _compute_dollars
+    ),
+    Metric(
         "attempts-per-merge",
         "all attempts, for each merged issue",
         "ratio",
-        lambda found: _ratio(sum(found["attempts"]), _distinct(found["merged"])),
+        lambda measurements: _divide_or_none(
+            sum(measurements["attempts"]), _count_distinct(measurements["merged"])
+        ),
     ),
-    Figure(
+    Metric(
         "cost-per-merge",
         "all cost, failed attempts included, for each merged issue",
         "dollars",
-        lambda found: _dollars(found, _distinct(found["merged"])),
+        lambda measurements: _compute_dollars(
+            measurements, _count_distinct(measurements["merged"])
+        ),
     ),
 )
-CREWS = (
-    _count("drafts", "drafts begun, automatic updates included; they count for whoever asked"),
-    _count("runs", "drafts that a crew worked on", "drafts"),
-    _count("tokens", "tokens in and out, of the steps that crews finished", "runs"),
-    _count(
+CREW_METRICS = (
+    _define_count_metric(
+        "drafts", "drafts begun, automatic updates included; they count for whoever asked"
+    ),
+    _define_count_metric("runs", "drafts that a crew worked on", "drafts"),
+    _define_count_metric("tokens", "tokens in and out, of the steps that crews finished", "runs"),
+    _define_count_metric(
         "approved",
         "drafts that a person approved; they count for whoever asked, not who approved",
         "drafts",
     ),
-    _count("rejected", "drafts that a person rejected; they count for whoever asked", "drafts"),
+    _define_count_metric(
+        "rejected", "drafts that a person rejected; they count for whoever asked", "drafts"
+    ),
 )
-FIGURES = (*WORK, *RUNNER, *CREWS)
-METRICS = {
-    "coordination-efficiency": FIGURES,
-    "work": WORK,
-    "runner": RUNNER,
-    "crews": CREWS,
-    **{one.name: (one,) for one in FIGURES},
+ALL_METRICS = (*WORK_METRICS, *RUNNER_METRICS, *CREW_METRICS)
+METRICS_BY_NAME = {
+    "coordination-efficiency": ALL_METRICS,
+    "work": WORK_METRICS,
+    "runner": RUNNER_METRICS,
+    "crews": CREW_METRICS,
+    **{metric.name: (metric,) for metric in ALL_METRICS},
 }
+"""The metrics that each name in the option ``--metrics`` selects. A name stands for a group or for one metric."""
 
 
-def figures_named(words: str) -> list[Figure]:
-    """Raises UserMistake."""
-    names = [one.strip().lower().replace("_", "-") for one in words.split(",")]
+def parse_metric_names(text: str) -> list[Metric]:
+    """Return the metrics that the comma-separated names in ``text`` select. Raise ``UserMistake`` for an
+    unknown name.
+    """
+    names = [word.strip().lower().replace("_", "-") for word in text.split(",")]
     for name in names:
-        if name not in METRICS:
-            raise UserMistake(f"--metrics: {name!r} is no metric; choose from {', '.join(METRICS)}")
-    return [one for one in FIGURES if any(one in METRICS[name] for name in names)]
+        if name not in METRICS_BY_NAME:
+            raise UserMistake(
+                f"--metrics: {name!r} is no metric; choose from {', '.join(METRICS_BY_NAME)}"
+            )
+    return [
+        metric for metric in ALL_METRICS if any(metric in METRICS_BY_NAME[name] for name in names)
+    ]
 
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """``members``: the workers who held an issue of each team. ``worked``: the total time, whatever the figures."""
+    """The values of the performance metrics for each worker, for each team and in total."""
 
-    workers: dict[str, Values]
-    teams: dict[IssueId, Values]
+    workers: dict[str, MetricValues]
+    teams: dict[IssueId, MetricValues]
     members: dict[IssueId, list[str]]
-    total: Values
+    """For each team's master issue, the workers who held one of the team's issues."""
+    total: MetricValues
     worked: int
+    """The total working time in milliseconds, whichever metrics were chosen."""
 
 
-def report(samples: Samples, figures: Sequence[Figure], issue: IssueId | None = None) -> Report:
-    """A team's work is what its master issue waits or waited for, by the links at the end of the log."""
+def build_performance_report(
+    samples: SampleCollector, metrics: Sequence[Metric], issue: IssueId | None = None
+) -> Report:
+    """Compute ``metrics`` from ``samples``, for all work or only for the team of the master issue ``issue``.
+
+    A team's work is what its master issue waits or waited for, according to the links at the end of the log.
+    """
     state = samples.state
-    found = defaultdict[IssueId, list[Sample]](list)
-    for item, some in samples.found.items():
-        found[state.moved.get(item, item)] += some
+    samples_by_item = defaultdict[IssueId, list[Sample]](list)
+    for item, item_samples in samples.samples_by_item.items():
+        samples_by_item[state.moved.get(item, item)] += item_samples
     teams = {
-        plan: [one for item in plan_work(plan, state) for one in found[item]]
+        plan: [
+            sample for item in list_work_of_plan(plan, state) for sample in samples_by_item[item]
+        ]
         for plan in ([issue] if issue else sorted(find_master_issues(state)))
     }
-    every = teams[issue] if issue else [one for some in found.values() for one in some]
+    all_samples = (
+        teams[issue]
+        if issue
+        else [sample for item_samples in samples_by_item.values() for sample in item_samples]
+    )
     workers = defaultdict[str, list[Sample]](list)
-    for one in every:
-        workers[one[0]].append(one)
+    for sample in all_samples:
+        workers[sample[0]].append(sample)
     return Report(
-        workers={name: _values(workers[name], figures) for name in sorted(workers)},
-        teams={plan: _values(some, figures) for plan, some in teams.items()},
-        members={
-            plan: sorted({by for by, what, _ in some if what == "worked"})
-            for plan, some in teams.items()
+        workers={name: _compute_metric_values(workers[name], metrics) for name in sorted(workers)},
+        teams={
+            plan: _compute_metric_values(team_samples, metrics)
+            for plan, team_samples in teams.items()
         },
-        total=_values(every, figures),
-        worked=sum(value for _, what, value in every if what == "worked"),
+        members={
+            plan: sorted(
+                {worker for worker, measurement, _ in team_samples if measurement == "worked"}
+            )
+            for plan, team_samples in teams.items()
+        },
+        total=_compute_metric_values(all_samples, metrics),
+        worked=sum(value for _, measurement, value in all_samples if measurement == "worked"),
     )
 
 
-def _values(samples: Iterable[Sample], figures: Sequence[Figure]) -> Values:
-    found = defaultdict[str, list[int]](list)
-    for _, what, value in samples:
-        found[what].append(value)
-    return {one.name: one.value(found) for one in figures}
+def _compute_metric_values(samples: Iterable[Sample], metrics: Sequence[Metric]) -> MetricValues:
+    measurements = defaultdict[str, list[int]](list)
+    for _, measurement, value in samples:
+        measurements[measurement].append(value)
+    return {metric.name: metric.value(measurements) for metric in metrics}

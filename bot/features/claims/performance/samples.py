@@ -1,4 +1,7 @@
-"""Reads the log once, and notes what each worker did at each issue. Times are those of the entries."""
+"""Reads the log once, and collects samples of what each worker did at each issue.
+
+All times are taken from the log entries.
+"""
 
 from collections import defaultdict
 from collections.abc import Iterable
@@ -7,8 +10,13 @@ from itertools import chain
 from bot.features.claims.facts import ClaimEnded, End
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
-from bot.features.claims.performance.progress import FINISHED, NO_WORK, Progress, Status
-from bot.features.claims.performance.slots import Slots
+from bot.features.claims.performance.progress import (
+    FINISHED_STATUS,
+    NO_WORK_STATUS,
+    Status,
+    StatusTracker,
+)
+from bot.features.claims.performance.slots import SlotTracker
 from bot.features.claims.runs.facts import AttemptBegun
 from bot.features.drafts import facts as drafts
 from bot.features.drafts.inbounds import BRIEF
@@ -28,46 +36,53 @@ from bot.vocabulary import DraftId, Instant, IssueId
 from bot.work.changes import find_touched_items
 from bot.work.endings import is_dropped
 
-UNASKED = "(unasked)"
-"""In place of a worker, for the drafts that ecos began by itself."""
+AUTOMATIC_DRAFT_WORKER = "(unasked)"
+"""The name that stands in for a worker, for the drafts that ecos began by itself."""
 
 Sample = tuple[str, str, int]
-"""The worker, what was measured, and the value. Where issues are counted once, the value identifies the issue."""
+"""One measurement: the worker, the name of what was measured, and the value.
+
+Where each issue is counted only once, the value identifies the issue.
+"""
 
 
-class Samples:
-    """``found`` has only the samples ``since`` a time; the state is built from all ``entries``."""
+class SampleCollector:
+    """Replays log entries and collects the samples for the performance metrics.
+
+    Only samples from the time ``since`` on are kept, but the state is built from all ``entries``.
+    """
 
     def __init__(self, entries: Iterable[CommittedEntry], since: Instant = Instant(0)) -> None:
-        self.found = defaultdict[IssueId, list[Sample]](list)
+        self.samples_by_item = defaultdict[IssueId, list[Sample]](list)
         self.since = since
-        self.claimed: dict[IssueId, int] = {}
+        self.claimed_issue_numbers: dict[IssueId, int] = {}
+        """A serial number for each issue that was ever held, by which samples identify the issue."""
         self._now = Instant(0)
-        self._progress = Progress()
-        self._slots = Slots(self._progress, since)
+        self._status_tracker = StatusTracker()
+        self._slot_tracker = SlotTracker(self._status_tracker, since)
         self._inbounds: dict[str, Inbound] = {}
-        self._changed: dict[IssueId, Instant] = {}
+        self._status_changed_at: dict[IssueId, Instant] = {}
         self._finishers: dict[IssueId, tuple[str, ...]] = {}
-        self._refused = defaultdict[IssueId, set[str]](set)
+        self._refused_workers = defaultdict[IssueId, set[str]](set)
         self._drafts: dict[DraftId, tuple[IssueId, str]] = {}
-        self._ran: set[DraftId] = set()
-        self._updates: set[DraftId] = set()
+        self._drafts_with_crew_run: set[DraftId] = set()
+        self._update_drafts: set[DraftId] = set()
         for committed in entries:
-            self._read(committed)
-        for item, status in self._progress.status.items():
-            self._time(item, status)
-        for item, profile, what, value in self._slots.measured():
-            self.found[item].append((profile, what, value))
+            self._read_entry(committed)
+        for item, status in self._status_tracker.status.items():
+            self._record_time_worked(item, status)
+        for item, profile, measurement, value in self._slot_tracker.finish_measurements():
+            self.samples_by_item[item].append((profile, measurement, value))
 
     @property
     def state(self) -> State:
-        return self._progress.state
+        return self._status_tracker.state
 
-    def _add(self, item: IssueId, worker: str, what: str, value: int = 1) -> None:
+    def _add_sample(self, item: IssueId, worker: str, measurement: str, value: int = 1) -> None:
         if self._now >= self.since:
-            self.found[item].append((worker, what, value))
+            self.samples_by_item[item].append((worker, measurement, value))
 
-    def _read(self, committed: CommittedEntry) -> None:
+    def _read_entry(self, committed: CommittedEntry) -> None:
         entry = committed.entry
         state = self.state
         payload = codec.decode(entry) if committed.first else None
@@ -78,103 +93,123 @@ class Samples:
             case Received(inbound):
                 self._inbounds[entry.key] = inbound
                 if isinstance(inbound, ClaimRefused):
-                    self._refusal(inbound.item, str(inbound.by))
+                    self._record_refused_claim(inbound.item, str(inbound.by))
             case Decided(cause) if cause in state.waiting and is_decision_current(state, payload):
-                self._decided(payload, self._inbounds.pop(cause))
+                self._record_decision(payload, self._inbounds.pop(cause))
             case _:
                 pass
-        self._slots.wait(self._now)
+        self._slot_tracker.count_idle_time(self._now)
         changed = []
-        for item, before, after in self._progress.fold(committed, payload):
-            self._change(item, before, after)
+        for item, before, after in self._status_tracker.fold_entry(committed, payload):
+            self._record_status_change(item, before, after)
             changed.append(item)
-        self._slots.folded(chain(changed, find_touched_items(state, payload)))
+        self._slot_tracker.update_after_entry(chain(changed, find_touched_items(state, payload)))
 
-    def _change(self, item: IssueId, before: Status, after: Status) -> None:
-        self._time(item, before)
+    def _record_status_change(self, item: IssueId, before: Status, after: Status) -> None:
+        self._record_time_worked(item, before)
         for worker in sorted({*after.holders} - {*before.holders}):
-            self._refused.pop(item, None)
-            self._add(item, worker, "claims", self.claimed.setdefault(item, len(self.claimed)))
+            self._refused_workers.pop(item, None)
+            self._add_sample(
+                item,
+                worker,
+                "claims",
+                self.claimed_issue_numbers.setdefault(item, len(self.claimed_issue_numbers)),
+            )
             if before.ready:
-                self._add(item, worker, "wait", self._now - self._changed[item])
+                self._add_sample(item, worker, "wait", self._now - self._status_changed_at[item])
         if after.finished and before.holders:
             self._finishers[item] = before.holders
             for worker in before.holders:
-                self._add(item, worker, "finished", self.claimed[item])
-        elif after is NO_WORK and is_dropped(item, self.state):
+                self._add_sample(item, worker, "finished", self.claimed_issue_numbers[item])
+        elif after is NO_WORK_STATUS and is_dropped(item, self.state):
             self._finishers.pop(item, None)
-            self.found[item] = [one for one in self.found[item] if one[1] != "finished"]
-        elif after not in (NO_WORK, FINISHED):
+            self.samples_by_item[item] = [
+                sample for sample in self.samples_by_item[item] if sample[1] != "finished"
+            ]
+        elif after not in (NO_WORK_STATUS, FINISHED_STATUS):
             for worker in self._finishers.pop(item, ()):
-                self._add(item, worker, "rework")
-        self._changed[item] = self._now
+                self._add_sample(item, worker, "rework")
+        self._status_changed_at[item] = self._now
 
-    def _time(self, item: IssueId, status: Status) -> None:
+    def _record_time_worked(self, item: IssueId, status: Status) -> None:
+        """Add samples for the time that the holders of ``item`` have spent in ``status`` since it last changed."""
         for worker in status.holders:
-            spent = self._now - max(self._changed[item], self.since) if status.working else 0
-            self._add(item, worker, "worked", spent)
-            self._add(item, worker, "unblocked", 0 if status.blocked else spent)
+            spent_ms = (
+                self._now - max(self._status_changed_at[item], self.since) if status.working else 0
+            )
+            self._add_sample(item, worker, "worked", spent_ms)
+            self._add_sample(item, worker, "unblocked", 0 if status.blocked else spent_ms)
 
-    def _decided(self, decided: Decided, inbound: Inbound) -> None:
+    def _record_decision(self, decided: Decided, inbound: Inbound) -> None:
+        """Add the samples for the facts of a decision, and for the claims that it refused since the issue was taken."""
         for fact in decided.facts:
-            self._fact(fact)
+            self._record_fact(fact)
         for effect in (*decided.facts, *decided.actions):
             if not isinstance(effect, OperatorAnswered | Reply):
                 continue
             for message in effect.messages:
                 if isinstance(message, WorkRefused):
-                    worker = self._speaker(inbound)
-                    if worker and message.lost_by(worker):
-                        self._refusal(message.item, worker)
+                    worker = self._identify_calling_worker(inbound)
+                    if worker and message.is_held_by_other_than(worker):
+                        self._record_refused_claim(message.item, worker)
 
-    def _refusal(self, item: IssueId, worker: str) -> None:
-        if worker not in self._refused[item]:
-            self._refused[item].add(worker)
-            self._add(item, worker, "avoided")
+    def _record_refused_claim(self, item: IssueId, worker: str) -> None:
+        """Count double work that was avoided, once for each claim and each worker who asked for the held ``item``."""
+        if worker not in self._refused_workers[item]:
+            self._refused_workers[item].add(worker)
+            self._add_sample(item, worker, "avoided")
 
-    def _fact(self, fact: Fact) -> None:
+    def _record_fact(self, fact: Fact) -> None:
         match fact:
             case ClaimEnded(item, End.EXPIRED | End.UNMERGED as end):
-                for worker in self._progress.status.get(item, NO_WORK).holders:
-                    self._add(item, worker, "lapsed" if end is End.EXPIRED else "rework")
+                for worker in self._status_tracker.status.get(item, NO_WORK_STATUS).holders:
+                    self._add_sample(item, worker, "lapsed" if end is End.EXPIRED else "rework")
             case AttemptBegun(item, plan=plan, skills=skills):
-                self._slots.aim(item, (plan, skills))
-            case drafts.DraftAsked(name, item, _, by):
-                asker = str(TERMINAL_HOLDER) if by.by == OPERATOR else self._named(by.login)
-                self._drafts[name] = item, UNASKED if fact.unasked else asker
-                self._of_draft(name, "drafts")
+                self._slot_tracker.set_attempt_scope(item, (plan, skills))
+            case drafts.DraftAsked(draft_id, item, _, by):
+                asker = (
+                    str(TERMINAL_HOLDER)
+                    if by.by == OPERATOR
+                    else self._resolve_worker_name(by.login)
+                )
+                self._drafts[draft_id] = item, AUTOMATIC_DRAFT_WORKER if fact.unasked else asker
+                self._add_draft_sample(draft_id, "drafts")
                 if fact.anew:
-                    self._updates.add(name)
-            case drafts.CrewAnswered(name, step, spent=spent) if step != BRIEF:
-                self._run(name)
-                self._of_draft(name, "tokens", spent.tokens)
-            case drafts.Drafted(name, DraftEngine.CREW):
-                self._run(name)
-            case drafts.DraftApproved(name) if name not in self._updates:
-                self._of_draft(name, "approved")
-            case drafts.DraftEnded(name, drafts.Ending.REJECTED):
-                self._of_draft(name, "rejected")
+                    self._update_drafts.add(draft_id)
+            case drafts.CrewAnswered(draft_id, step, spent=spent) if step != BRIEF:
+                self._record_crew_run(draft_id)
+                self._add_draft_sample(draft_id, "tokens", spent.tokens)
+            case drafts.Drafted(draft_id, DraftEngine.CREW):
+                self._record_crew_run(draft_id)
+            case drafts.DraftApproved(draft_id) if draft_id not in self._update_drafts:
+                self._add_draft_sample(draft_id, "approved")
+            case drafts.DraftEnded(draft_id, drafts.Ending.REJECTED):
+                self._add_draft_sample(draft_id, "rejected")
             case _:
                 pass
 
-    def _run(self, name: DraftId) -> None:
-        if name not in self._ran:
-            self._ran.add(name)
-            self._of_draft(name, "runs")
+    def _record_crew_run(self, draft_id: DraftId) -> None:
+        """Count that a crew worked on the draft, once for each draft."""
+        if draft_id not in self._drafts_with_crew_run:
+            self._drafts_with_crew_run.add(draft_id)
+            self._add_draft_sample(draft_id, "runs")
 
-    def _of_draft(self, name: DraftId, what: str, value: int = 1) -> None:
-        if name in self._drafts:
-            self._add(*self._drafts[name], what, value)
+    def _add_draft_sample(self, draft_id: DraftId, measurement: str, value: int = 1) -> None:
+        """Add a sample for the worker who asked for the draft."""
+        if draft_id in self._drafts:
+            self._add_sample(*self._drafts[draft_id], measurement, value)
 
-    def _speaker(self, inbound: Inbound) -> str | None:
+    def _identify_calling_worker(self, inbound: Inbound) -> str | None:
+        """Return the name of the worker who caused ``inbound``, or ``None`` if no worker did."""
         match inbound:
             case WorkCalled():
                 return str(inbound.by)
             case CommentWritten(source) | ItemWritten(source):
-                return self._named(source.sender.login)
+                return self._resolve_worker_name(source.sender.login)
             case _:
                 return str(TERMINAL_HOLDER) if isinstance(inbound, OperatorSpoke) else None
 
-    def _named(self, login: str) -> str:
+    def _resolve_worker_name(self, login: str) -> str:
+        """Return the name of the agent whose bot account is ``login``, or else ``@login``."""
         agent = find_agent_by_bot_login(login, self.state)
         return agent.name if agent else f"@{login}"

@@ -1,1 +1,1 @@
-"""Brings failed checks and reviews of an agent's pull request back to an agent."""
+"""Hands an agent's pull request back to an agent when its checks fail or a review asks for changes."""

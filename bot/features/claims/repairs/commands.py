@@ -1,4 +1,8 @@
-"""``/ecos repair``: for what no check and no verdict says, as when the pull request is in the reviewer's own name."""
+"""Defines the command ``/ecos repair``, which asks an agent to work on its pull request again.
+
+It is for changes that no failed check and no review verdict asks for, as when the pull request is in the
+reviewer's own name.
+"""
 
 from collections.abc import Iterator
 from typing import ClassVar
@@ -8,10 +12,13 @@ from bot.commands.canonical import format_item_argument as item_words
 from bot.commands.canonical import format_remark_argument
 from bot.commands.command import Command, Remark
 from bot.commands.row import CommandGroup, CommandSpec
-from bot.features.claims.repairs.counting import count_from_request, store_count
+from bot.features.claims.repairs.counting import build_count_facts, reset_count_for_request
 from bot.features.claims.repairs.facts import RepairNoted
-from bot.features.claims.repairs.lifting import SPENT, lift_for_request
-from bot.features.claims.repairs.tracking import around
+from bot.features.claims.repairs.lifting import (
+    BUDGET_EXHAUSTED_NEEDS,
+    lift_holds_for_repair_request,
+)
+from bot.features.claims.repairs.tracking import list_repair_read_keys
 from bot.frozen import dataclass, replace
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.command_answer import (
@@ -55,26 +62,34 @@ from bot.text.templates import Texts
 from bot.vocabulary import IssueId, Permission
 
 TEXTS = Texts(__file__)
-KEPT_WISHES = 20
-"""Of one pull request."""
+MAX_WISHES_PER_PULL = 20
+"""The number of earlier repair requests with instructions (wishes) that are kept for one pull request."""
 
 
 @dataclass(frozen=True, slots=True)
 class Repair(Command):
+    """The command ``/ecos repair``, which asks an agent to work on its pull request again."""
+
     target: Mention | None = None
     wish: Remark | None = None
+    """The instructions for the agent, if any."""
 
 
 @kind("wish-typed")
 class WishTyped(Detail):
-    """The words of ``ecos repair ITEM WORDS`` or of the dashboard, stored as a text, since no comment has them."""
+    """The instructions for a repair that were typed in ``ecos repair ITEM WORDS`` or on the dashboard.
+
+    They are stored as a text of their own, since no comment contains them.
+    """
 
     words: Span
 
 
 @kind("repair-refused")
 class RepairRefused(Message):
-    """``item`` is no pull request that an agent may repair, and has none in its repository."""
+    """The refusal of ``/ecos repair``: ``item`` is no pull request that an agent may repair, and has none in
+    its repository.
+    """
 
     failed: ClassVar[bool] = True
 
@@ -83,40 +98,54 @@ class RepairRefused(Message):
 
 @kind("repair-waits")
 class RepairWaits(Message):
-    """The repair was noted, but the time or money of the issue ``item`` is used up."""
+    """The reply that the repair was recorded, but has to wait since the time or money of the issue ``item``
+    is used up.
+    """
 
     item: IssueId
 
 
-def _read(filling: ArgumentParser) -> Repair:
-    """Only the first word can name the item. A reference further on is part of the wish."""
+def _parse_repair_arguments(filling: ArgumentParser) -> Repair:
+    """Parse the arguments of ``/ecos repair`` into the item and the instructions.
+
+    Only the first word can name the item. A reference further on is part of the instructions.
+    """
     filling.parse_optional_target()
     return Repair(filling.filled.target, filling.consume_rest_of_line())
 
 
-ROW = CommandSpec(
+COMMAND_SPEC = CommandSpec(
     value=Repair,
     group=CommandGroup.WORK,
     permission=Permission.TRIAGE,
     acting=True,
     slots=(ArgumentSlot.TARGET,),
     build=lambda _: Repair(),
-    read=_read,
+    read=_parse_repair_arguments,
     words=lambda command: (*item_words(command.target), *format_remark_argument(command.wish)),
     usage="/ecos repair [<item>] [<words>]",
     examples=("/ecos repair", "/ecos repair WAZAA#30", "/ecos repair WAZAA#30 round half to even"),
 )
 
 
-def _pulls(item: IssueId, state: State) -> list[IssueId]:
-    """The speaker's rights are known only for the repository of ``item``."""
+def _list_candidate_pulls(item: IssueId, state: State) -> list[IssueId]:
+    """Return ``item`` itself, followed by the pull requests of its repository that close it.
+
+    Other repositories are left out, since the speaker's permissions are known only for the repository of
+    ``item``.
+    """
     return [
         item,
         *sorted(pull for pull in find_closing_items(item, state) if pull.repo == item.repo),
     ]
 
 
-def _ask(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_repair(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Record a request to repair an agent's pull request.
+
+    A person's request also resets the count of repairs, and ends the issue's waits for a person unless its
+    time or money is used up.
+    """
     state = situation.known
     item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
@@ -125,32 +154,37 @@ def _ask(command: Repair, speaker: Speaker, situation: Situation) -> CommandAnsw
         return CommandAnswer(
             MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "repair", "triage")
         )
-    pulls = (pull for pull in _pulls(item, state) if is_agent_pull(pull, state))
+    pulls = (pull for pull in _list_candidate_pulls(item, state) if is_agent_pull(pull, state))
     if (pull := next((pull for pull in pulls if find_issue_for_repair(pull, state)), None)) is None:
         return CommandAnswer(RepairRefused(item))
     by_agent = find_agent_by_bot_login(speaker.provenance.login, state) is not None
     wish = _find_wish(command, pull, speaker, situation)
     request = Request(f"asked:{situation.cause}", situation.now, wish=wish, by_agent=by_agent)
     repair = get_repair_state(pull, state)
-    others = [earlier for earlier in repair.requests if earlier.flaw is not Flaw.ASKED]
-    with_wishes = [earlier for earlier in repair.requests if earlier.wish][-KEPT_WISHES:]
-    repair = replace(repair, requests=(*others, *with_wishes, request))
+    other_requests = [earlier for earlier in repair.requests if earlier.flaw is not Flaw.ASKED]
+    with_wishes = [earlier for earlier in repair.requests if earlier.wish][-MAX_WISHES_PER_PULL:]
+    repair = replace(repair, requests=(*other_requests, *with_wishes, request))
     if by_agent:
         return CommandAnswer(None, (RepairNoted(pull, repair),))
-    counted = store_count(count_from_request(repair), pull, state)
+    count_facts = build_count_facts(reset_count_for_request(repair), pull, state)
     issue = find_issue_for_repair(pull, state)
     if issue is None or issue.repo != item.repo:  # The speaker's rights there are not known.
-        return CommandAnswer(None, counted)
-    if find_intervention_reason(issue, state) in SPENT:
-        return CommandAnswer(RepairWaits(issue), counted)
-    lifted = lift_for_request(issue, speaker.provenance.login, state, situation.now)
-    return CommandAnswer(None, (*counted, *lifted))
+        return CommandAnswer(None, count_facts)
+    if find_intervention_reason(issue, state) in BUDGET_EXHAUSTED_NEEDS:
+        return CommandAnswer(RepairWaits(issue), count_facts)
+    lift_facts = lift_holds_for_repair_request(
+        issue, speaker.provenance.login, state, situation.now
+    )
+    return CommandAnswer(None, (*count_facts, *lift_facts))
 
 
 def _find_wish(
     command: Repair, pull: IssueId, speaker: Speaker, situation: Situation
 ) -> RepairInstruction | None:
-    """Return the command's words, unless they are on the pull request, where the agent reads them anyway."""
+    """Return the instructions given with the command, or ``None`` if there are none to store.
+
+    Those that are written on the pull request are not stored, since the agent reads them there anyway.
+    """
     if typed := situation.observed.details.get(WishTyped):
         return RepairInstruction(Holder(login=speaker.provenance.login), typed.words)
     if command.wish is None or speaker.origin is None or speaker.origin.item == pull:
@@ -159,55 +193,65 @@ def _find_wish(
     return RepairInstruction(build_claim_holder(speaker, situation.known), words)
 
 
-async def _store_typed_wish(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
-    """Store the words that were typed on the terminal. They are erased with the item that they are about."""
-    if isinstance(asked.inbound, CommandSubmitted) and asked.inbound.remark:
-        return (WishTyped(asked.inbound.remark),), ()
-    if not isinstance(asked.inbound, OperatorSpoke):
+async def _store_typed_wish(request: GatherRequest, fetcher: GatherSources) -> GatheredDetails:
+    """Store the instructions for a repair that were typed on the terminal or on the dashboard.
+
+    The stored text is erased together with the item that it is about.
+    """
+    if isinstance(request.inbound, CommandSubmitted) and request.inbound.remark:
+        return (WishTyped(request.inbound.remark),), ()
+    if not isinstance(request.inbound, OperatorSpoke):
         return (), ()
-    for command, _ in asked.commands:
+    for command, _ in request.commands:
         if not isinstance(command, Repair) or command.wish is None:
             continue
-        if item := _find_item(command, None, asked.state):
-            text = make_salted_text(command.wish.words, asked.salt(), Place(item.repo, item.number))
+        if item := _find_target_item(command, None, request.state):
+            text = make_salted_text(
+                command.wish.words, request.salt(), Place(item.repo, item.number)
+            )
             return (WishTyped(Span(text.id, 0, len(text.content))),), (text,)
     return (), ()
 
 
-def _find_item(command: Repair, here: IssueId | None, state: State) -> IssueId | None:
-    """Return the item that the command is about. ``here`` is ``None`` on the terminal."""
+def _find_target_item(command: Repair, thread: IssueId | None, state: State) -> IssueId | None:
+    """Return the item that the command is about. ``thread`` is ``None`` on the terminal."""
     if command.target is None:
-        return here
-    home = state.repositories.get(here.repo) if here else None
-    found = name_lookup.look_up_mention(command.target, home.snapshot if home else None, state)
-    return found[1] if found else None
+        return thread
+    repository = state.repositories.get(thread.repo) if thread else None
+    resolved = name_lookup.look_up_mention(
+        command.target, repository.snapshot if repository else None, state
+    )
+    return resolved[1] if resolved else None
 
 
-def _reads(command: Repair, here: IssueId | None, state: State) -> Iterator[str]:
-    item = _find_item(command, here, state)
+def _list_read_keys(command: Repair, thread: IssueId | None, state: State) -> Iterator[str]:
+    item = _find_target_item(command, thread, state)
     if not item:
         return
-    for pull in _pulls(item, state):
-        yield from around(pull, state)
+    for pull in _list_candidate_pulls(item, state):
+        yield from list_repair_read_keys(pull, state)
 
 
-def _refused(message: RepairRefused, audience: Audience) -> str:
+def _render_repair_refused(message: RepairRefused, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     return TEXTS[audience.language].refused(name=name)
 
 
-def _waits(message: RepairWaits, audience: Audience) -> str:
+def _render_repair_waits(message: RepairWaits, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     return TEXTS[audience.language].waits(name=name)
 
 
-MEANING = CommandHandler(
+COMMAND_HANDLER = CommandHandler(
     Repair,
-    _ask,
-    _reads,
+    _handle_repair,
+    _list_read_keys,
     lambda command, *place: find_other_repository(command.target, *place),
     in_order=True,
     subject=lambda command: CommandSubject((command.target,), (Hindrance.CLOSED, Hindrance.PUSHED)),
 )
 NEEDS = DecisionNeeds(lambda *_: (), ask=_store_typed_wish)
-WORDINGS = (MessageRenderer(RepairRefused, _refused), MessageRenderer(RepairWaits, _waits))
+MESSAGE_RENDERERS = (
+    MessageRenderer(RepairRefused, _render_repair_refused),
+    MessageRenderer(RepairWaits, _render_repair_waits),
+)

@@ -1,4 +1,7 @@
-"""The event that a pull request has a new reason for repair. It also goes to the inbox of its issue's holder."""
+"""Publishes an event when a pull request has a new reason for a repair.
+
+The event also goes to the inbox of the holder of the pull request's issue.
+"""
 
 from collections.abc import Iterator
 
@@ -9,23 +12,27 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.repairs import REPAIRS, find_issue_for_repair, list_repair_causes
 from bot.state.feature_tables.runs import RunObserved
 
-NEEDED = "repair.needed"
+REPAIR_NEEDED_EVENT = "repair.needed"
 
 
-def _changes(step: Transition) -> Iterator[Change]:
-    if not REPAIRS.of(step.after) or not isinstance(step.payload, Decided):
+def _list_repair_events(transition: Transition) -> Iterator[Change]:
+    if not REPAIRS.of(transition.after) or not isinstance(transition.payload, Decided):
         return
-    facts = (fact for fact in step.payload.facts if isinstance(fact, RepairNoted | RunObserved))
+    facts = (
+        fact for fact in transition.payload.facts if isinstance(fact, RepairNoted | RunObserved)
+    )
     for pull in dict.fromkeys(fact.item for fact in facts):
-        earlier = {cause.key for cause in list_repair_causes(pull, step.before)}
-        new = [
-            cause.flaw for cause in list_repair_causes(pull, step.after) if cause.key not in earlier
+        earlier_causes = {cause.key for cause in list_repair_causes(pull, transition.before)}
+        new_flaws = [
+            cause.flaw
+            for cause in list_repair_causes(pull, transition.after)
+            if cause.key not in earlier_causes
         ]
-        if new and (item := find_issue_for_repair(pull, step.after)):
-            claim = CLAIMS.of(step.after).get(item)
+        if new_flaws and (item := find_issue_for_repair(pull, transition.after)):
+            claim = CLAIMS.of(transition.after).get(item)
             inbox = claim.holder.inbox if claim else None
-            for flaw in dict.fromkeys(new):
-                yield Change(NEEDED, item, pull, {"reason": flaw.value}, inbox=inbox)
+            for flaw in dict.fromkeys(new_flaws):
+                yield Change(REPAIR_NEEDED_EVENT, item, pull, {"reason": flaw.value}, inbox=inbox)
 
 
-EVENTS = EventSource((NEEDED,), _changes)
+EVENTS = EventSource((REPAIR_NEEDED_EVENT,), _list_repair_events)

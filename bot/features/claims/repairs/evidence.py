@@ -1,4 +1,4 @@
-"""Words the evidence for a repair within a given size: why a check failed, and which lines a comment means."""
+"""Formats the evidence for a repair within a size limit: why a check failed, and which lines a comment is about."""
 
 from collections.abc import Sequence
 
@@ -9,30 +9,33 @@ from bot.github.evidence.job_log import GAP, clean_output, shorten_log
 from bot.github.feedback import LineComment
 from bot.text.hidden import without_escapes, without_hidden, without_invisible
 
-LINES_BEFORE = 3
-"""Of a hunk, before the lines that a comment is on."""
-LONGEST_SOURCE = 100_000
-"""Characters of a check's summary, and of its annotations, that are looked at."""
-_LEVELS = ("failure", "warning")
-"""Of annotations, the most telling first. Notices say nothing about a failure."""
+HUNK_CONTEXT_LINES = 3
+"""The number of lines of a diff hunk that are shown before the commented lines."""
+MAX_SOURCE_CHARS = 100_000
+"""The maximum number of characters that are read of a check's summary, and likewise of its annotations."""
+_ANNOTATION_LEVELS = ("failure", "warning")
+"""The levels of annotations that are shown, the most informative first. Notices say nothing about a failure."""
 
 
-def describe_failures(failures: Sequence[tuple[str, Failure]], size: int) -> list[FailedCheck]:
-    """Return the entries of these pull requests' failures. The long ones share half of an answer's ``size``."""
-    long_ones = sum(_is_long(failure) for _, failure in failures)
-    share = max(SHORTEST, size // max(5, 2 * long_ones))
-    return [_describe_failure(failure, pull, share) for pull, failure in failures]
+def describe_failed_checks(failures: Sequence[tuple[str, Failure]], size: int) -> list[FailedCheck]:
+    """Return an entry for each failed check in ``failures``, which pairs it with the name of its pull request.
+
+    The long ones share half of ``size``, the number of characters in the whole answer.
+    """
+    long_count = sum(_is_long_failure(failure) for _, failure in failures)
+    size_per_failure = max(SHORTEST, size // max(5, 2 * long_count))
+    return [_describe_failed_check(failure, pull, size_per_failure) for pull, failure in failures]
 
 
-def _is_long(failure: Failure) -> bool:
-    length = len(failure.summary) + len(_list_annotations(failure.annotations))
+def _is_long_failure(failure: Failure) -> bool:
+    length = len(failure.summary) + len(_format_annotations(failure.annotations))
     return bool(failure.log) or length > SHORTEST
 
 
-def _describe_failure(failure: Failure, pull: str, size: int) -> FailedCheck:
+def _describe_failed_check(failure: Failure, pull: str, size: int) -> FailedCheck:
     """Return the entry of a failed check of ``pull``. Its text has at most ``size`` characters."""
-    summary = clean_output(without_hidden(without_escapes(failure.summary[:LONGEST_SOURCE])))
-    annotations = clean_output(_list_annotations(failure.annotations)[:LONGEST_SOURCE])
+    summary = clean_output(without_hidden(without_escapes(failure.summary[:MAX_SOURCE_CHARS])))
+    annotations = clean_output(_format_annotations(failure.annotations)[:MAX_SOURCE_CHARS])
     # The log gets at least half of the room, and the annotations half of the rest.
     log_size = min(size // 2, sum(len(line) + 1 for line in failure.log))
     room = size - log_size
@@ -58,28 +61,29 @@ def _describe_failure(failure: Failure, pull: str, size: int) -> FailedCheck:
     return row
 
 
-def _list_annotations(annotations: Sequence[Annotation]) -> str:
+def _format_annotations(annotations: Sequence[Annotation]) -> str:
+    """Return the distinct failures and warnings among ``annotations`` as one text, failures first."""
     lines = [
-        _describe_annotation(annotation)
-        for level in _LEVELS
+        _format_annotation(annotation)
+        for level in _ANNOTATION_LEVELS
         for annotation in annotations
         if (annotation.annotation_level or "failure") == level
     ]
     return "\n".join(dict.fromkeys(lines))
 
 
-def _describe_annotation(annotation: Annotation) -> str:
+def _format_annotation(annotation: Annotation) -> str:
     # GitHub Actions uses the path ".github" for annotations that are about no file.
-    place = annotation.path if annotation.path != ".github" else None
-    if place and annotation.start_line:
-        place += f":{annotation.start_line}"
+    location = annotation.path if annotation.path != ".github" else None
+    if location and annotation.start_line:
+        location += f":{annotation.start_line}"
     level = "warning" if annotation.annotation_level == "warning" else None
-    line = ": ".join(filter(None, (place, level, annotation.title, annotation.message)))
+    line = ": ".join(filter(None, (location, level, annotation.title, annotation.message)))
     return f"{line}\n{annotation.raw_details}" if annotation.raw_details else line
 
 
-def add_place(row: ReviewRow, comment: LineComment) -> None:
-    """Add to ``row`` which lines ``comment`` is about."""
+def add_comment_location(row: ReviewRow, comment: LineComment) -> None:
+    """Add to ``row`` the file and the lines that the review comment ``comment`` is about."""
     row["path"] = without_invisible(comment.path)
     row["line"] = comment.line
     if comment.subject_type == "file":
@@ -94,29 +98,35 @@ def add_place(row: ReviewRow, comment: LineComment) -> None:
     if comment.side == "LEFT":
         row["on_base"] = True
     if comment.diff_hunk:
-        row["hunk"] = _cut_hunk(comment, comment.diff_hunk)
+        row["hunk"] = _extract_commented_lines(comment, comment.diff_hunk)
 
 
-def _cut_hunk(comment: LineComment, hunk: str) -> str:
-    """Return the commented lines and a few before them. The hunk of a new file has all its lines up to there."""
-    last = comment.original_line or 0
-    wanted = last - (comment.original_start_line or last) + 1 + LINES_BEFORE
+def _extract_commented_lines(comment: LineComment, hunk: str) -> str:
+    """Return the commented lines of ``hunk``, and a few lines before them.
+
+    Cutting is needed since the hunk of a new file has all of the file's lines up to the comment.
+    """
+    last_line = comment.original_line or 0
+    lines_left = last_line - (comment.original_start_line or last_line) + 1 + HUNK_CONTEXT_LINES
     other_side = "+" if comment.side == "LEFT" else "-"
     lines = clean_output(hunk).split("\n")
     start = len(lines)
-    while start > 0 and wanted > 0:
+    while start > 0 and lines_left > 0:
         start -= 1
         if not lines[start].startswith(other_side):
-            wanted -= 1
+            lines_left -= 1
     return "\n".join(lines[start:])
 
 
 def shorten_hunks(rows: Sequence[ReviewRow], size: int) -> None:
-    """Cut the hunks to their ends, where the commented lines are. They share a fifth of an answer's ``size``."""
+    """Shorten the diff hunks in ``rows`` in place, keeping their ends, where the commented lines are.
+
+    The hunks share a fifth of ``size``, the number of characters in the whole answer.
+    """
     with_hunk = [row for row in rows if "hunk" in row]
-    share = size // max(20, 5 * len(with_hunk))
+    size_per_hunk = size // max(20, 5 * len(with_hunk))
     for row in with_hunk:
-        if (excess := len(row["hunk"]) - share) > 0:
+        if (excess := len(row["hunk"]) - size_per_hunk) > 0:
             end = row["hunk"][excess:]
             whole_lines = end.partition("\n")[2]
             row["hunk"] = f"{GAP}\n{whole_lines or end}"

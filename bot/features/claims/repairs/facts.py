@@ -1,4 +1,4 @@
-"""The facts about repairs, and how they change the state."""
+"""Defines the inbounds and facts about repairs, and folds the facts into the state."""
 
 from bot.frozen import replace
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
@@ -14,7 +14,7 @@ from bot.vocabulary import Index, Instant, IssueId
 
 @kind("conflict-seen")
 class ConflictSeen(FeatureInbound):
-    """GitHub cannot merge the pull request ``item`` at this ``commit``."""
+    """The inbound that says that the pull request ``item`` has merge conflicts at ``commit``."""
 
     item: IssueId
     commit: str
@@ -22,14 +22,17 @@ class ConflictSeen(FeatureInbound):
 
 @kind("recount-due")
 class RecountDue(FeatureInbound):
-    """A repair of the pull request ``item`` may have succeeded, or the cause of its hold may be gone."""
+    """The inbound that asks to count the repairs of the pull request ``item`` again.
+
+    A repair may have succeeded, or the cause of its hold may be gone.
+    """
 
     item: IssueId
 
 
 @kind("turns-recounted")
 class TurnsRecounted(Fact):
-    """Only ``turns`` repairs of the run of ``item`` count against its limit."""
+    """The fact that only ``turns`` repairs count against the limit of the agent run of the issue ``item``."""
 
     item: IssueId
     turns: int
@@ -37,39 +40,40 @@ class TurnsRecounted(Fact):
 
 @kind("repair-noted")
 class RepairNoted(Fact):
-    """``repair`` is ``None`` once the pull request ``item`` is closed."""
+    """The fact that the pull request ``item`` has a new repair record."""
 
     item: IssueId
     repair: RepairState | None
+    """The new record, or ``None`` once the pull request is closed."""
 
 
 @kind("repair-begun")
 class RepairBegun(Fact):
-    """The new claim of ``item`` is for the repair of ``pull``."""
+    """The fact that the new claim on the issue ``item`` is for the repair of ``pull``."""
 
     item: IssueId
     pull: IssueId
 
 
-def _note(branch: State, fact: RepairNoted, index: Index, now: Instant) -> None:
+def _fold_repair_noted(branch: State, fact: RepairNoted, index: Index, now: Instant) -> None:
     if fact.repair is None:
         REPAIRS.drop(branch, fact.item, index)
     else:
         REPAIRS.put(branch, fact.item, fact.repair, index)
 
 
-def _begin(branch: State, fact: RepairBegun, index: Index, now: Instant) -> None:
+def _fold_repair_begun(branch: State, fact: RepairBegun, index: Index, now: Instant) -> None:
     if claim := CLAIMS.of(branch).get(fact.item):
         CLAIMS.put(branch, fact.item, replace(claim, pull=fact.pull), index)
 
 
-def _recount(branch: State, fact: TurnsRecounted, index: Index, now: Instant) -> None:
-    if run := AGENT_RUNS.of(branch).get(fact.item):
-        used = replace(run.used, turns=fact.turns)
-        AGENT_RUNS.put(branch, fact.item, replace(run, used=used), index)
+def _fold_turns_recounted(branch: State, fact: TurnsRecounted, index: Index, now: Instant) -> None:
+    if agent_run := AGENT_RUNS.of(branch).get(fact.item):
+        used = replace(agent_run.used, turns=fact.turns)
+        AGENT_RUNS.put(branch, fact.item, replace(agent_run, used=used), index)
 
 
-def _noted(fact: RepairNoted, log: LogFormatter) -> str:
+def _describe_repair_noted(fact: RepairNoted, log: LogFormatter) -> str:
     name = log.format_item(fact.item)
     repair = fact.repair
     if repair is None:
@@ -80,10 +84,16 @@ def _noted(fact: RepairNoted, log: LogFormatter) -> str:
     )
 
 
-FOLDS = (Fold(RepairNoted, _note), Fold(RepairBegun, _begin), Fold(TurnsRecounted, _recount))
-SENTENCES = (
-    LogDescription(ConflictSeen, lambda seen, log: f"{log.format_item(seen.item)} has conflicts"),
-    LogDescription(RepairNoted, _noted),
+FOLDS = (
+    Fold(RepairNoted, _fold_repair_noted),
+    Fold(RepairBegun, _fold_repair_begun),
+    Fold(TurnsRecounted, _fold_turns_recounted),
+)
+LOG_DESCRIPTIONS = (
+    LogDescription(
+        ConflictSeen, lambda conflict, log: f"{log.format_item(conflict.item)} has conflicts"
+    ),
+    LogDescription(RepairNoted, _describe_repair_noted),
     LogDescription(
         RecountDue, lambda due, log: f"the repairs of {log.format_item(due.item)} are counted again"
     ),

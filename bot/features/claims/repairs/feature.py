@@ -1,4 +1,7 @@
-"""What repairs add to the tables of the core. Their rule runs after that of branches, which it reads."""
+"""Registers repairs with the core.
+
+Their rule runs after the rule that records branches, since it reads the branches.
+"""
 
 from bot.features.claims.repairs import commands, facts, tracking, watcher
 from bot.features.claims.repairs.events import EVENTS
@@ -6,13 +9,13 @@ from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.repairs import REPAIRS
 
 REPAIRING = Feature(
-    commands=(commands.ROW,),
-    command_handlers=(commands.MEANING,),
+    commands=(commands.COMMAND_SPEC,),
+    command_handlers=(commands.COMMAND_HANDLER,),
     folds=facts.FOLDS,
     tables=(REPAIRS,),
-    message_renderers=commands.WORDINGS,
-    log_descriptions=facts.SENTENCES,
-    rules=(tracking.noticed, watcher.decide_recount),
+    message_renderers=commands.MESSAGE_RENDERERS,
+    log_descriptions=facts.LOG_DESCRIPTIONS,
+    rules=(tracking.track_repairs, watcher.decide_recount),
     workers=(watcher.RepairWatcher,),
     decision_inputs=(tracking.NEEDS, commands.NEEDS),
     event_sources=(EVENTS,),

@@ -1,6 +1,6 @@
-"""Ends holds without an answer: when their cause is gone, or a person asks for a repair. Pure.
+"""Ends holds without an answer: when their cause is gone, or when a person asks for a repair.
 
-An answer allows a run as much time and money again. Lifting a hold does not.
+An answer grants an agent run the same time and money again. Lifting a hold does not. The functions are pure.
 """
 
 from collections.abc import Iterator
@@ -24,35 +24,38 @@ from bot.state.feature_tables.repairs import (
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId
 
-SPENT = (InterventionReason.MINUTES, InterventionReason.DOLLARS)
+BUDGET_EXHAUSTED_NEEDS = (InterventionReason.MINUTES, InterventionReason.DOLLARS)
+"""The reasons for a hold that mean that an issue's time or money is used up."""
 
 
 def lift_needless_hold(pull: IssueId, state: State) -> tuple[Fact, ...]:
-    """Withdraw the question that ecos asked about the run of the open ``pull``, if its cause is gone."""
+    """Return the facts that withdraw ecos's question about the agent run of the open ``pull``, if its cause is gone."""
     item = find_issue_for_repair(pull, state)
-    if item is None or not _is_cause_gone(item, pull, state):
+    if item is None or not _is_hold_cause_gone(item, pull, state):
         return ()
     return StopLifted(item), QuestionSettled(item)
 
 
-def _is_cause_gone(item: IssueId, pull: IssueId, state: State) -> bool:
+def _is_hold_cause_gone(item: IssueId, pull: IssueId, state: State) -> bool:
     need = find_intervention_reason(item, state)
-    if need is None or (run := AGENT_RUNS.of(state)[item]).pull != pull:
+    if need is None or (agent_run := AGENT_RUNS.of(state)[item]).pull != pull:
         return False
     if need is InterventionReason.REJECTED:
         return True
-    if need is InterventionReason.TURNS and run.used.turns < MAX_REPAIR_TURNS:
+    if need is InterventionReason.TURNS and agent_run.used.turns < MAX_REPAIR_TURNS:
         return True
     needs_work = list_repair_causes(pull, state) or list_repairable_failures(pull, state)
     return (
-        need in (InterventionReason.TURNS, *SPENT)
+        need in (InterventionReason.TURNS, *BUDGET_EXHAUSTED_NEEDS)
         and not needs_work
         and have_checks_recovered(pull, state)
     )
 
 
-def lift_for_request(item: IssueId, login: str, state: State, now: Instant) -> Iterator[Fact]:
-    """End each wait for a person, since ``login`` has said what to do."""
+def lift_holds_for_repair_request(
+    item: IssueId, login: str, state: State, now: Instant
+) -> Iterator[Fact]:
+    """Yield the facts that end all of the issue's waits for a person, since ``login`` has said what to do."""
     if has_lapses(item, state):
         yield LapsesCleared(item)
     if find_intervention_reason(item, state):

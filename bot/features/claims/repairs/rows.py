@@ -1,48 +1,46 @@
-"""The entries about pull requests in the answers of ``context`` and ``inbox``."""
+"""Defines the entries about pull requests in the answers of the tools ``context`` and ``inbox``."""
 
 from collections.abc import Mapping
 from typing import Any, NotRequired, TypedDict
 
 
 class PullDetails(TypedDict, total=False):
-    """``branch`` is null for a fork. ``conflicts`` is null while unknown. ``verdicts``: the newest, by login.
-
-    ``branch_origin``, and ``path_origin`` of a review: that of the pull request's author, who chose these names.
-    """
+    """The entry that describes the current state of a pull request to an agent."""
 
     item: str
     branch: str | None
+    """The name of the head branch, or null for a fork."""
     branch_origin: str
+    """The origin of the branch's name. It is that of the pull request's author, who chose the name."""
     commit: str | None
     conflicts: bool | None
+    """Whether the pull request has merge conflicts, or null while that is unknown."""
     verdicts: dict[str, str]
+    """The newest verdict of each reviewer, by login."""
     needs_repair: list[str]
 
 
 class FailedCheck(TypedDict):
-    """Anybody who can change a test can choose its words and addresses.
+    """The entry that describes a failed check to an agent.
 
-    ``text``: its summary, its annotations, and the log around the error. ``step``: the step of a job that failed.
-    ``details_url``: its page at another CI than GitHub Actions.
+    Its texts and URLs cannot be trusted, since anybody who can change a test can choose them.
     """
 
     pull_request: str
     origin: str
     name: str | None
     text: str | None
+    """The check's summary, its annotations, and the log around the error."""
     url: str | None
     step: NotRequired[str]
+    """The step of the job that failed."""
     details_url: NotRequired[str]
+    """The check's page at a CI service other than GitHub Actions."""
     cut: NotRequired[bool]
 
 
 class ReviewRow(TypedDict):
-    """A review, a comment on a line, or one in the thread of the pull request.
-
-    A comment on several lines begins at ``start_line``. Once a later commit has changed them, ``line`` is null, and
-    ``original_line`` and ``original_start_line`` say where it was. ``on_base``: the lines are counted in the file
-    before the change. ``hunk``: the diff up to the last of these lines.
-    """
+    """The entry for a review, a comment on lines, or a comment in the thread of the pull request."""
 
     pull_request: str
     by: str
@@ -52,24 +50,31 @@ class ReviewRow(TypedDict):
     verdict: NotRequired[str]
     path: NotRequired[str]
     path_origin: NotRequired[str]
+    """The origin of ``path``. It is that of the pull request's author, who chose the file's name."""
     line: NotRequired[int | None]
+    """The last commented line. It is null once a later commit has changed the commented lines."""
     start_line: NotRequired[int]
+    """The first line of a comment on several lines."""
     original_line: NotRequired[int]
+    """The former value of ``line``, once a later commit has changed the commented lines."""
     original_start_line: NotRequired[int]
+    """The former value of ``start_line``, once a later commit has changed the commented lines."""
     on_base: NotRequired[bool]
+    """Whether the lines are counted in the file as it was before the change."""
     hunk: NotRequired[str]
+    """The diff up to the last commented line."""
     cut: NotRequired[bool]
 
 
-def describe_place(review: Mapping[str, Any]) -> str:
-    """Return the place of a comment on lines, such as ``a.py:40-44`` or ``a.py:7 (outdated)``."""
+def format_comment_location(review: Mapping[str, Any]) -> str:
+    """Return the location of a comment on lines, such as ``a.py:40-44`` or ``a.py:7 (outdated)``."""
     last = review.get("line") or review.get("original_line")
     first = review.get("start_line") or review.get("original_start_line")
-    place = str(review["path"])
+    location = str(review["path"])
     if last:
-        place += f":{first}-{last}" if first else f":{last}"
+        location += f":{first}-{last}" if first else f":{last}"
     if review.get("on_base"):
-        place += " (before the change)"
+        location += " (before the change)"
     if review.get("original_line"):
-        place += " (outdated)"
-    return place
+        location += " (outdated)"
+    return location

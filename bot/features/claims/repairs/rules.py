@@ -1,13 +1,18 @@
-"""Who gets a repair, and what ``done`` ends. Pure.
+"""Decides who may take the repair of a pull request, and which of its causes ``done`` resolves.
 
-A repair is a claim of the issue, which expires like any other. It is in review again once its causes are gone.
+A repair is a claim on the issue, which expires like any other. The issue is in review again once the repair's
+causes are gone. The functions are pure.
 """
 
-from bot.features.claims.barriers import Barriers
+from bot.features.claims.barriers import BarrierChecker
 from bot.features.claims.facts import ClaimEnded, ClaimRenewed, ClaimStaged, End, ItemClaimed
 from bot.features.claims.inbounds import WorkCalled
 from bot.features.claims.messages import Reason
-from bot.features.claims.repairs.counting import count_failures, count_new_repair, store_count
+from bot.features.claims.repairs.counting import (
+    build_count_facts,
+    count_failed_repairs,
+    count_new_repair,
+)
 from bot.features.claims.repairs.facts import RepairBegun, RepairNoted
 from bot.frozen import replace
 from bot.record.kind import Fact
@@ -33,8 +38,11 @@ from bot.state.model import State
 from bot.vocabulary import HOUR, Duration, Instant, IssueId
 
 
-def is_first(holder: Holder, item: IssueId, pull: IssueId, state: State) -> bool:
-    """Whether the repair goes to ``holder`` before others. The slots of runners are interchangeable."""
+def has_repair_priority(holder: Holder, item: IssueId, pull: IssueId, state: State) -> bool:
+    """Return whether the repair of ``pull`` goes to ``holder`` before any other agent.
+
+    The slots of runners are interchangeable in this.
+    """
     claim = CLAIMS.of(state).get(item)
     if claim and is_claimed_by_runner(item, state):
         return claim.holder.is_same_agent_or_person(holder)
@@ -45,10 +53,15 @@ def is_first(holder: Holder, item: IssueId, pull: IssueId, state: State) -> bool
     )
 
 
-def may_take(holder: Holder, item: IssueId, pull: IssueId, state: State, now: Instant) -> bool:
-    """Others may once the first is gone: paused, without its claim, or silent for its time since the need arose.
+def may_take_repair(
+    holder: Holder, item: IssueId, pull: IssueId, state: State, now: Instant
+) -> bool:
+    """Return whether ``holder`` may take the repair of ``pull`` now.
 
-    An agent whose bot account opened ``pull`` without a claim has an hour. The terminal's work may be a person's.
+    The agent with priority may take it at once. Others may once that agent is gone: it is paused, has lost
+    its claim, or has been silent for the claim's duration since the repair became necessary. An agent whose
+    bot account opened ``pull`` without a claim has an hour. Work from the terminal stays with the terminal,
+    since it may be a person's.
     """
     claim = CLAIMS.of(state).get(item)
     repair = get_repair_state(pull, state)
@@ -58,69 +71,82 @@ def may_take(holder: Holder, item: IssueId, pull: IssueId, state: State, now: In
         return False
     if repair.maker == TERMINAL_HOLDER.agent and holder != TERMINAL_HOLDER:
         return False
-    if is_first(holder, item, pull, state):
+    if has_repair_priority(holder, item, pull, state):
         return True
-    since = min(cause.at for cause in list_repair_causes(pull, state))
+    needed_since = min(cause.at for cause in list_repair_causes(pull, state))
     if claim:
-        paused = Barriers(claim.holder, state).capacity == 0
-        return paused or now >= max(since, claim.seen) + claim.lasting
-    unclaimed = not repair.attempts and find_agent_by_bot_login(
+        is_paused = BarrierChecker(claim.holder, state).capacity == 0
+        return is_paused or now >= max(needed_since, claim.seen) + claim.lasting
+    is_unclaimed_bot_pull = not repair.attempts and find_agent_by_bot_login(
         state.items[pull].author.login, state
     )
-    return not unclaimed or now >= since + HOUR
+    return not is_unclaimed_bot_pull or now >= needed_since + HOUR
 
 
-def begun(
+def begin_repair(
     call: WorkCalled, lasting: Duration, state: State, now: Instant
 ) -> tuple[Fact, ...] | Reason:
-    """The facts of a claim for the repair of the call's pull request."""
+    """Return the facts of a claim for the repair of the call's pull request, or the reason for refusing it."""
     item = call.item
     pull = find_pull_to_repair(call.item, state)
     if pull is None or pull != call.pull:
         return Reason.NOT_READY
-    if not may_take(call.by, item, pull, state, now):
+    if not may_take_repair(call.by, item, pull, state, now):
         return Reason.TAKEN
-    count = count_failures(pull, state)
+    count = count_failed_repairs(pull, state)
     claim = CLAIMS.of(state).get(item)
     repair = count_new_repair(count.repair, pull, state)
-    handed = tuple(cause.key for cause in list_repair_causes(pull, state))
+    handed_causes = tuple(cause.key for cause in list_repair_causes(pull, state))
     repair = replace(
         repair,
         maker=repair.maker if call.by == TERMINAL_HOLDER else call.by.agent,
-        requests=tuple(_bound(r, pull, state, now) for r in repair.requests if r.key in handed),
-        handed=handed,
+        requests=tuple(
+            _pin_request_to_current_head(request, pull, state, now)
+            for request in repair.requests
+            if request.key in handed_causes
+        ),
+        handed=handed_causes,
     )
     ended = (ClaimEnded(item, End.REMOVED),) if claim and not claim.holder.is_same(call.by) else ()
     claimed = ItemClaimed(item, call.by, lasting)
-    counted = store_count(replace(count, repair=repair), pull, state)
-    return *ended, claimed, RepairBegun(item, pull), *counted
+    count_facts = build_count_facts(replace(count, repair=repair), pull, state)
+    return *ended, claimed, RepairBegun(item, pull), *count_facts
 
 
-def _bound(request: Request, pull: IssueId, state: State, now: Instant) -> Request:
-    """A push from now on answers it. That of the repair before does not, even if ecos learns of it later."""
+def _pin_request_to_current_head(
+    request: Request, pull: IssueId, state: State, now: Instant
+) -> Request:
+    """Return ``request`` tied to the current head commit, unless it is tied to commits already.
+
+    A push from now on then answers the request. The push of the previous repair does not, even if ecos learns
+    of it later.
+    """
     if request.heads:
         return request
     return replace(request, heads=(state.heads.get(pull, ""),), written=now)
 
 
-def postponed(item: IssueId, state: State) -> tuple[Fact, ...]:
-    """A repair that ends with a question or a blocker does not count as an attempt."""
+def uncount_postponed_repair(item: IssueId, state: State) -> tuple[Fact, ...]:
+    """Return the fact that takes the current repair out of the count, since it ends with a question or a blocker."""
     claim = CLAIMS.of(state).get(item)
     if not (claim and claim.is_repairing and claim.pull):
         return ()
     repair = get_repair_state(claim.pull, state)
-    fewer = replace(repair, attempts=repair.attempts - 1, excusable_after=None)
-    return (RepairNoted(claim.pull, fewer),) if repair.attempts else ()
+    uncounted = replace(repair, attempts=repair.attempts - 1, excusable_after=None)
+    return (RepairNoted(claim.pull, uncounted),) if repair.attempts else ()
 
 
 def keep_requests_open(pull: IssueId, state: State) -> tuple[Fact, ...]:
-    """Keep the push of a repair that broke off from answering the reviews and commands that it began with.
+    """Return the fact that keeps open the reviews and commands with which a repair began that then broke off.
 
-    Checks and conflicts need no such care: GitHub judges them again for the new commit.
+    Otherwise the push of that repair would count as answering them. Checks and conflicts need no such care:
+    GitHub judges them again for the new commit.
     """
     repair = get_repair_state(pull, state)
-    asked = {request.key for request in repair.requests if request.flaw is not Flaw.CONFLICTS}
-    unanswered = asked.intersection(repair.handed)
+    request_keys = {
+        request.key for request in repair.requests if request.flaw is not Flaw.CONFLICTS
+    }
+    unanswered = request_keys.intersection(repair.handed)
     if not unanswered:
         return ()
     requests = tuple(
@@ -132,8 +158,12 @@ def keep_requests_open(pull: IssueId, state: State) -> tuple[Fact, ...]:
     return (RepairNoted(pull, unfinished),)
 
 
-def finished(call: WorkCalled, state: State) -> tuple[Fact, ...]:
-    """What the holder's ``done`` adds. It answers only the causes that the repair began with."""
+def finish_repair(call: WorkCalled, state: State) -> tuple[Fact, ...]:
+    """Return the facts about repairs that follow from the holder's ``done``.
+
+    A running repair goes back into review, and resolves only the causes that it began with. A pull request of
+    the caller's own is recorded as that agent's work.
+    """
     claim = CLAIMS.of(state).get(call.item)
     facts = list[Fact]()
     if claim and claim.is_repairing and claim.pull:
@@ -141,14 +171,18 @@ def finished(call: WorkCalled, state: State) -> tuple[Fact, ...]:
         answered = (*repair.answered, *repair.handed)
         repair = replace(
             repair,
-            requests=tuple(r for r in repair.requests if r.key not in repair.handed),
+            requests=tuple(
+                request for request in repair.requests if request.key not in repair.handed
+            ),
             handed=(),
             answered=tuple(
-                c.key for c in list_repairable_failures(claim.pull, state) if c.key in answered
+                cause.key
+                for cause in list_repairable_failures(claim.pull, state)
+                if cause.key in answered
             ),
         )
-        reviewed = ClaimStaged(call.item, ClaimStage.IN_REVIEW, claim.pull)
-        facts += RepairNoted(claim.pull, repair), ClaimRenewed(call.item), reviewed
+        back_in_review = ClaimStaged(call.item, ClaimStage.IN_REVIEW, claim.pull)
+        facts += RepairNoted(claim.pull, repair), ClaimRenewed(call.item), back_in_review
     if call.pull and call.own_pull and is_open_same_repo_pull(call.pull, state):
         repair = get_repair_state(call.pull, state)
         if not repair.maker:

@@ -1,1 +1,1 @@
-"""What `ecos run` asks of the bot: attempts at issues, their limits, and the token of one issue."""
+"""The bot's side of `ecos run`: attempts at issues, their limits, and the tokens that are valid for one issue."""

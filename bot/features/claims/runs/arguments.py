@@ -1,4 +1,7 @@
-"""The arguments and results of the operations for runners. Runners import this, so it imports no state."""
+"""Defines the arguments and results of the operations for runners.
+
+Runners import this module, so it must not import the state.
+"""
 
 from typing import Annotated, Literal
 
@@ -8,20 +11,21 @@ from bot.api.arguments import LONGEST_WAIT, Arguments, Item, JsonObject
 from bot.record.clients import AttemptEnding
 from bot.text.fingerprints import MOST, Fingerprint
 
-MOST_SLOTS = 50
-MOST_GIVEN_BACK = 100
-MOST_NAMED_SIBLINGS = 50
-CONTEXT_SIZE = 40_000
-"""Characters of context in a prompt."""
-OUTPUT_SIZE = 6_000
-"""Characters from the end of an issue's output that the dashboard shows."""
-SUMMARY_SIZE = 8_000
-"""Characters of an agent's summary that the bot keeps for the review."""
-MOST_TESTS = 20
-TEST_SIZE = 500
-"""The test commands that it keeps, and the characters of each."""
+MAX_SLOTS = 50
+MAX_ATTEMPTS_GIVEN_BACK = 100
+MAX_NAMED_SIBLINGS = 50
+MAX_CONTEXT_CHARS = 40_000
+"""The maximum number of characters of context in an agent's prompt."""
+MAX_OUTPUT_CHARS = 6_000
+"""The number of characters from the end of an issue's output that the dashboard shows."""
+MAX_SUMMARY_CHARS = 8_000
+"""The number of characters of an agent's summary that the bot keeps for the review."""
+MAX_TEST_COMMANDS = 20
+"""The number of test commands that the bot keeps for the review."""
+MAX_TEST_COMMAND_CHARS = 500
+"""The number of characters that the bot keeps of each test command."""
 
-NEEDS = {
+HOLD_REASON_TEXTS = {
     "attempts": "its attempts are used up",
     "turns": "its repairs are used up",
     "minutes": "its time is used up",
@@ -31,16 +35,16 @@ NEEDS = {
     "foreign-commits": "other commits could not be merged",
     "stopped": "a person stopped it",
 }
-"""Why a run waits for a person, in words."""
+"""The wording of each reason for which an agent run waits for a person."""
 
-Name = Annotated[str, Meta(max_length=40)]
+ProfileName = Annotated[str, Meta(max_length=40)]
 RunnerName = Annotated[str, Meta(pattern=r"\A[A-Za-z0-9][A-Za-z0-9_.-]{0,35}\Z")]
 Count = Annotated[int, Meta(ge=0, le=1_000_000)]
 Amount = Annotated[float, Meta(ge=0, le=1_000_000)]
-Positive = Annotated[float, Meta(ge=0.001, le=1_000_000)]
-"""With 0 for each issue, every ready issue would get a question."""
+PositiveAmount = Annotated[float, Meta(ge=0.001, le=1_000_000)]
+"""A limit that must be above zero. With a limit of 0 for each issue, every ready issue would get a question."""
 Seconds = Annotated[float, Meta(ge=0, le=100_000_000)]
-Output = Annotated[str, Meta(max_length=OUTPUT_SIZE)]
+Output = Annotated[str, Meta(max_length=MAX_OUTPUT_CHARS)]
 LimitName = Literal[
     "slots",
     "attempts",
@@ -55,12 +59,15 @@ LimitName = Literal[
 
 
 class Limits(Struct, frozen=True, forbid_unknown_fields=True):
-    """``attempts``, ``minutes`` and ``dollars`` are for each issue. ``None``: not set."""
+    """The limits of a runner's profile. A limit that is ``None`` is not set."""
 
-    slots: Annotated[int, Meta(ge=0, le=MOST_SLOTS)] | None = None
+    slots: Annotated[int, Meta(ge=0, le=MAX_SLOTS)] | None = None
     attempts: Annotated[int, Meta(ge=1, le=1_000_000)] | None = None
-    minutes: Positive | None = None
-    dollars: Positive | None = None
+    """The maximum number of attempts for each issue."""
+    minutes: PositiveAmount | None = None
+    """The maximum number of minutes for each issue."""
+    dollars: PositiveAmount | None = None
+    """The maximum cost for each issue."""
     daily_attempts: Count | None = None
     daily_minutes: Amount | None = None
     daily_dollars: Amount | None = None
@@ -69,7 +76,7 @@ class Limits(Struct, frozen=True, forbid_unknown_fields=True):
 
 
 class Enroll(Arguments, frozen=True):
-    profile: Name
+    profile: ProfileName
 
 
 class IsPlan(Arguments, frozen=True):
@@ -80,30 +87,34 @@ class Inspect(Arguments, frozen=True):
     """``item``: an issue or a plan."""
 
     item: Item
+    """An issue or a plan."""
 
 
 class UnapprovedText(Struct, frozen=True):
-    """A description that nobody with triage rights wrote or approved. ``digest`` names it with its title."""
+    """The description of an issue that nobody with triage rights wrote or approved."""
 
     author: str
     body: str
     digest: str
+    """Identifies this version of the description, together with the issue's title."""
 
 
 class Candidate(Struct, frozen=True, kw_only=True):
-    """An open issue, and what it lacks before an agent may take it. ``text_digest`` names its text as ecos knows it."""
+    """An open issue, and what it lacks before an agent may take it."""
 
     item: str
     title: str
     text_digest: str
+    """Identifies the issue's text as ecos knows it."""
     lacks_label: bool
     unapproved: UnapprovedText | None
 
 
 class Inspection(Struct, frozen=True):
-    """``label``: the one that the policy asks for."""
+    """The result of inspecting an issue or a plan before a run: the open issues, and what each of them lacks."""
 
     label: str | None
+    """The label that the policy requires on issues for agents, if any."""
     issues: tuple[Candidate, ...]
 
 
@@ -114,7 +125,7 @@ class Request(Arguments, frozen=True):
     """
 
     item: Item
-    profile: Name = ""
+    profile: ProfileName = ""
     approved: Annotated[str, Meta(max_length=64)] = ""
 
 
@@ -132,43 +143,40 @@ class Next(Arguments, frozen=True, omit_defaults=True):
     with the runner's ``slots``. ``lasting``: the seconds without a beat after which the claim expires.
     """
 
-    profile: Name
+    profile: ProfileName
     runner: RunnerName
-    slot: Annotated[int, Meta(ge=1, le=MOST_SLOTS)] = 1
+    slot: Annotated[int, Meta(ge=1, le=MAX_SLOTS)] = 1
     plan: Item | None = None
     skills: Annotated[tuple[Annotated[str, Meta(max_length=100)], ...], Meta(max_length=50)] = ()
     limits: Limits = Limits()
     lasting: Annotated[int, Meta(ge=1, le=86_400)] = 300
     wait: Annotated[int, Meta(ge=0, le=LONGEST_WAIT)] = 0
     issue: Item | None = None
-    """In place of ``plan``: the one issue that a person has named."""
+    """The single issue that a person has named, in place of ``plan``."""
     can_join: bool = False
-    """The runner knows ``Job.joint``. An older bot refuses this: see ``NextResult.takes_can_join``."""
+    """Whether the runner understands ``Job.joint``. An older bot refuses this field: see
+    ``NextResult.takes_can_join``.
+    """
     together: bool | None = None
-    """Only for a preview: suppose that the operator has made this choice for ``plan``."""
+    """Only for a preview: assume that the operator has made this choice about a joint run of ``plan``."""
 
 
 class Joint(Struct, frozen=True, kw_only=True):
-    """The issue's commit joins the branch that its plan has in this repository.
-
-    ``branch``: its name in the first round; later ones add ``-2``. ``plan`` and ``title``: the plan's, or empty if
-    this repository's readers may not know of it.
-    """
+    """Says that the issue's commit is added to the shared branch that its plan has in this repository."""
 
     branch: str
+    """The branch's name in the first round. Later rounds add a suffix such as ``-2``."""
     plan: str = ""
+    """The plan's name, or empty if this repository's readers may not know of the plan."""
     title: str = ""
+    """The plan's title, or empty if this repository's readers may not know of the plan."""
 
 
 class Job(Struct, frozen=True, kw_only=True):
-    """An attempt. ``item``: ``owner/name#12``. ``turn``: above 0 if it repairs ``pull_request`` for ``needs_repair``.
-
-    ``token``: the claim's. ``issue_token``: the agent's ``ECOS_TOKEN``. ``resumed``: the slot had it already, and used
-    ``seconds`` and ``dollars``; go on counting from these. ``dollars`` is ``None`` if an agent ran and no cost was
-    stored.
-    """
+    """One attempt at an issue, which the bot hands to a runner."""
 
     item: str
+    """The issue, in the form ``owner/name#12``."""
     repository: str
     number: int
     title: str
@@ -176,13 +184,19 @@ class Job(Struct, frozen=True, kw_only=True):
     language: str
     attempt: int
     turn: int = 0
+    """Above 0 if the attempt repairs ``pull_request``, for the reasons in ``needs_repair``."""
     token: int = 0
+    """The token of the claim."""
     issue_token: str = ""
+    """The token that the agent gets as ``ECOS_TOKEN``."""
     takes_fingerprints: bool = False
-    """An older bot refuses a beat that has them."""
+    """Whether the bot accepts fingerprints in a heartbeat. An older bot refuses a heartbeat that has them."""
     resumed: bool = False
+    """Whether the slot already had this attempt. The runner then goes on counting from ``seconds`` and ``dollars``."""
     seconds: float = 0
+    """The time that a resumed attempt has used so far."""
     dollars: float | None = 0
+    """The money that a resumed attempt has used so far. It is ``None`` if an agent ran and no cost was stored."""
     seconds_left: float | None = None
     dollars_left: float | None = None
     pull_request: int | None = None
@@ -190,51 +204,58 @@ class Job(Struct, frozen=True, kw_only=True):
     needs_repair: tuple[str, ...] = ()
     depends_on: tuple[str, ...] = ()
     is_last: bool = False
-    """If this attempt fails, the issue's attempts or repairs are used up."""
+    """Whether the issue's attempts or repairs are used up if this attempt fails."""
     is_last_today: bool = False
-    """The day's attempts allow no further start of an agent, not even for a trivial task."""
+    """Whether the daily limit of attempts allows no further start of an agent, not even for a trivial task."""
     despite_base: bool = False
-    """A person started this issue although the base fails. It may be the fix, so each failure is the work's."""
+    """Whether a person started this issue although the base branch fails.
+
+    The issue may be the fix, so each failure is blamed on the work.
+    """
     text_digest: str = ""
-    """Changes with the issue's title and description. An older bot sends none, and refuses a beat that has one."""
+    """A digest that changes with the issue's title and description.
+
+    An older bot sends none, and refuses a heartbeat that has one.
+    """
     joint: Joint | None = None
     takes_delivery: bool = False
-    """An older bot refuses an end that has one."""
+    """Whether the bot accepts ``End.delivered``. An older bot refuses an ``End`` that has it."""
 
 
 class WaitingRepository(Struct, frozen=True, kw_only=True):
-    """A repository in which the runner starts nothing, since set-up or tests fail on its base."""
+    """A repository in which the runner starts nothing, since the set-up or the tests fail on its base branch."""
 
     name: str
     faults: int
     """How often the base has failed in a row."""
     is_due: bool
-    """It is time to try the base again, even without a new commit."""
+    """Whether it is time to try the base again, even without a new commit."""
 
 
 class NextResult(Struct, frozen=True, kw_only=True):
-    """``slots``: how many the runner should have now. Without a ``job``, ``reason`` and ``message`` say why, and
-    ``more`` whether work can still come without a person.
-    """
+    """The bot's answer to a runner's request for work."""
 
     slots: int
+    """The number of slots that the runner should have now."""
     job: Job | None = None
     reason: str = ""
+    """If there is no ``job``, a keyword that says why."""
     message: str = ""
+    """If there is no ``job``, a sentence that says why."""
     more: bool = False
+    """If there is no ``job``, whether work can still come without a person's help."""
     waiting: tuple[WaitingRepository, ...] = ()
     takes_can_join: bool = False
 
 
 class Preview(Struct, frozen=True):
-    """What would start, one job for each slot. ``message``: why there are no more.
-
-    ``contexts``: that of each job, as its agent would get it.
-    """
+    """The result of a dry run: the jobs that would start, one for each slot."""
 
     jobs: tuple[Job, ...]
     message: str = ""
+    """The reason why there are no more jobs."""
     contexts: tuple[JsonObject, ...] = ()
+    """The context of each job, as its agent would get it."""
 
 
 class Beat(Arguments, frozen=True, omit_defaults=True):
@@ -244,41 +265,47 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     calls. The bot keeps both only in memory.
     """
 
-    profile: Name
+    profile: ProfileName
     token: int
     seconds: Seconds = 0
     dollars: Amount | None = None
     output: Output = ""
     fingerprints: Annotated[tuple[Fingerprint, ...], Meta(max_length=MOST)] = ()
     text_digest: Annotated[str, Meta(max_length=64)] = ""
-    """That of the job whose agent did the work, once it is finished. The bot then checks the issue on GitHub.
+    """The digest from the job whose agent did the work, sent once the agent has finished.
 
-    The answer is ``stopped`` if the issue has changed, and ``push-failed`` if GitHub does not show it.
+    The bot then checks the issue on GitHub. It answers ``stopped`` if the issue has changed, and
+    ``push-failed`` if GitHub does not show the issue.
     """
 
 
 class BeatResult(Struct, frozen=True, kw_only=True):
-    """``stop``: end the agent, push nothing, and report this ending. What is left may grow or shrink.
-
-    ``stale``: why the bot cannot tell yet whether the work is still wanted. Start no agent and publish nothing then.
-    """
+    """The bot's answer to a runner's heartbeat. The time and money that are left may grow or shrink between answers."""
 
     slots: int | None = None
     stop: AttemptEnding | None = None
+    """If set, the runner must end the agent, push nothing, and report this ending."""
     message: str = ""
     seconds_left: float | None = None
     dollars_left: float | None = None
     stale: str = ""
+    """The reason why the bot cannot tell yet whether the work is still wanted.
+
+    While it is set, the runner must start no agent and publish nothing.
+    """
 
 
 class Delivered(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
-    """What an attempt has pushed, with the agent's ``summary`` and the ``tests`` that passed. Secrets are masked."""
+    """What an attempt has pushed, with the agent's ``summary`` and the ``tests`` that passed. Secrets are
+    masked in it.
+    """
 
     branch: Annotated[str, Meta(max_length=255)]
     commit: Annotated[str, Meta(pattern=r"\A[0-9a-f]{40,64}\Z")]
-    summary: Annotated[str, Meta(max_length=SUMMARY_SIZE)] = ""
+    summary: Annotated[str, Meta(max_length=MAX_SUMMARY_CHARS)] = ""
     tests: Annotated[
-        tuple[Annotated[str, Meta(max_length=TEST_SIZE)], ...], Meta(max_length=MOST_TESTS)
+        tuple[Annotated[str, Meta(max_length=MAX_TEST_COMMAND_CHARS)], ...],
+        Meta(max_length=MAX_TEST_COMMANDS),
     ] = ()
 
 
@@ -288,7 +315,7 @@ class End(Arguments, frozen=True, omit_defaults=True):
     ``pull_request``: its number in the issue's repository.
     """
 
-    profile: Name
+    profile: ProfileName
     token: int
     ending: AttemptEnding
     seconds: Seconds = 0
@@ -296,52 +323,56 @@ class End(Arguments, frozen=True, omit_defaults=True):
     pull_request: Annotated[int, Meta(ge=1, le=2**31)] | None = None
     output: Output = ""
     broke_off: bool = False
-    """The agent did not finish the work that was pushed, so it answers no request for changes."""
-    give_back: Annotated[tuple[int, ...], Meta(max_length=MOST_GIVEN_BACK)] = ()
-    """With the ending ``agent-failed``: the tokens of earlier attempts that failed in the same way."""
+    """Whether the agent did not finish the work that was pushed. Such a push answers no request for changes."""
+    give_back: Annotated[tuple[int, ...], Meta(max_length=MAX_ATTEMPTS_GIVEN_BACK)] = ()
+    """With the ending ``agent-failed``, the tokens of the earlier attempts that failed in the same way."""
     delivered: Delivered | None = None
 
 
 class ListSiblings(Arguments, frozen=True):
     """``issues``: the numbers of those whose work is tested; none for all that have run. ``named``: the profile's."""
 
-    profile: Name
+    profile: ProfileName
     repository: Annotated[str, Meta(max_length=200)]
     issues: Annotated[tuple[Annotated[int, Meta(ge=0, le=2**31)], ...], Meta(max_length=2_000)] = ()
     named: Annotated[
-        tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=MOST_NAMED_SIBLINGS)
+        tuple[Annotated[str, Meta(max_length=200)], ...], Meta(max_length=MAX_NAMED_SIBLINGS)
     ] = ()
 
 
 class Sibling(Struct, frozen=True):
-    """``id``: GitHub's for the repository. ``branch``: the plan's, or empty for the default branch."""
+    """Another repository whose code the tests of an issue's work may use."""
 
     repository: str
     id: int
+    """GitHub's id of the repository."""
     branch: str = ""
+    """The plan's branch in that repository, or empty for the default branch."""
 
 
 class Siblings(Struct, frozen=True):
-    """``withheld``: the repositories that are unknown, or whose code the work's readers may not see."""
+    """The bot's answer about which other repositories the tests of an issue's work may use."""
 
     allowed: tuple[Sibling, ...] = ()
     withheld: tuple[str, ...] = ()
+    """The repositories that are unknown, or whose code the readers of the work may not see."""
 
 
 class BaseReport(Arguments, frozen=True):
     """The runner has tried the base of a waiting repository. ``failure`` is ``None`` if set-up and tests passed."""
 
-    profile: Name
+    profile: ProfileName
     runner: RunnerName
     repository: Annotated[str, Meta(max_length=200)]
     failure: Literal["setup-failed", "base-failed"] | None = None
 
 
 class EndResult(Struct, frozen=True):
-    """``asked``: the issue now waits for a person."""
+    """The bot's answer to a runner's report that an attempt has ended."""
 
     message: str
     asked: bool = False
+    """Whether the issue now waits for a person."""
 
 
 class List(Arguments, frozen=True):
@@ -351,47 +382,57 @@ class List(Arguments, frozen=True):
 
 
 class RunRow(Struct, frozen=True, kw_only=True):
-    """``slot``: where it runs now. ``ending``: of the last attempt. ``needs``: why it waits for a person."""
+    """The entry for the agent run of one issue in the list of runs."""
 
     item: str
     profile: str
     slot: str | None
+    """The slot in which an attempt is running now, if any."""
     attempts: int
     turns: int
     seconds: float
     dollars: float
     ending: AttemptEnding | None
+    """How the last attempt ended, as the nearest value that every released runner can read."""
     needs: str | None
+    """The reason why the run waits for a person, if it does."""
     pull_request: str | None
     exact_ending: str | None = None
-    """As ``ending``, which has the nearest value that every released runner can read. This one may gain values."""
+    """How the last attempt ended, exactly. Unlike ``ending``, this field may gain new values."""
 
 
 class ProfileRow(Struct, frozen=True, kw_only=True):
-    """``limits``: those in force. ``paused``: why. ``attempts``, ``seconds`` and ``dollars``: today's (UTC)."""
+    """The entry for one runner profile in the list of runs, with its limits and what it has used today."""
 
     name: str
     limits: Limits
+    """The limits that are in force."""
     running: int
     paused: str | None
+    """The reason why the profile is paused, if it is."""
     paused_until: str | None
     attempts: int
+    """The number of attempts today (UTC)."""
     seconds: float
+    """The time used today (UTC)."""
     dollars: float
+    """The money used today (UTC)."""
 
 
 class Listing(Struct, frozen=True):
-    """``runs``: those of open issues. ``ended``: the ``workspaces`` whose issue is closed or gone."""
+    """The list of runner profiles and agent runs."""
 
     profiles: tuple[ProfileRow, ...]
     runs: tuple[RunRow, ...]
+    """The agent runs of open issues."""
     ended: tuple[str, ...]
+    """Those of the request's ``workspaces`` whose issue is closed or gone."""
 
 
 class Set(Arguments, frozen=True):
     """``limits`` override those of the profile's file, until ``unset`` names them. A pause stops running agents."""
 
-    profile: Name
+    profile: ProfileName
     limits: Limits = Limits()
     unset: tuple[LimitName, ...] = ()
     paused: bool | None = None

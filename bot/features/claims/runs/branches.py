@@ -1,4 +1,7 @@
-"""Tells a runner's pull request by its branch. The state has only digests of branches, so GitHub is asked."""
+"""Recognises a runner's pull request by the name of its branch.
+
+The state has only digests of branch names, so the name is fetched from GitHub.
+"""
 
 import re
 from hashlib import sha256
@@ -9,29 +12,36 @@ from bot.state.model import State
 from bot.vocabulary import IssueId, IssueRef
 
 
-async def shown(send: Send, pull: IssueId, state: State) -> MergeablePull | None:
-    home = state.repositories.get(pull.repo)
-    if home is None or home.installation is None:
+async def fetch_pull_from_github(send: Send, pull: IssueId, state: State) -> MergeablePull | None:
+    """Fetch ``pull`` from GitHub, or return ``None`` if ecos cannot read it."""
+    repository = state.repositories.get(pull.repo)
+    if repository is None or repository.installation is None:
         return None
-    ref = IssueRef(home.snapshot.name, pull.number)
-    return await FeedbackReader(send, home.installation, ref, {}).pull()
+    ref = IssueRef(repository.snapshot.name, pull.number)
+    return await FeedbackReader(send, repository.installation, ref, {}).pull()
 
 
-def branch_in(found: MergeablePull | None, pull: IssueId) -> str | None:
-    """Empty for a fork, and ``None`` if GitHub did not answer."""
-    if found is None or found.head is None:
+def get_head_branch_name(fetched: MergeablePull | None, pull: IssueId) -> str | None:
+    """Return the name of the head branch of the ``fetched`` pull request.
+
+    The name is empty for a fork, and ``None`` if GitHub did not answer.
+    """
+    if fetched is None or fetched.head is None:
         return None
-    return found.head.ref if found.head.repo and found.head.repo.id == pull.repo else ""
+    return fetched.head.ref if fetched.head.repo and fetched.head.repo.id == pull.repo else ""
 
 
-def name_joint_branch(plan: IssueId) -> str:
-    """Name the first branch of the run of ``plan``. The digest stands for its repository, which may be private."""
+def build_joint_branch_name(plan: IssueId) -> str:
+    """Return the name of the first shared branch for the joint run of ``plan``.
+
+    A digest stands for the plan's repository, which may be private.
+    """
     digest = sha256(f"{plan.repo}/{plan.number}".encode()).hexdigest()
     return f"ecos/plan-{plan.number}-{digest[:6]}"
 
 
-def is_runners(branch: str, item: IssueId, state: State) -> bool:
-    """Whether a runner would push the work of ``item`` to ``branch``."""
+def is_runner_branch(branch: str, item: IssueId, state: State) -> bool:
+    """Return whether a runner would push the work on ``item`` to ``branch``."""
     if member := JOINT_RUN_MEMBERS.of(state).get(item):
-        return re.fullmatch(rf"{name_joint_branch(member.plan)}(-\d+)?", branch) is not None
+        return re.fullmatch(rf"{build_joint_branch_name(member.plan)}(-\d+)?", branch) is not None
     return re.fullmatch(rf"ecos/{item.number}(-.*)?", branch) is not None

@@ -1,4 +1,7 @@
-"""``/ecos stop``: ends a runner's work on an issue, and keeps runners from it until ``/ecos release``."""
+"""Defines the command ``/ecos stop``, which ends a runner's work on an issue.
+
+Runners then stay away from the issue until ``/ecos release``.
+"""
 
 from collections.abc import Iterator
 
@@ -35,15 +38,19 @@ from bot.work.status import is_workable
 
 @dataclass(frozen=True, slots=True)
 class Stop(Command):
+    """The command ``/ecos stop``, which ends a runner's work on an issue."""
+
     target: Mention | None = None
 
 
 @kind("run-stopped")
 class RunStopped(Message):
+    """The reply that confirms that runners no longer work on ``item``."""
+
     item: IssueId
 
 
-ROW = CommandSpec(
+COMMAND_SPEC = CommandSpec(
     value=Stop,
     group=CommandGroup.WORK,
     permission=Permission.TRIAGE,
@@ -56,41 +63,45 @@ ROW = CommandSpec(
 )
 
 
-def _issue(item: IssueId, state: State) -> IssueId:
-    """A runner's pull request stands for its issue."""
-    if first := find_first_member(item, state):
-        return first
-    runs = AGENT_RUNS.of(state)
+def _resolve_issue_to_stop(item: IssueId, state: State) -> IssueId:
+    """Return the issue of ``item`` if that is a runner's pull request, and otherwise ``item`` itself."""
+    if first_member := find_first_member(item, state):
+        return first_member
+    agent_runs = AGENT_RUNS.of(state)
     issues = (issue for issue in list_issues_closed_by(item, state) if issue.repo == item.repo)
-    return next((issue for issue in issues if issue in runs and runs[issue].pull == item), item)
+    return next(
+        (issue for issue in issues if issue in agent_runs and agent_runs[issue].pull == item), item
+    )
 
 
-def _stop(command: Stop, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_stop(command: Stop, speaker: Speaker, situation: Situation) -> CommandAnswer:
     state = situation.known
     item = resolve_command_item(command.target, ArgumentSlot.TARGET, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
     if not get_speaker_right(item.repo, speaker, situation).is_at_least(Permission.TRIAGE):
         return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "stop", "triage"))
-    item = _issue(item, state)
+    item = _resolve_issue_to_stop(item, state)
     if not is_workable(item, state):
         return CommandAnswer(WorkRefused(item, Reason.NO_WORK))
     ended = (ClaimEnded(item, End.REMOVED),) if is_claimed_by_runner(item, state) else ()
     return CommandAnswer(RunStopped(item), (*ended, RunHeld(item, InterventionReason.STOPPED)))
 
 
-def _reads(command: Stop, here: IssueId | None, state: State) -> Iterator[str]:
-    home = state.repositories.get(here.repo) if here else None
+def _list_read_keys(command: Stop, thread: IssueId | None, state: State) -> Iterator[str]:
+    repository = state.repositories.get(thread.repo) if thread else None
     item = (
-        predict_command_item(command.target, here, home.snapshot, state) if here and home else None
+        predict_command_item(command.target, thread, repository.snapshot, state)
+        if thread and repository
+        else None
     )
-    return map(make_item_key, (item, _issue(item, state)) if item else ())
+    return map(make_item_key, (item, _resolve_issue_to_stop(item, state)) if item else ())
 
 
-MEANING = CommandHandler(
+COMMAND_HANDLER = CommandHandler(
     Stop,
-    _stop,
-    _reads,
+    _handle_stop,
+    _list_read_keys,
     lambda command, *place: find_other_repository(command.target, *place),
     subject=lambda command: CommandSubject((command.target,), matter="work"),
 )

@@ -1,4 +1,4 @@
-"""The calls of runners, the facts that follow from them, and how these change the state."""
+"""Defines the calls that runners make, the facts that these calls produce, and how the facts change the state."""
 
 from bot.features.claims.runs.waits import apply_base_result, update_backoffs, update_pause
 from bot.frozen import replace
@@ -32,34 +32,41 @@ from bot.vocabulary import DAY, Duration, Index, Instant, IssueId, RepoId, TextI
 
 @kind("start-called")
 class StartCalled(FeatureInbound):
-    """The slot ``by`` of ``runner`` asks for ``item``, or for the repair of ``pull``. ``digest``: of its agent's token.
-
-    ``closed``: how many of the pull requests that the profile ever opened are closed; a decision cannot read them all.
-    ``plan``: the runner's. It is ``item`` itself if a person named that issue.
-    ``question``: the text to post instead, if the run has that ``need``.
-    """
+    """A runner asks to start an attempt at the issue ``item`` in one of its slots."""
 
     item: IssueId
     by: Holder
+    """The slot that asks, as an instance of the profile's agent."""
     runner: str
     declared: LimitSettings
+    """The limits that the profile's file declares on the runner's machine."""
     lasting: Duration
+    """How long the claim lasts without a heartbeat."""
     digest: str
+    """The digest of the access token that the attempt's agent gets."""
     pull: IssueId | None = None
+    """The pull request to repair, or None if the attempt is not a repair."""
     closed: int = 0
+    """How many of the pull requests that the profile ever opened are closed.
+
+    The call carries this number because a decision cannot read all of those pull requests.
+    """
     plan: IssueId | None = None
+    """The plan that the runner works on. It is ``item`` itself if a person named that issue."""
     skills: tuple[str, ...] = ()
     need: InterventionReason | None = None
+    """The reason to ask a person that ``question`` was written for."""
     question: TextId | None = None
+    """The text to post instead of starting the attempt, if the agent run turns out to have that ``need``."""
     joint: IssueId | None = None
     """The plan in whose joint run the issue begins."""
     basis: tuple[IssueId, ...] = ()
-    """The unmerged issues of that run that it builds on."""
+    """The unmerged issues of that joint run that the issue builds on."""
 
 
 @kind("beat-called")
 class BeatCalled(FeatureInbound):
-    """``digest``: of a new token for the agent, when a runner resumes the attempt."""
+    """A runner's heartbeat: the attempt with ``token`` still runs, and has used this time and cost so far."""
 
     item: IssueId
     profile: str
@@ -67,11 +74,12 @@ class BeatCalled(FeatureInbound):
     time: int
     cost: int | None
     digest: str | None = None
+    """The digest of a new access token for the agent. It is set when a runner resumes the attempt."""
 
 
 @kind("end-called")
 class EndCalled(FeatureInbound):
-    """``need`` and ``question``: as in :class:`StartCalled`."""
+    """A runner reports that the attempt with ``token`` has ended, and how."""
 
     item: IssueId
     profile: str
@@ -81,52 +89,60 @@ class EndCalled(FeatureInbound):
     cost: int | None = None
     pull: IssueId | None = None
     need: InterventionReason | None = None
+    """The reason to ask a person that ``question`` was written for."""
     question: TextId | None = None
+    """The text to post if the agent run turns out to have that ``need``."""
     broke_off: bool = False
     """The agent did not finish the work that was pushed."""
     given_back: tuple[tuple[IssueId, Index], ...] = ()
     """The earlier attempts that failed for the same fault of the profile, with their tokens."""
     branch: str = ""
-    """That of ``pull``, for an issue of a joint run."""
+    """The branch of ``pull``, if the issue belongs to a joint run."""
     delivery: Delivery | None = None
 
 
 @kind("base-called")
 class BaseCalled(FeatureInbound):
-    """``runner`` has tried the base of ``repo`` without an agent. ``failure`` is ``None`` if it passed."""
+    """A runner reports that it has tried the base branch of ``repo`` without an agent."""
 
     profile: str
     runner: str
     repo: RepoId
     failure: AttemptEnding | None
+    """How the base branch failed, or None if it passed."""
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
 
 
 @kind("limits-called")
 class LimitsCalled(FeatureInbound):
-    """``by_agent``: it may only tighten."""
+    """Somebody asks to change the limits of ``profile``, or to pause or resume it."""
 
     profile: str
     limits: LimitSettings
     unset: tuple[str, ...]
     paused: bool | None
     by_agent: bool
+    """Whether the call came with an agent's token. An agent may only tighten its limits."""
     item: IssueId = PROFILES_PLACEHOLDER_ITEM
 
 
 @kind("attempt-begun")
 class AttemptBegun(Fact):
-    """The token of ``attempt`` and ``booking`` is the index of this fact. ``plan``, ``skills``: the runner's."""
+    """An attempt at ``item`` has begun. The index of this fact becomes the token of ``attempt`` and ``booking``."""
 
     item: IssueId
     attempt: AgentAttempt
     booking: Booking
     plan: IssueId | None = None
+    """The plan that the runner works on."""
     skills: tuple[str, ...] = ()
+    """The skills that the runner has declared."""
 
 
 @kind("attempt-reported")
 class AttemptReported(Fact):
+    """A heartbeat has updated the time, cost and allowance of a running attempt."""
+
     item: IssueId
     profile: str
     booking: Booking
@@ -134,7 +150,7 @@ class AttemptReported(Fact):
 
 @kind("attempt-ended")
 class AttemptEnded(Fact):
-    """``time``, ``cost``, ``estimated`` and ``broke_off``: as in ``AgentAttempt``."""
+    """An attempt has ended. ``time``, ``cost``, ``estimated`` and ``broke_off`` mean the same as in ``Attempt``."""
 
     item: IssueId
     profile: str
@@ -151,7 +167,7 @@ class AttemptEnded(Fact):
 
 @kind("attempt-charged")
 class AttemptCharged(Fact):
-    """The whole cost of an attempt, which its runner reported after the attempt had ended."""
+    """A runner has reported the total cost of an attempt after the attempt had already ended."""
 
     item: IssueId
     profile: str
@@ -161,7 +177,10 @@ class AttemptCharged(Fact):
 
 @kind("attempt-given-back")
 class AttemptGivenBack(Fact):
-    """An attempt turned out to have failed for a fault of its profile. Its time and cost still count."""
+    """An attempt no longer counts against its issue, since it turned out to have failed for a fault of its profile.
+
+    Its time and cost still count.
+    """
 
     item: IssueId
     profile: str
@@ -170,7 +189,7 @@ class AttemptGivenBack(Fact):
 
 @kind("base-tried")
 class BaseTried(Fact):
-    """The fields are those of :class:`BaseCalled`."""
+    """A runner has tried a base branch without an agent. The fields are those of :class:`BaseCalled`."""
 
     profile: str
     runner: str
@@ -180,21 +199,28 @@ class BaseTried(Fact):
 
 @kind("run-held")
 class RunHeld(Fact):
+    """Runners must leave ``item`` alone until a person acts, for the reason ``need``."""
+
     item: IssueId
     need: InterventionReason
 
 
 @kind("limits-chosen")
 class LimitsChosen(Fact):
-    """``paused``: ``False`` also ends the back-offs, and ``None`` changes nothing."""
+    """The limits that override a profile's file have changed, or the profile was paused or resumed."""
 
     profile: str
     chosen: LimitSettings
     paused: bool | None
+    """True pauses the profile, False resumes it and also ends its backoffs, and None changes nothing."""
 
 
-def continued(item: IssueId, state: State, now: Instant) -> Run:
-    """The run as its next attempt finds it. The answer to its question allows as much again."""
+def get_run_for_next_attempt(item: IssueId, state: State, now: Instant) -> Run:
+    """Return the agent run of ``item`` as its next attempt finds it, or a new run if it has had no attempt.
+
+    If the run has waited for a person, the answer to its question resets what it has used, so the full limits
+    apply again.
+    """
     run = AGENT_RUNS.of(state).get(item)
     if run is None or not run.attempts:
         return Run(now)
@@ -208,8 +234,8 @@ def continued(item: IssueId, state: State, now: Instant) -> Run:
     )
 
 
-def _begin(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:
-    run = continued(fact.item, branch, now)
+def _fold_attempt_begun(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> None:
+    run = get_run_for_next_attempt(fact.item, branch, now)
     attempt = replace(fact.attempt, token=index)
     attempts = (*run.attempts, attempt)[-MAX_ATTEMPTS_KEPT:]
     AGENT_RUNS.put(branch, fact.item, replace(run, attempts=attempts), index)
@@ -219,14 +245,19 @@ def _begin(branch: State, fact: AttemptBegun, index: Index, now: Instant) -> Non
     PROFILE_ACCOUNTS.put(branch, attempt.profile, account, index)
 
 
-def _report(branch: State, fact: AttemptReported, index: Index, now: Instant) -> None:
+def _fold_attempt_reported(
+    branch: State, fact: AttemptReported, index: Index, now: Instant
+) -> None:
     account = get_profile_account(fact.profile, branch)
-    new = fact.booking
-    running = tuple(new if old.token == new.token else old for old in account.running)
+    new_booking = fact.booking
+    running = tuple(
+        new_booking if booking.token == new_booking.token else booking
+        for booking in account.running
+    )
     PROFILE_ACCOUNTS.put(branch, fact.profile, replace(account, running=running), index)
 
 
-def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
+def _fold_attempt_ended(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
     if (booking := find_booking(fact.profile, fact.token, branch)) is None:
         return
     account = get_profile_account(fact.profile, branch)
@@ -249,12 +280,20 @@ def _end(branch: State, fact: AttemptEnded, index: Index, now: Instant) -> None:
     )
     PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
     if run is not None:
-        AGENT_RUNS.put(branch, fact.item, after(run, fact, booking.turn, now), index)
+        AGENT_RUNS.put(branch, fact.item, apply_attempt_end(run, fact, booking.turn, now), index)
 
 
-def after(run: Run, fact: AttemptEnded, turn: bool, now: Instant) -> Run:
-    counts = fact.ending not in NOT_STARTED_ENDINGS | INTERRUPTIONS and not fact.only_tested
-    use = Usage(int(counts and not turn), int(counts and turn), fact.time, fact.cost or 0)
+def apply_attempt_end(run: Run, fact: AttemptEnded, is_repair: bool, now: Instant) -> Run:
+    """Return ``run`` with the attempt of ``fact`` marked as ended, and with its use added to the totals."""
+    counts_against_limit = (
+        fact.ending not in NOT_STARTED_ENDINGS | INTERRUPTIONS and not fact.only_tested
+    )
+    use = Usage(
+        int(counts_against_limit and not is_repair),
+        int(counts_against_limit and is_repair),
+        fact.time,
+        fact.cost or 0,
+    )
     attempts = tuple(
         replace(
             attempt,
@@ -273,38 +312,50 @@ def after(run: Run, fact: AttemptEnded, turn: bool, now: Instant) -> Run:
     return replace(run, attempts=attempts, total=run.total + use, used=run.used + use, pull=pull)
 
 
-def _charge(branch: State, fact: AttemptCharged, index: Index, now: Instant) -> None:
-    """More counts now. Less is given back only where the estimate is sure to count still."""
+def _fold_attempt_charged(branch: State, fact: AttemptCharged, index: Index, now: Instant) -> None:
+    """Replace the recorded cost of an ended attempt with the cost that its runner reported later.
+
+    A higher cost counts against the limits at once. A lower cost is refunded only to those totals that are
+    sure to still include the earlier estimate.
+    """
     run = AGENT_RUNS.of(branch).get(fact.item)
-    if run is None or (old := find_attempt(run, fact.profile, fact.token)) is None:
+    if run is None or (old_attempt := find_attempt(run, fact.profile, fact.token)) is None:
         return
-    change = Usage(cost=fact.cost - (old.cost or 0))
-    new = replace(old, cost=fact.cost, estimated=False)
-    counts = change.cost > 0 or old is run.attempts[-1] or run.used == run.total
+    cost_change = Usage(cost=fact.cost - (old_attempt.cost or 0))
+    new_attempt = replace(old_attempt, cost=fact.cost, estimated=False)
+    counts_against_limit = (
+        cost_change.cost > 0 or old_attempt is run.attempts[-1] or run.used == run.total
+    )
     run = replace(
         run,
-        attempts=tuple(new if one is old else one for one in run.attempts),
-        total=run.total + change,
-        used=run.used + change if counts else run.used,
+        attempts=tuple(
+            new_attempt if attempt is old_attempt else attempt for attempt in run.attempts
+        ),
+        total=run.total + cost_change,
+        used=run.used + cost_change if counts_against_limit else run.used,
     )
     AGENT_RUNS.put(branch, fact.item, run, index)
     account = get_profile_account(fact.profile, branch)
     day = max(account.day, now // DAY)
-    if change.cost > 0 or (old.ended or 0) // DAY == day:
-        account = replace(account, day=day, today=get_usage_today(account, now) + change)
+    if cost_change.cost > 0 or (old_attempt.ended or 0) // DAY == day:
+        account = replace(account, day=day, today=get_usage_today(account, now) + cost_change)
         PROFILE_ACCOUNTS.put(branch, fact.profile, account, index)
 
 
-def _give_back(branch: State, fact: AttemptGivenBack, index: Index, now: Instant) -> None:
+def _fold_attempt_given_back(
+    branch: State, fact: AttemptGivenBack, index: Index, now: Instant
+) -> None:
     run = AGENT_RUNS.of(branch).get(fact.item)
-    if run is None or (old := find_attempt(run, fact.profile, fact.token)) is None:
+    if run is None or (old_attempt := find_attempt(run, fact.profile, fact.token)) is None:
         return
-    new = replace(old, ending=AttemptEnding.AGENT_FAILED, broke_off=False)
+    new_attempt = replace(old_attempt, ending=AttemptEnding.AGENT_FAILED, broke_off=False)
     run = replace(
         run,
-        attempts=tuple(new if attempt is old else attempt for attempt in run.attempts),
-        total=_subtract_attempt(run.total, old),
-        used=_subtract_attempt(run.used, old),
+        attempts=tuple(
+            new_attempt if attempt is old_attempt else attempt for attempt in run.attempts
+        ),
+        total=_subtract_attempt(run.total, old_attempt),
+        used=_subtract_attempt(run.used, old_attempt),
     )
     AGENT_RUNS.put(branch, fact.item, run, index)
 
@@ -315,18 +366,18 @@ def _subtract_attempt(use: Usage, attempt: AgentAttempt) -> Usage:
     return replace(use, attempts=max(0, use.attempts - 1))
 
 
-def _note_base(branch: State, fact: BaseTried, index: Index, now: Instant) -> None:
+def _fold_base_tried(branch: State, fact: BaseTried, index: Index, now: Instant) -> None:
     account = get_profile_account(fact.profile, branch)
     backoffs = apply_base_result(account, fact.runner, fact.repo, fact.failure, now)
     PROFILE_ACCOUNTS.put(branch, fact.profile, replace(account, backoffs=backoffs), index)
 
 
-def _hold(branch: State, fact: RunHeld, index: Index, now: Instant) -> None:
+def _fold_run_held(branch: State, fact: RunHeld, index: Index, now: Instant) -> None:
     run = AGENT_RUNS.of(branch).get(fact.item, Run(now))
     AGENT_RUNS.put(branch, fact.item, replace(run, need=fact.need), index)
 
 
-def _choose(branch: State, fact: LimitsChosen, index: Index, now: Instant) -> None:
+def _fold_limits_chosen(branch: State, fact: LimitsChosen, index: Index, now: Instant) -> None:
     account = replace(get_profile_account(fact.profile, branch), chosen=fact.chosen)
     if fact.paused is not None:
         account = replace(account, pause=ProfilePause() if fact.paused else None, backoffs=())
@@ -334,12 +385,12 @@ def _choose(branch: State, fact: LimitsChosen, index: Index, now: Instant) -> No
 
 
 FOLDS = (
-    Fold(AttemptBegun, _begin),
-    Fold(AttemptReported, _report),
-    Fold(AttemptEnded, _end),
-    Fold(AttemptCharged, _charge),
-    Fold(AttemptGivenBack, _give_back),
-    Fold(BaseTried, _note_base),
-    Fold(RunHeld, _hold),
-    Fold(LimitsChosen, _choose),
+    Fold(AttemptBegun, _fold_attempt_begun),
+    Fold(AttemptReported, _fold_attempt_reported),
+    Fold(AttemptEnded, _fold_attempt_ended),
+    Fold(AttemptCharged, _fold_attempt_charged),
+    Fold(AttemptGivenBack, _fold_attempt_given_back),
+    Fold(BaseTried, _fold_base_tried),
+    Fold(RunHeld, _fold_run_held),
+    Fold(LimitsChosen, _fold_limits_chosen),
 )

@@ -1,11 +1,14 @@
-"""Decides who begins in a joint run and who has joined it, and notes what each attempt delivered. Pure."""
+"""Decides which issues may begin in a joint run and which have joined it, and records what each attempt delivered.
+
+In a joint run, the issues of a plan share one pull request per repository. This module does no IO.
+"""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator
 from enum import StrEnum
 
 from bot.features.claims.repairs.facts import RepairNoted
-from bot.features.claims.runs.branches import name_joint_branch
+from bot.features.claims.runs.branches import build_joint_branch_name
 from bot.features.claims.runs.facts import EndCalled
 from bot.features.claims.runs.joint_facts import (
     MemberBegun,
@@ -44,119 +47,153 @@ from bot.work.status import Work
 
 
 class Wait(StrEnum):
-    """Why an issue of a joint run does not begin now."""
+    """The reason why an issue of a joint run cannot begin now."""
 
     NEXT_ROUND = "next-round"
-    """Two pull requests would wait for each other."""
+    """Starting the issue now would make two pull requests wait for each other."""
     CLOSED_PULL = "closed-pull"
     """The run's pull request in its repository was closed, and a person has not yet said how to go on."""
 
 
 def decide_together(inbound: Inbound, situation: Situation) -> Decision:
-    """Record the operator's choice for a plan."""
+    """Record the operator's choice of whether the issues of a plan run together."""
     if not isinstance(inbound, TogetherCalled):
         return EMPTY_DECISION
-    chosen = TogetherChosen(inbound.item, inbound.by, inbound.together)
-    return Decision((chosen, OperatorAnswered(())))
+    fact = TogetherChosen(inbound.item, inbound.by, inbound.together)
+    return Decision((fact, OperatorAnswered(())))
 
 
-def find_wait(
+def find_joint_wait_reason(
     issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
 ) -> Wait | None:
-    """Find why ``issue``, built on the issues ``basis``, must not begin in the run of ``plan``."""
-    closed = find_closed_pull(plan, issue.repo, state)
+    """Return why ``issue`` must not begin in the joint run of ``plan`` now, or None if it may.
+
+    ``basis`` lists the issues that ``issue`` builds on.
+    """
+    closed_pull = find_closed_pull(plan, issue.repo, state)
     # The first issue of a closed pull request goes on, so that a person is asked about it there.
-    if closed and find_first_member(closed, state) != issue:
+    if closed_pull and find_first_member(closed_pull, state) != issue:
         return Wait.CLOSED_PULL
     graph = map_needed_repositories(plan, state)
-    for need in _list_needs(issue, basis, state):
-        if issue.repo in find_reachable(need.repo, graph.__getitem__):
+    for needed_pull in _list_unmerged_basis_pulls(issue, basis, state):
+        if issue.repo in find_reachable(needed_pull.repo, graph.__getitem__):
             return Wait.NEXT_ROUND
     return None
 
 
-def map_next_round(work: Work) -> dict[IssueId, IssueId]:
-    """Map the issues that only wait for the next round to their plan."""
+def map_issues_waiting_for_next_round(work: Work) -> dict[IssueId, IssueId]:
+    """Return the issues that wait only for the next round of their joint run, each mapped to its plan."""
     return {
         issue: plan
         for issue, plan in map_issues_to_joint_plans(work).items()
         if can_begin_in_joint_run(issue, plan, work)
-        if find_wait(issue, plan, list_unmerged_prerequisites(issue, work), work.state)
+        if find_joint_wait_reason(issue, plan, list_unmerged_prerequisites(issue, work), work.state)
         is Wait.NEXT_ROUND
     }
 
 
 def find_closed_pull(plan: IssueId, repo: RepoId, state: State) -> IssueId | None:
-    """Find the run's pull request in ``repo`` that was closed unmerged, and still has open issues."""
+    """Return the joint run's pull request in ``repo`` that was closed unmerged and still has open issues, if any."""
     pulls = {member.pull for member in list_run_members(plan, state).values() if member.pull}
-    closed = (pull for pull in pulls if has_state(pull, ItemState.CLOSED, state))
-    own = (pull for pull in closed if pull.repo == repo and find_first_member(pull, state))
-    return min(own, default=None)
+    closed_pulls = (pull for pull in pulls if has_state(pull, ItemState.CLOSED, state))
+    pulls_in_repo = (
+        pull for pull in closed_pulls if pull.repo == repo and find_first_member(pull, state)
+    )
+    return min(pulls_in_repo, default=None)
 
 
 def map_needed_repositories(plan: IssueId, state: State) -> defaultdict[RepoId, set[RepoId]]:
-    """Map each repository to those whose unmerged work its pull request and its running attempts build on."""
+    """Return the dependency graph between the repositories of the joint run of ``plan``.
+
+    Each repository maps to the repositories whose unmerged work its pull request and its running attempts
+    build on.
+    """
     graph = defaultdict[RepoId, set[RepoId]](set)
     for issue, member in list_run_members(plan, state).items():
-        if _is_under_way(member, state):
+        if _is_member_in_progress(member, state):
             unmerged = (
-                need for need in member.needs if not has_state(need, ItemState.MERGED, state)
+                needed_pull
+                for needed_pull in member.needs
+                if not has_state(needed_pull, ItemState.MERGED, state)
             )
-            graph[issue.repo].update(need.repo for need in unmerged)
+            graph[issue.repo].update(needed_pull.repo for needed_pull in unmerged)
     return graph
 
 
-def opens_pull(issue: IssueId, plan: IssueId | None, state: State) -> bool:
-    """Whether ``issue`` needs a new pull request: the run of ``plan`` has none there, and none is coming."""
+def needs_new_pull(issue: IssueId, plan: IssueId | None, state: State) -> bool:
+    """Return whether work on ``issue`` needs a new pull request.
+
+    It does unless the joint run of ``plan`` has a pull request in that repository, or is about to open one.
+    """
     members = list_run_members(plan, state) if plan else {}
     return not any(
-        other.repo == issue.repo and _is_under_way(member, state)
-        for other, member in members.items()
+        other_issue.repo == issue.repo and _is_member_in_progress(member, state)
+        for other_issue, member in members.items()
     )
 
 
-def _is_under_way(member: JointRunMember, state: State) -> bool:
-    """Whether it runs, or its pull request is open. That may be too new to be known."""
-    known = state.items.get(member.pull) if member.pull else None
-    return known is None or known.is_open_pull
+def _is_member_in_progress(member: JointRunMember, state: State) -> bool:
+    """Return whether the member's attempt is running or its pull request is open.
+
+    A pull request that ecos does not know counts as open, since it may be too new to be known.
+    """
+    pull_snapshot = state.items.get(member.pull) if member.pull else None
+    return pull_snapshot is None or pull_snapshot.is_open_pull
 
 
-def _list_needs(issue: IssueId, basis: Iterable[IssueId], state: State) -> tuple[IssueId, ...]:
+def _list_unmerged_basis_pulls(
+    issue: IssueId, basis: Iterable[IssueId], state: State
+) -> tuple[IssueId, ...]:
+    """Return the unmerged pull requests in other repositories that contain the work of the ``basis`` issues."""
     pulls = (find_joined_pull(blocker, state) for blocker in basis if blocker.repo != issue.repo)
     unmerged = {pull for pull in pulls if pull and not has_state(pull, ItemState.MERGED, state)}
     return tuple(sorted(unmerged))
 
 
-def is_start_allowed(
+def is_joint_start_allowed(
     issue: IssueId, plan: IssueId, basis: Collection[IssueId], state: State
 ) -> bool:
-    """Check again, with the log's state, what the service saw when it chose ``issue``."""
+    """Return whether ``issue`` may begin in the joint run of ``plan``, building on the issues ``basis``.
+
+    This checks again, against the state of the log, what the service saw when it chose ``issue``.
+    """
     if not has_active_joint_run(plan, state):
         return False
     members = list_run_members(plan, state)
     if not all(blocker in members and find_joined_pull(blocker, state) for blocker in basis):
         return False
-    return find_wait(issue, plan, basis, state) is None
+    return find_joint_wait_reason(issue, plan, basis, state) is None
 
 
-def begin_member(
+def decide_member_start(
     issue: IssueId, plan: IssueId | None, basis: Collection[IssueId], state: State
 ) -> Iterator[Fact]:
-    """Yield the facts of a new start of ``issue``: in the run of ``plan``, or else alone."""
-    earlier = JOINT_RUN_MEMBERS.of(state).get(issue)
-    if earlier and earlier.pull and has_state(earlier.pull, ItemState.CLOSED, state):
+    """Yield the facts that update the membership of ``issue`` in joint runs when a new attempt starts.
+
+    The issue leaves its earlier joint run. It then begins in the run of ``plan``, or runs alone if ``plan``
+    is None.
+    """
+    earlier_member = JOINT_RUN_MEMBERS.of(state).get(issue)
+    if (
+        earlier_member
+        and earlier_member.pull
+        and has_state(earlier_member.pull, ItemState.CLOSED, state)
+    ):
         # A person has answered the question about the closed pull request, and that holds for all of its issues.
-        yield from map(MemberLeft, list_pull_members(earlier.pull, state))
-    elif earlier:
+        yield from map(MemberLeft, list_pull_members(earlier_member.pull, state))
+    elif earlier_member:
         yield MemberLeft(issue)
     if plan:
-        yield MemberBegun(issue, plan, _list_needs(issue, basis, state))
+        yield MemberBegun(issue, plan, _list_unmerged_basis_pulls(issue, basis, state))
 
 
-def end_member(
+def decide_member_end(
     call: EndCalled, issue: IssueId, pull: IssueId | None, state: State, now: Instant
 ) -> Iterator[Fact]:
-    """Yield the facts of the end of an attempt at ``issue``, whose work is in ``pull`` if it succeeded."""
+    """Yield the facts that record the delivery and update the joint run when an attempt at ``issue`` ends.
+
+    ``pull`` is the pull request that contains the work, or None if the attempt did not succeed.
+    """
     member = JOINT_RUN_MEMBERS.of(state).get(issue)
     is_joining = member is not None and member.pull is None
     if pull is None:
@@ -168,51 +205,65 @@ def end_member(
     if member is None:
         return
     if is_joining:
-        branch = call.branch or name_joint_branch(member.plan)
+        branch = call.branch or build_joint_branch_name(member.plan)
         yield MemberChanged(issue, replace(member, pull=pull, branch=branch, needs_retest=False))
         if member.needs_retest:
-            yield _request_tests(pull, call, state, now)
+            yield _build_retest_request(pull, call, state, now)
     if is_joining or call.delivery:
-        yield from _update_dependents(member.plan, pull, call, state, now)
+        yield from _request_tests_of_dependents(member.plan, pull, call, state, now)
 
 
-def _update_dependents(
-    plan: IssueId, pushed: IssueId, call: EndCalled, state: State, now: Instant
+def _request_tests_of_dependents(
+    plan: IssueId, pushed_pull: IssueId, call: EndCalled, state: State, now: Instant
 ) -> Iterator[Fact]:
-    """Ask for new tests of the work that was built on ``pushed``, directly or not."""
+    """Yield the facts that ask for new tests of all work that builds on ``pushed_pull``, directly or indirectly."""
     graph = map_needed_repositories(plan, state)
     pulls = set[IssueId]()
     for issue, member in list_run_members(plan, state).items():
-        updated = _replace_closed_needs(member, pushed, state)
-        is_dependent = pushed.repo in find_reachable(issue.repo, graph.__getitem__)
+        updated_member = _replace_closed_dependencies(member, pushed_pull, state)
+        is_dependent = pushed_pull.repo in find_reachable(issue.repo, graph.__getitem__)
         if is_dependent and member.pull is None:
-            updated = replace(updated, needs_retest=True)
-        elif is_dependent and member.pull and _is_under_way(member, state):
+            updated_member = replace(updated_member, needs_retest=True)
+        elif is_dependent and member.pull and _is_member_in_progress(member, state):
             pulls.add(member.pull)
-        if updated != member:
-            yield MemberChanged(issue, updated)
+        if updated_member != member:
+            yield MemberChanged(issue, updated_member)
     for pull in sorted(pulls):
-        yield _request_tests(pull, call, state, now)
+        yield _build_retest_request(pull, call, state, now)
 
 
-def _replace_closed_needs(member: JointRunMember, pull: IssueId, state: State) -> JointRunMember:
-    """What was built on a closed pull request now needs ``pull``, in which that work is done again."""
-    own = (need for need in member.needs if need.repo == pull.repo and need != pull)
-    closed = {need for need in own if has_state(need, ItemState.CLOSED, state)}
-    if not closed:
+def _replace_closed_dependencies(
+    member: JointRunMember, pull: IssueId, state: State
+) -> JointRunMember:
+    """Return ``member`` with ``pull`` in place of the closed pull requests of that repository that it builds on.
+
+    The work of those closed pull requests is done again in ``pull``.
+    """
+    same_repo_pulls = (
+        needed_pull
+        for needed_pull in member.needs
+        if needed_pull.repo == pull.repo and needed_pull != pull
+    )
+    closed_pulls = {
+        needed_pull
+        for needed_pull in same_repo_pulls
+        if has_state(needed_pull, ItemState.CLOSED, state)
+    }
+    if not closed_pulls:
         return member
-    return replace(member, needs=tuple(sorted({*member.needs, pull} - closed)))
+    return replace(member, needs=tuple(sorted({*member.needs, pull} - closed_pulls)))
 
 
-def _request_tests(pull: IssueId, call: EndCalled, state: State, now: Instant) -> Fact:
+def _build_retest_request(pull: IssueId, call: EndCalled, state: State, now: Instant) -> Fact:
+    """Return the fact that asks to test ``pull`` again because a dependency has changed."""
     request = Request(f"{Flaw.DEPENDENCY_CHANGED}:{call.token}", now)
     repair = get_repair_state(pull, state)
-    others = (other for other in repair.requests if other.flaw is not request.flaw)
-    return RepairNoted(pull, replace(repair, requests=(*others, request)))
+    other_requests = (other for other in repair.requests if other.flaw is not request.flaw)
+    return RepairNoted(pull, replace(repair, requests=(*other_requests, request)))
 
 
-def list_run_items(plan: IssueId, state: State) -> set[IssueId]:
-    """List the items that a decision about the run of ``plan`` reads."""
+def list_joint_run_items(plan: IssueId, state: State) -> set[IssueId]:
+    """Return the issues and pull requests that a decision about the joint run of ``plan`` must read."""
     members = list_run_members(plan, state)
     pulls = {pull for member in members.values() for pull in (member.pull, *member.needs) if pull}
     return {plan, *members, *pulls}

@@ -1,4 +1,4 @@
-"""The facts about joint runs and deliveries, and how they change the state."""
+"""Defines the facts about joint runs and delivered commits, and how these facts change the state."""
 
 from bot.frozen import replace
 from bot.orchestrator.say.log_text import LogDescription
@@ -20,7 +20,9 @@ from bot.vocabulary import Index, Instant, IssueId
 
 @kind("together-called")
 class TogetherCalled(FeatureInbound):
-    """The operator asks that the issues of the plan ``item`` run together, or no longer."""
+    """The operator asks that the issues of the plan ``item`` run together in a joint run, or that they stop
+    doing so.
+    """
 
     item: IssueId
     by: Actor
@@ -29,6 +31,8 @@ class TogetherCalled(FeatureInbound):
 
 @kind("together-chosen")
 class TogetherChosen(Fact):
+    """The operator has chosen whether the issues of the plan ``item`` run together in a joint run."""
+
     item: IssueId
     by: Actor
     together: bool
@@ -36,33 +40,38 @@ class TogetherChosen(Fact):
 
 @kind("member-begun")
 class MemberBegun(Fact):
-    """An attempt at ``item`` begins in the run of ``plan``. Its token is the index of this fact."""
+    """An attempt at ``item`` begins in the joint run of ``plan``. The member's token is the index of this fact."""
 
     item: IssueId
     plan: IssueId
     needs: tuple[IssueId, ...]
+    """The joint run's unmerged pull requests in other repositories that the issue builds on."""
 
 
 @kind("member-changed")
 class MemberChanged(Fact):
+    """The record of ``item`` in its joint run has changed, for example because its work has joined a pull request."""
+
     item: IssueId
     member: JointRunMember
 
 
 @kind("member-left")
 class MemberLeft(Fact):
-    """The attempt at ``item`` failed, or its work is to be done again."""
+    """The issue ``item`` has left its joint run, because its attempt failed or its work must be done again."""
 
     item: IssueId
 
 
 @kind("work-delivered")
 class WorkDelivered(Fact):
+    """A runner has pushed a commit for the issue ``item``."""
+
     item: IssueId
     delivery: Delivery
 
 
-def _choose(branch: State, fact: TogetherChosen, index: Index, now: Instant) -> None:
+def _fold_together_chosen(branch: State, fact: TogetherChosen, index: Index, now: Instant) -> None:
     run = JOINT_RUNS.of(branch).get(fact.item)
     if run is None and not fact.together:
         return
@@ -70,37 +79,37 @@ def _choose(branch: State, fact: TogetherChosen, index: Index, now: Instant) -> 
     JOINT_RUNS.put(branch, fact.item, JointRun(fact.by, members, not fact.together), index)
 
 
-def _begin(branch: State, fact: MemberBegun, index: Index, now: Instant) -> None:
+def _fold_member_begun(branch: State, fact: MemberBegun, index: Index, now: Instant) -> None:
     JOINT_RUN_MEMBERS.put(branch, fact.item, JointRunMember(fact.plan, index, fact.needs), index)
     run = JOINT_RUNS.of(branch).get(fact.plan)
     if run and fact.item not in run.members:
         JOINT_RUNS.put(branch, fact.plan, replace(run, members=(*run.members, fact.item)), index)
 
 
-def _change(branch: State, fact: MemberChanged, index: Index, now: Instant) -> None:
+def _fold_member_changed(branch: State, fact: MemberChanged, index: Index, now: Instant) -> None:
     JOINT_RUN_MEMBERS.put(branch, fact.item, fact.member, index)
 
 
-def _leave(branch: State, fact: MemberLeft, index: Index, now: Instant) -> None:
+def _fold_member_left(branch: State, fact: MemberLeft, index: Index, now: Instant) -> None:
     JOINT_RUN_MEMBERS.drop(branch, fact.item, index)
     run = AGENT_RUNS.of(branch).get(fact.item)
     if run and run.pull:  # Otherwise it would get a question of its own about that pull request.
         AGENT_RUNS.put(branch, fact.item, replace(run, pull=None), index)
 
 
-def _deliver(branch: State, fact: WorkDelivered, index: Index, now: Instant) -> None:
+def _fold_work_delivered(branch: State, fact: WorkDelivered, index: Index, now: Instant) -> None:
     deliveries = (*RUNNER_DELIVERIES.of(branch).get(fact.item, ()), fact.delivery)
     RUNNER_DELIVERIES.put(branch, fact.item, deliveries[-MAX_ATTEMPTS_KEPT:], index)
 
 
 FOLDS = (
-    Fold(TogetherChosen, _choose),
-    Fold(MemberBegun, _begin),
-    Fold(MemberChanged, _change),
-    Fold(MemberLeft, _leave),
-    Fold(WorkDelivered, _deliver),
+    Fold(TogetherChosen, _fold_together_chosen),
+    Fold(MemberBegun, _fold_member_begun),
+    Fold(MemberChanged, _fold_member_changed),
+    Fold(MemberLeft, _fold_member_left),
+    Fold(WorkDelivered, _fold_work_delivered),
 )
-SENTENCES = (
+LOG_DESCRIPTIONS = (
     LogDescription(
         TogetherCalled,
         lambda call, log: f"{call.by.login} chose how {log.format_item(call.item)} runs",

@@ -1,6 +1,7 @@
-"""What the limits of a profile allow. Pure.
+"""Computes what the limits of an agent profile still allow. This module does no IO.
 
-A running attempt reserves its whole allowance, so that parallel attempts cannot pass a day's limit together.
+A running attempt reserves its whole allowance, so that parallel attempts cannot together exceed a daily
+limit.
 """
 
 from enum import StrEnum
@@ -27,13 +28,20 @@ from bot.state.feature_tables.run_requests import RUN_REQUESTS
 from bot.state.model import State
 from bot.vocabulary import Instant, IssueId, ItemState, RepoId
 
-DEFAULTS = {"slots": 1, "attempts": 3, "minutes": 120 * 60_000}
-SMALLEST_PART = 20
-SMALLEST_PART_BESIDE_OTHERS = 4
-"""No attempt starts with less than this part of a full allowance, since it would fail. Others may leave more."""
+DEFAULT_LIMITS = {"slots": 1, "attempts": 3, "minutes": 120 * 60_000}
+"""The limits of a profile that sets none. As in all settings, ``minutes`` is stored in milliseconds."""
+MIN_ALLOWANCE_DIVISOR = 20
+"""No attempt starts with less than a full allowance divided by this number, since it would fail."""
+MIN_ALLOWANCE_DIVISOR_WHILE_BUSY = 4
+"""The divisor that replaces ``MIN_ALLOWANCE_DIVISOR`` for the daily limits while other attempts are running.
+
+A new attempt then needs a larger remainder, since the running attempts may leave more when they end.
+"""
 
 
-class Obstacle(StrEnum):
+class StartObstacle(StrEnum):
+    """The pause, backoff or limit that keeps a runner from starting an attempt."""
+
     PAUSED = "paused"
     BACKOFF = "backoff"
     BASE = "base"
@@ -45,8 +53,8 @@ class Obstacle(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Budget:
-    """The limits in force for ``profile``, and what is used of them ``now``."""
+class ProfileBudget:
+    """The limits that apply to an agent profile, and how much of them is used at the time ``now``."""
 
     profile: str
     account: ProfileAccount
@@ -56,149 +64,229 @@ class Budget:
 
     @property
     def pause(self) -> ProfilePause | None:
-        """A capacity of 0 in the roster is a person's pause, too."""
-        listed = build_roster(self.state).get(self.profile)
+        """The pause that applies to the profile now, or None. A capacity of 0 in the roster counts as a
+        person's pause.
+        """
+        roster_entry = build_roster(self.state).get(self.profile)
         pause = self.account.pause
-        if listed is not None and listed.capacity == 0:
+        if roster_entry is not None and roster_entry.capacity == 0:
             return ProfilePause()
         return pause if pause and pause.is_in_force(self.now) else None
 
-    def obstacle(self, runner: str) -> Obstacle | None:
-        """Why ``runner`` may start nothing at all."""
+    def find_runner_obstacle(self, runner: str) -> StartObstacle | None:
+        """Return why ``runner`` may not start any attempt at all, or None if it may."""
         if self.pause and self.pause.only is None:
-            return Obstacle.PAUSED
+            return StartObstacle.PAUSED
         if self.find_backoff(runner, None):
-            return Obstacle.BACKOFF
-        return self._find_daily_limit()
+            return StartObstacle.BACKOFF
+        return self._find_reached_daily_limit()
 
     @property
-    def spent_limit(self) -> Obstacle | None:
-        """The limit for which the profile rests until tomorrow. A running attempt may still leave some of it."""
-        return None if self.account.running else self._find_daily_limit()
+    def exhausted_daily_limit(self) -> StartObstacle | None:
+        """The daily limit that keeps the profile idle until tomorrow, or None.
+
+        It is None while an attempt is running, since that attempt may leave some of its allowance unused.
+        """
+        return None if self.account.running else self._find_reached_daily_limit()
 
     @property
-    def has_attempts_today(self) -> bool:
+    def has_attempts_left_today(self) -> bool:
         attempts = get_usage_today(self.account, self.now).attempts + len(self.account.running)
-        return not self._reached("daily_attempts", attempts)
+        return not self._is_limit_reached("daily_attempts", attempts)
 
-    def _find_daily_limit(self) -> Obstacle | None:
-        if not self.has_attempts_today:
-            return Obstacle.DAILY_ATTEMPTS
-        part = SMALLEST_PART_BESIDE_OTHERS if self.account.running else SMALLEST_PART
-        for name in ("minutes", "dollars"):
-            if (left := self._left_today(name, None)) is not None:
-                full = min(self._share(name) or 0, self.limits[f"daily_{name}"])
-                if left < max(1, full // part):
-                    return Obstacle(f"daily_{name}")
+    def _find_reached_daily_limit(self) -> StartObstacle | None:
+        if not self.has_attempts_left_today:
+            return StartObstacle.DAILY_ATTEMPTS
+        divisor = (
+            MIN_ALLOWANCE_DIVISOR_WHILE_BUSY if self.account.running else MIN_ALLOWANCE_DIVISOR
+        )
+        for limit_name in ("minutes", "dollars"):
+            if (remaining := self._compute_remaining_today(limit_name, None)) is not None:
+                full_allowance = min(
+                    self._compute_limit_per_issue(limit_name) or 0,
+                    self.limits[f"daily_{limit_name}"],
+                )
+                if remaining < max(1, full_allowance // divisor):
+                    return StartObstacle(f"daily_{limit_name}")
         return None
 
-    def find_wait(self, runner: str, item: IssueId, *, is_named: bool) -> Obstacle | None:
-        """Find the fault for whose end ``item`` waits. ``is_named``: a person started the runner for this issue."""
+    def find_issue_obstacle(
+        self, runner: str, item: IssueId, *, is_named: bool
+    ) -> StartObstacle | None:
+        """Return the pause or backoff after a fault that keeps ``runner`` from starting ``item``, or None.
+
+        ``is_named`` is true if a person started the runner for this very issue.
+        """
         if self.pause and self.pause.only == item:
-            return Obstacle.PAUSED
+            return StartObstacle.PAUSED
         if (backoff := self.find_backoff(runner, item.repo)) is None:
             return None
         if backoff.cause not in BASE_FAULTS:
-            return Obstacle.BACKOFF
-        is_wanted = is_named or is_requested_despite_base(item, self.state)
-        return None if is_wanted or self._has_untried_request(item) else Obstacle.BASE
+            return StartObstacle.BACKOFF
+        is_requested = is_named or is_requested_despite_failing_base(item, self.state)
+        return (
+            None if is_requested or self._has_untried_repair_request(item) else StartObstacle.BASE
+        )
 
-    def _has_untried_request(self, item: IssueId) -> bool:
-        """Whether a person asked for a repair, and no attempt has failed on the base since."""
+    def _has_untried_repair_request(self, item: IssueId) -> bool:
+        """Return whether a person asked for a repair of ``item``, and no attempt has failed on the base
+        branch since.
+        """
         pull = find_pull_to_repair(item, self.state)
         if pull is None:
             return False
         attempts = AGENT_RUNS.of(self.state).get(item, Run(self.now)).attempts
-        tried = max((past.began for past in attempts if past.ending in BASE_FAULTS), default=0)
+        last_base_failure = max(
+            (attempt.began for attempt in attempts if attempt.ending in BASE_FAULTS), default=0
+        )
         return any(
-            cause.flaw is Flaw.ASKED and cause.at > tried
+            cause.flaw is Flaw.ASKED and cause.at > last_base_failure
             for cause in list_repair_causes(pull, self.state)
         )
 
-    def obstacle_at(self, repo: RepoId, closed: int | None) -> Obstacle | None:
-        """``closed``: as in ``StartCalled``; ``None`` for an attempt that opens no pull request."""
-        there = sum(booking.item.repo == repo for booking in bookings(self.state))
-        if self._reached("slots_per_repository", there):
-            return Obstacle.SLOTS_PER_REPOSITORY
-        coming = sum(not (booking.turn or booking.shares_pull) for booking in self.account.running)
-        if closed is not None and self._reached(
-            "open_pull_requests", self.account.opened - closed + coming
+    def find_repository_obstacle(
+        self, repo: RepoId, closed_pull_count: int | None
+    ) -> StartObstacle | None:
+        """Return the limit on slots or on open pull requests that forbids another attempt in ``repo``, or None.
+
+        ``closed_pull_count`` is the number of the profile's pull requests that are closed, as in
+        ``StartCalled.closed``. It is None for an attempt that opens no pull request.
+        """
+        attempts_in_repo = sum(
+            booking.item.repo == repo for booking in list_running_bookings(self.state)
+        )
+        if self._is_limit_reached("slots_per_repository", attempts_in_repo):
+            return StartObstacle.SLOTS_PER_REPOSITORY
+        upcoming_pull_count = sum(
+            not (booking.turn or booking.shares_pull) for booking in self.account.running
+        )
+        if closed_pull_count is not None and self._is_limit_reached(
+            "open_pull_requests", self.account.opened - closed_pull_count + upcoming_pull_count
         ):
-            return Obstacle.OPEN_PULL_REQUESTS
+            return StartObstacle.OPEN_PULL_REQUESTS
         return None
 
-    def need(self, run: Run, *, turn: bool) -> InterventionReason | None:
-        """Why a person must allow the next attempt of ``run``."""
+    def find_need_for_person(self, run: Run, *, is_repair: bool) -> InterventionReason | None:
+        """Return why a person must allow the next attempt of ``run``, or None if it may start without one."""
         pull = self.state.items.get(run.pull) if run.pull else None
-        if not turn and pull is not None and pull.state is ItemState.CLOSED:
+        if not is_repair and pull is not None and pull.state is ItemState.CLOSED:
             return InterventionReason.REJECTED
-        if turn and run.used.turns >= MAX_REPAIR_TURNS:
+        if is_repair and run.used.turns >= MAX_REPAIR_TURNS:
             return InterventionReason.TURNS
-        if not turn and self._reached("attempts", run.used.attempts):
+        if not is_repair and self._is_limit_reached("attempts", run.used.attempts):
             return InterventionReason.ATTEMPTS
-        if self._is_spent("minutes", run.used.time):
+        if self._is_limit_nearly_reached("minutes", run.used.time):
             return InterventionReason.MINUTES
-        return InterventionReason.DOLLARS if self._is_spent("dollars", run.used.cost) else None
+        return (
+            InterventionReason.DOLLARS
+            if self._is_limit_nearly_reached("dollars", run.used.cost)
+            else None
+        )
 
-    def allowance(self, run: Run, own: Booking | None = None) -> tuple[int | None, int | None]:
-        """The most time and cost of a new attempt of ``run``, or of the running one ``own``."""
-        time = self._most("minutes", run.used.time, own)
-        return time, self._most("dollars", run.used.cost, own)
+    def compute_allowance(
+        self, run: Run, own_booking: Booking | None = None
+    ) -> tuple[int | None, int | None]:
+        """Return the maximum time and the maximum cost of an attempt of ``run``. Each is None if it has no limit.
 
-    def _most(self, name: str, used: int, own: Booking | None) -> int | None:
-        """A running attempt keeps its share of the day when the slots change: its agent was told that much."""
-        given = own and (own.most_time if name == "minutes" else own.most_cost)
-        share = self._share(name)
-        share = share and max(share, given or 0)
-        of_issue = self.limits[name] - used if name in self.limits else share
-        known = [left for left in (of_issue, self._left_today(name, own)) if left is not None]
-        return max(0, min(known)) if known else None
+        The attempt is a new one, or the running attempt ``own_booking`` if that is given.
+        """
+        time = self._compute_allowance_for_limit("minutes", run.used.time, own_booking)
+        return time, self._compute_allowance_for_limit("dollars", run.used.cost, own_booking)
 
-    def _share(self, name: str) -> int | None:
-        """The limit of an issue. Without one, each slot gets an equal part of the day's."""
-        daily = self.limits.get(f"daily_{name}")
-        part = None if daily is None else -(-daily // max(1, self.limits["slots"]))
-        return self.limits.get(name, part)
+    def _compute_allowance_for_limit(
+        self, limit_name: str, used: int, own_booking: Booking | None
+    ) -> int | None:
+        """Return how much of the limit ``minutes`` or ``dollars`` an attempt may use, or None if there is no limit.
 
-    def _left_today(self, name: str, own: Booking | None) -> int | None:
-        if (daily := self.limits.get(f"daily_{name}")) is None:
+        A running attempt keeps its share of the daily limit when the number of slots changes, because its
+        agent was told that it may use that much.
+        """
+        granted = own_booking and (
+            own_booking.most_time if limit_name == "minutes" else own_booking.most_cost
+        )
+        share = self._compute_limit_per_issue(limit_name)
+        share = share and max(share, granted or 0)
+        left_for_issue = self.limits[limit_name] - used if limit_name in self.limits else share
+        remainders = [
+            remainder
+            for remainder in (
+                left_for_issue,
+                self._compute_remaining_today(limit_name, own_booking),
+            )
+            if remainder is not None
+        ]
+        return max(0, min(remainders)) if remainders else None
+
+    def _compute_limit_per_issue(self, limit_name: str) -> int | None:
+        """Return the limit ``minutes`` or ``dollars`` for one issue.
+
+        If the profile sets none, each slot gets an equal share of the daily limit. Without either, the result
+        is None.
+        """
+        daily_limit = self.limits.get(f"daily_{limit_name}")
+        share_per_slot = (
+            None if daily_limit is None else -(-daily_limit // max(1, self.limits["slots"]))
+        )
+        return self.limits.get(limit_name, share_per_slot)
+
+    def _compute_remaining_today(self, limit_name: str, own_booking: Booking | None) -> int | None:
+        """Return what is left of the daily limit after today's use and the reservations of other running attempts.
+
+        The result is None if there is no such daily limit.
+        """
+        if (daily_limit := self.limits.get(f"daily_{limit_name}")) is None:
             return None
         today = get_usage_today(self.account, self.now)
-        others = [booking for booking in self.account.running if booking != own]
-        if name == "minutes":
-            return daily - today.time - sum(max(b.most_time or 0, b.time) for b in others)
-        return daily - today.cost - sum(map(_reserved_cost, others))
+        other_bookings = [booking for booking in self.account.running if booking != own_booking]
+        if limit_name == "minutes":
+            return (
+                daily_limit
+                - today.time
+                - sum(max(booking.most_time or 0, booking.time) for booking in other_bookings)
+            )
+        return daily_limit - today.cost - sum(map(_compute_reserved_cost, other_bookings))
 
-    def _reached(self, name: str, used: int) -> bool:
-        return name in self.limits and used >= self.limits[name]
+    def _is_limit_reached(self, limit_name: str, used: int) -> bool:
+        return limit_name in self.limits and used >= self.limits[limit_name]
 
-    def _is_spent(self, name: str, used: int) -> bool:
-        return self._reached(name, used + self.limits.get(name, 0) // SMALLEST_PART)
+    def _is_limit_nearly_reached(self, limit_name: str, used: int) -> bool:
+        """Return whether too little of the limit is left for another attempt."""
+        return self._is_limit_reached(
+            limit_name, used + self.limits.get(limit_name, 0) // MIN_ALLOWANCE_DIVISOR
+        )
 
     def find_backoff(self, runner: str, repo: RepoId | None) -> RunnerBackoff | None:
+        """Return the backoff that applies to ``runner`` in ``repo`` now. With None, find one for all repositories."""
         for backoff in self.account.backoffs:
             if (backoff.runner, backoff.repo) == (runner, repo) and backoff.is_in_force(self.now):
                 return backoff
         return None
 
 
-def _reserved_cost(booking: Booking) -> int:
+def _compute_reserved_cost(booking: Booking) -> int:
+    """Return the cost that a running attempt reserves of its profile's daily limit."""
     if booking.cost is None:
         return booking.largest_allowance or 0
     return max(booking.most_cost or 0, booking.cost)
 
 
-def budget_of(
+def build_budget(
     profile: str, state: State, now: Instant, declared: LimitSettings | None = None
-) -> Budget:
-    """``declared``: what the profile's file says on one machine. The default is that of the last start."""
+) -> ProfileBudget:
+    """Return the limits of ``profile`` together with what it has used.
+
+    ``declared`` holds the limits in the profile's file on one machine. It defaults to those of the profile's
+    last start.
+    """
     account = get_profile_account(profile, state)
     declared = account.declared if declared is None else declared
-    return Budget(profile, account, DEFAULTS | dict(declared) | dict(account.chosen), state, now)
+    return ProfileBudget(
+        profile, account, DEFAULT_LIMITS | dict(declared) | dict(account.chosen), state, now
+    )
 
 
-def is_requested_despite_base(item: IssueId, state: State) -> bool:
-    """Whether a person asked to run ``item`` on a failing base, and that failure has lasted since."""
+def is_requested_despite_failing_base(item: IssueId, state: State) -> bool:
+    """Return whether a person asked to run ``item`` on a failing base branch, and that failure has lasted since."""
     request = RUN_REQUESTS.of(state).get(item)
     if request is None or not request.despite_base:
         return False
@@ -206,7 +294,7 @@ def is_requested_despite_base(item: IssueId, state: State) -> bool:
 
 
 def is_base_failing(repo: RepoId, state: State) -> bool:
-    """Whether any runner has seen the set-up or the tests fail on the base of ``repo``."""
+    """Return whether any runner has seen the set-up or the tests fail on the base branch of ``repo``."""
     return bool(_list_base_failures(repo, state))
 
 
@@ -219,11 +307,12 @@ def _list_base_failures(repo: RepoId, state: State) -> list[RunnerBackoff]:
     ]
 
 
-def bookings(state: State) -> list[Booking]:
+def list_running_bookings(state: State) -> list[Booking]:
+    """Return the running attempts of all profiles."""
     return [
         booking for account in PROFILE_ACCOUNTS.of(state).values() for booking in account.running
     ]
 
 
-def is_running(item: IssueId, state: State) -> bool:
-    return any(booking.item == item for booking in bookings(state))
+def has_running_attempt(item: IssueId, state: State) -> bool:
+    return any(booking.item == item for booking in list_running_bookings(state))

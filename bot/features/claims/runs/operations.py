@@ -1,4 +1,4 @@
-"""The operations for runners. They are no tools, so MCP does not list them."""
+"""Defines the API operations that runners call. They are not tools for agents, so MCP does not list them."""
 
 from typing import TYPE_CHECKING
 
@@ -9,22 +9,24 @@ if TYPE_CHECKING:
     from bot.features.claims.runs.service.handlers import RunService
 
 
-def _runs(parts: Parts) -> "RunService":
+def _get_run_service(parts: Parts) -> "RunService":
     from bot.features.claims.runs.service.handlers import RunService
 
     return parts[RunService]
 
 
 READS = Effect.READS
-AGAIN = Effect.IDEMPOTENT
+IDEMPOTENT = Effect.IDEMPOTENT
 RUNNER = Right.RUNNER
 
-ENROLL = Operation("runs.enroll", types.Enroll, str, lambda bot: _runs(bot).enroll, AGAIN)
+ENROLL = Operation(
+    "runs.enroll", types.Enroll, str, lambda bot: _get_run_service(bot).enroll_profile, IDEMPOTENT
+)
 IS_PLAN = Operation(
     name="runs.is_plan",
     params=types.IsPlan,
     result=bool,
-    handler=lambda bot: _runs(bot).is_plan,
+    handler=lambda bot: _get_run_service(bot).is_plan,
     effect=READS,
     right=RUNNER,
     slow=True,
@@ -33,27 +35,33 @@ INSPECT = Operation(
     "runs.inspect",
     types.Inspect,
     types.Inspection,
-    lambda bot: _runs(bot).inspect,
+    lambda bot: _get_run_service(bot).inspect_issues,
     READS,
     slow=True,
 )
-REQUEST = Operation("runs.request", types.Request, str, lambda bot: _runs(bot).request, AGAIN)
+REQUEST = Operation(
+    "runs.request", types.Request, str, lambda bot: _get_run_service(bot).request_run, IDEMPOTENT
+)
 TOGETHER = Operation(
-    "runs.together", types.Together, str, lambda bot: _runs(bot).choose_together, AGAIN
+    "runs.together",
+    types.Together,
+    str,
+    lambda bot: _get_run_service(bot).set_run_together,
+    IDEMPOTENT,
 )
 NEXT = Operation(
     name="runs.next",
     params=types.Next,
     result=types.NextResult,
-    handler=lambda bot: _runs(bot).next,
-    effect=AGAIN,
+    handler=lambda bot: _get_run_service(bot).get_next_job,
+    effect=IDEMPOTENT,
     right=RUNNER,
 )
 PREVIEW = Operation(
     name="runs.preview",
     params=types.Next,
     result=types.Preview,
-    handler=lambda bot: _runs(bot).preview,
+    handler=lambda bot: _get_run_service(bot).preview_jobs,
     effect=READS,
     right=RUNNER,
     slow=True,
@@ -62,31 +70,31 @@ BEAT = Operation(
     name="runs.beat",
     params=types.Beat,
     result=types.BeatResult,
-    handler=lambda bot: _runs(bot).beat,
-    effect=AGAIN,
+    handler=lambda bot: _get_run_service(bot).handle_heartbeat,
+    effect=IDEMPOTENT,
     right=RUNNER,
 )
 END = Operation(
     name="runs.end",
     params=types.End,
     result=types.EndResult,
-    handler=lambda bot: _runs(bot).end,
-    effect=AGAIN,
+    handler=lambda bot: _get_run_service(bot).end_attempt,
+    effect=IDEMPOTENT,
     right=RUNNER,
 )
 BASE = Operation(
     name="runs.base",
     params=types.BaseReport,
     result=bool,
-    handler=lambda bot: _runs(bot).note_base,
-    effect=AGAIN,
+    handler=lambda bot: _get_run_service(bot).record_base_result,
+    effect=IDEMPOTENT,
     right=RUNNER,
 )
 SIBLINGS = Operation(
     name="runs.siblings",
     params=types.ListSiblings,
     result=types.Siblings,
-    handler=lambda bot: _runs(bot).siblings,
+    handler=lambda bot: _get_run_service(bot).list_sibling_repositories,
     effect=READS,
     right=RUNNER,
 )
@@ -94,7 +102,7 @@ LIST = Operation(
     name="runs.list",
     params=types.List,
     result=types.Listing,
-    handler=lambda bot: _runs(bot).listing,
+    handler=lambda bot: _get_run_service(bot).list_runs,
     effect=READS,
     right=RUNNER,
 )
@@ -102,7 +110,7 @@ SET = Operation(
     name="runs.set",
     params=types.Set,
     result=types.ProfileRow,
-    handler=lambda bot: _runs(bot).set,
-    effect=AGAIN,
+    handler=lambda bot: _get_run_service(bot).set_limits,
+    effect=IDEMPOTENT,
     right=RUNNER,
 )

@@ -1,4 +1,7 @@
-"""Decides the operator's request to run an issue. It starts nothing: a runner takes the issue. Pure."""
+"""Decides the operator's request to run an issue.
+
+The request itself starts nothing: a runner takes the issue later. This module does no IO.
+"""
 
 from collections.abc import Iterator
 
@@ -22,7 +25,7 @@ from bot.work.status import is_workable
 
 @dataclass(frozen=True, slots=True)
 class ShownText:
-    """The version of an issue that a person has read."""
+    """The version of an issue's title and body that a person has read."""
 
     title: TextId
     body: TextId | None
@@ -30,21 +33,24 @@ class ShownText:
 
 @kind("run-called")
 class RunCalled(FeatureInbound):
-    """The operator asks to run ``item``, and vouches for the text ``approved``."""
+    """The operator asks that an agent works on the issue ``item``."""
 
     item: IssueId
     request: RunRequest
     approved: ShownText | None = None
+    """The version of the issue's text that the operator vouches for, if it needs an approval."""
 
 
 @kind("run-requested")
 class RunRequested(Fact):
+    """The operator has asked that an agent works on ``item``, so agents may take it without a label."""
+
     item: IssueId
     request: RunRequest
 
 
-def decide_request(inbound: Inbound, situation: Situation) -> Decision:
-    """Record the request. The answer has a message only if it is refused."""
+def decide_run_request(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the operator's request to run an issue. The answer has a message only if the request is refused."""
     if not isinstance(inbound, RunCalled):
         return EMPTY_DECISION
     item = inbound.item
@@ -62,18 +68,19 @@ def decide_request(inbound: Inbound, situation: Situation) -> Decision:
     return Decision((TextApproved(item, approval), *facts))
 
 
-def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
+def _list_read_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    """Yield the keys of the state that the decision about a run request must read."""
     if isinstance(inbound, RunCalled):
         yield make_item_key(inbound.item)
 
 
-def _store_request(branch: State, fact: RunRequested, index: Index, now: Instant) -> None:
+def _fold_run_requested(branch: State, fact: RunRequested, index: Index, now: Instant) -> None:
     RUN_REQUESTS.put(branch, fact.item, replace(fact.request, at=now), index)
 
 
-NEEDS = DecisionNeeds(_list_keys)
-FOLD = Fold(RunRequested, _store_request)
-SENTENCES = (
+NEEDS = DecisionNeeds(_list_read_keys)
+FOLD = Fold(RunRequested, _fold_run_requested)
+LOG_DESCRIPTIONS = (
     LogDescription(
         RunCalled,
         lambda call, log: f"{call.request.by.login} asked to run {log.format_item(call.item)}",

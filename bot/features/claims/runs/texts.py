@@ -1,4 +1,4 @@
-"""The question of a run, the reply to ``/ecos stop``, and the sentences of `ecos why`."""
+"""Renders the texts about agent runs: questions to people, the reply to ``/ecos stop``, and lines of `ecos why`."""
 
 from bot.features.claims.runs import facts
 from bot.features.claims.runs.commands import RunStopped
@@ -11,17 +11,18 @@ from bot.vocabulary import Language
 TEXTS = Texts(__file__)
 
 
-def question(need: InterventionReason, language: Language) -> str:
+def render_question(need: InterventionReason, language: Language) -> str:
+    """Render the question that asks a person how to go on with an agent run that has ``need``."""
     return str(TEXTS[language].question(need=need.value)).strip()
 
 
-def _stopped(message: RunStopped, audience: Audience) -> str:
+def _render_run_stopped(message: RunStopped, audience: Audience) -> str:
     name = audience.render_item_link(message.item) if audience.can_see_item(message.item) else ""
     return TEXTS[audience.language].stopped(name=name)
 
 
-WORDING = MessageRenderer(RunStopped, _stopped)
-SENTENCES = (
+MESSAGE_RENDERER = MessageRenderer(RunStopped, _render_run_stopped)
+LOG_DESCRIPTIONS = (
     LogDescription(
         facts.StartCalled,
         lambda call, log: f"a runner of {call.by} asked for {log.format_item(call.item)}",

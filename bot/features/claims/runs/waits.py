@@ -1,14 +1,17 @@
-"""How long a profile or a repository waits after a failure that was not the issue's. Pure."""
+"""Computes how long a profile or a repository waits after a failure that the issue did not cause.
+
+This module does no IO.
+"""
 
 from bot.frozen import replace
 from bot.record.clients import BASE_FAULTS, MACHINE_FAULTS, PROFILE_FAULTS, AttemptEnding
 from bot.state.feature_tables.attempts import Booking, ProfileAccount, ProfilePause, RunnerBackoff
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
-FIRST_WAIT = Duration(60_000)
-LONGEST_WAIT = Duration(30 * 60_000)
-KEPT_BACKOFFS = 200
-_AGENT_WORKS = frozenset(
+INITIAL_BACKOFF = Duration(60_000)
+MAX_BACKOFF = Duration(30 * 60_000)
+MAX_BACKOFFS_PER_PROFILE = 200
+_WORKING_AGENT_ENDINGS = frozenset(
     {
         *(
             AttemptEnding.PULL_REQUEST,
@@ -19,12 +22,12 @@ _AGENT_WORKS = frozenset(
         *(AttemptEnding.WORKFLOW_FILES, AttemptEnding.FOREIGN_COMMITS, AttemptEnding.ASKED),
     }
 )
-"""The endings that show that a profile's fault is over."""
+"""The endings of an attempt that show that the agent works again, so that the fault of its profile is over."""
 
 
 def compute_next_try(earlier_faults: int, now: Instant) -> Instant:
-    """Return the end of a wait that doubles with each fault in a row."""
-    return Instant(now + min(FIRST_WAIT << min(earlier_faults, 10), LONGEST_WAIT))
+    """Return the time of the next try. The wait doubles with each consecutive fault, up to ``MAX_BACKOFF``."""
+    return Instant(now + min(INITIAL_BACKOFF << min(earlier_faults, 10), MAX_BACKOFF))
 
 
 def update_pause(
@@ -37,38 +40,42 @@ def update_pause(
     if pause is not None and is_in_force and pause.only is None:
         return pause  # The attempt began before the pause.
     if ending not in PROFILE_FAULTS:
-        return None if ending in _AGENT_WORKS else pause
+        return None if ending in _WORKING_AGENT_ENDINGS else pause
     faults = pause.faults if pause else 0
     if is_in_force:
         faults -= 1  # A second issue only confirms the fault.
     until = (
-        Instant(now + LONGEST_WAIT)
+        Instant(now + MAX_BACKOFF)
         if ending is AttemptEnding.QUOTA
         else compute_next_try(faults, now)
     )
-    is_alone = ending is AttemptEnding.AGENT_FAILED and (pause is None or pause.only == item)
-    return ProfilePause(ending, until, faults + 1, only=item if is_alone else None)
+    affects_only_this_issue = ending is AttemptEnding.AGENT_FAILED and (
+        pause is None or pause.only == item
+    )
+    return ProfilePause(ending, until, faults + 1, only=item if affects_only_this_issue else None)
 
 
 def update_backoffs(
     account: ProfileAccount, booking: Booking, ending: AttemptEnding, now: Instant
 ) -> tuple[RunnerBackoff, ...]:
     """Return the profile's back-offs after the attempt of ``booking`` has ended."""
-    own = [
+    own_backoffs = [
         backoff
         for backoff in account.backoffs
         if backoff.runner == booking.runner and backoff.repo in (None, booking.item.repo)
     ]
-    if any(backoff.is_in_force(now) for backoff in own):
+    if any(backoff.is_in_force(now) for backoff in own_backoffs):
         # The attempt began before the backoff, or a person asked for it despite the backoff.
         return account.backoffs
-    others = tuple(backoff for backoff in account.backoffs if backoff not in own)
+    other_backoffs = tuple(backoff for backoff in account.backoffs if backoff not in own_backoffs)
     if ending not in MACHINE_FAULTS:
-        return others
-    faults = max((backoff.faults for backoff in own), default=0)
+        return other_backoffs
+    faults = max((backoff.faults for backoff in own_backoffs), default=0)
     repo = None if ending is AttemptEnding.NO_PROGRAM else booking.item.repo
-    since = min((backoff.since for backoff in own if backoff.cause in BASE_FAULTS), default=now)
-    new = RunnerBackoff(
+    since = min(
+        (backoff.since for backoff in own_backoffs if backoff.cause in BASE_FAULTS), default=now
+    )
+    new_backoff = RunnerBackoff(
         runner=booking.runner,
         repo=repo,
         cause=ending,
@@ -76,7 +83,7 @@ def update_backoffs(
         until=compute_next_try(faults, now),
         since=since,
     )
-    return (*others, new)[-KEPT_BACKOFFS:]
+    return (*other_backoffs, new_backoff)[-MAX_BACKOFFS_PER_PROFILE:]
 
 
 def apply_base_result(

@@ -1,9 +1,13 @@
-"""Ends and charges the attempts whose runner is gone."""
+"""Ends the attempts whose runner has disappeared, and charges their time and cost."""
 
-from bot.features.claims.expiry import GRACE, PAUSE
-from bot.features.claims.runs.branches import branch_in, is_runners, shown
+from bot.features.claims.expiry import MIN_SCAN_INTERVAL, STARTUP_GRACE_PERIOD
+from bot.features.claims.runs.branches import (
+    fetch_pull_from_github,
+    get_head_branch_name,
+    is_runner_branch,
+)
 from bot.features.claims.runs.facts import EndCalled
-from bot.features.claims.runs.rules import claim_of, time_until_lost
+from bot.features.claims.runs.rules import estimate_time_of_lost_attempt, find_booking_claim
 from bot.frozen import replace
 from bot.orchestrator.sync.feature_worker import FeatureWorker
 from bot.record.clients import AttemptEnding
@@ -14,59 +18,78 @@ from bot.state.model import State
 from bot.vocabulary import Instant
 
 
-def vanished(profile: str, booking: Booking, now: Instant) -> EndCalled:
-    time = time_until_lost(booking, now)
+def build_vanished_end_call(profile: str, booking: Booking, now: Instant) -> EndCalled:
+    """Return the call that ends an attempt on behalf of a runner that has disappeared."""
+    time = estimate_time_of_lost_attempt(booking, now)
     return EndCalled(booking.item, profile, booking.token, AttemptEnding.VANISHED, time)
 
 
-def _while_running(state: State) -> State | None:
+def _select_state_while_attempts_run(state: State) -> State | None:
+    """Return the state while any attempt is running, and None otherwise, so that an idle watcher is not woken."""
     return (
         state if any(account.running for account in PROFILE_ACCOUNTS.of(state).values()) else None
     )
 
 
-class RunWatcher(FeatureWorker):
-    """A claim that can expire says when its runner is gone. Without one, the attempt's last beat does."""
+class LostAttemptWatcher(FeatureWorker):
+    """The background worker that ends attempts whose runner has disappeared.
+
+    While an attempt has a claim that can expire, that expiry shows when its runner is gone. Without such a
+    claim, the time of the attempt's last heartbeat shows it.
+    """
 
     async def run(self) -> None:
         context = self._context
-        changed = context.watch_state(_while_running)
-        context.watch_state(lambda _: context.active_since, changed)
+        change_signal = context.watch_state(_select_state_while_attempts_run)
+        context.watch_state(lambda _: context.active_since, change_signal)
         while True:
-            looked = context.now
-            deadlines = self._deadlines()
-            for at, profile, booking in deadlines:
-                if at <= looked:
+            checked_at = context.now
+            deadlines = self._list_deadlines()
+            for deadline, profile, booking in deadlines:
+                if deadline <= checked_at:
                     cause = f"attempt:{booking.token}@{context.state.applied}"
-                    await context.propose(Received(await self._ending(profile, booking)), cause)
-            await changed.wait(min((at for at, *_ in deadlines), default=None))
-            await context.scheduler.sleep_until(Instant(looked + PAUSE))
+                    await context.propose(
+                        Received(await self._build_end_call(profile, booking)), cause
+                    )
+            await change_signal.wait(min((deadline for deadline, *_ in deadlines), default=None))
+            await context.scheduler.sleep_until(Instant(checked_at + MIN_SCAN_INTERVAL))
 
-    async def _ending(self, profile: str, booking: Booking) -> EndCalled:
-        """The runner may have opened its pull request just before it was killed. That one still gets its repairs."""
+    async def _build_end_call(self, profile: str, booking: Booking) -> EndCalled:
+        """Return the call that ends a lost attempt, with its pull request if the runner had opened one.
+
+        The runner may have opened its pull request just before it was killed. That pull request still gets
+        its repairs.
+        """
         context = self._context
         item = booking.item
-        call = vanished(profile, booking, context.now)
+        call = build_vanished_end_call(profile, booking, context.now)
         pull = find_closing_pull(item, context.state)
         if booking.turn or pull is None or pull.id.repo != item.repo:
             return call
-        branch = branch_in(await shown(context.send, pull.id, context.state), pull.id)
-        if not branch or not is_runners(branch, item, context.state):
+        branch = get_head_branch_name(
+            await fetch_pull_from_github(context.send, pull.id, context.state), pull.id
+        )
+        if not branch or not is_runner_branch(branch, item, context.state):
             return call
         return replace(call, ending=AttemptEnding.PULL_REQUEST, pull=pull.id, branch=branch)
 
-    def _deadlines(self) -> list[tuple[Instant, str, Booking]]:
+    def _list_deadlines(self) -> list[tuple[Instant, str, Booking]]:
+        """Return when each running attempt without an expiring claim counts as lost, with its profile and booking."""
         context = self._context
         state = self._context.state
-        ending = {call.token for call in context.inbounds.values() if isinstance(call, EndCalled)}
+        ending_tokens = {
+            call.token for call in context.inbounds.values() if isinstance(call, EndCalled)
+        }
         return [
             (
-                Instant(max(booking.seen + booking.lasting, context.active_since + GRACE)),
+                Instant(
+                    max(booking.seen + booking.lasting, context.active_since + STARTUP_GRACE_PERIOD)
+                ),
                 profile,
                 booking,
             )
             for profile, account in sorted(PROFILE_ACCOUNTS.of(state).items())
             for booking in account.running
-            if booking.token not in ending
-            if (claim := claim_of(booking, state)) is None or claim.expires_at is None
+            if booking.token not in ending_tokens
+            if (claim := find_booking_claim(booking, state)) is None or claim.expires_at is None
         ]

@@ -3,98 +3,149 @@
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 
-from bot.features.claims.teams.fit import FULL, MOST_TASKS, fits, has_access, ordered
+from bot.features.claims.teams.fit import (
+    MAX_FIT,
+    MAX_TASKS,
+    compute_fit_matrix,
+    has_access,
+    validate_and_sort_input,
+)
 from bot.features.claims.teams.model import (
     Algorithm,
     Assignment,
     Match,
-    Reason,
     Task,
     Unassigned,
+    UnassignedReason,
     Worker,
 )
 
 
-class Problem:
-    """Tasks and workers are known by their position in ``tasks`` and ``workers``. Raises UserMistake."""
+class AssignmentProblem:
+    """The problem of assigning tasks to workers, with the fit of each worker for each task.
+
+    Tasks and workers are identified by their index in ``tasks`` and ``workers``. The constructor raises
+    UserMistake for invalid input.
+    """
 
     def __init__(self, workers: Sequence[Worker], tasks: Sequence[Task]) -> None:
-        self.workers, self.tasks = ordered(workers, tasks)
-        self.fits = fits(self.workers, self.tasks)
+        self.workers, self.tasks = validate_and_sort_input(workers, tasks)
+        self.fit_matrix = compute_fit_matrix(self.workers, self.tasks)
 
-    def greedy(self) -> Assignment:
-        """Rank by rank, the best fits come first. A tie keeps an offer, or leaves capacity for later tasks."""
-        turns = defaultdict(list)
-        offers = {}
-        for t, task in enumerate(self.tasks):
-            for w, (worker, fit) in enumerate(zip(self.workers, self.fits[t], strict=True)):
+    def solve_greedily(self) -> Assignment:
+        """Assign the tasks greedily: rank by rank, and within a rank the best fits first.
+
+        A tie is broken so that an existing offer is kept, or else so that capacity is left for later tasks.
+        """
+        workers_by_priority = defaultdict(list)
+        offered_worker_by_task = {}
+        for task_index, task in enumerate(self.tasks):
+            for worker_index, (worker, fit) in enumerate(
+                zip(self.workers, self.fit_matrix[task_index], strict=True)
+            ):
                 if fit:
-                    turns[task.rank, -fit, worker.name != task.offered, t].append(w)
+                    workers_by_priority[
+                        task.rank, -fit, worker.name != task.offered, task_index
+                    ].append(worker_index)
                     if worker.name == task.offered:
-                        offers[t] = w
-        given: dict[int, int] = {}
-        room = [worker.capacity for worker in self.workers]
+                        offered_worker_by_task[task_index] = worker_index
+        worker_by_task: dict[int, int] = {}
+        free_capacity = [worker.capacity for worker in self.workers]
         load = [worker.load for worker in self.workers]
-        later = Counter(offers.values())
-        for (_, _, _, t), alike in sorted(turns.items()):
-            if t not in given and (free := [w for w in alike if room[w] > 0]):
-                given[t] = min(free, key=lambda w: (later[w] >= room[w], load[w] + later[w]))
-                room[given[t]] -= 1
-                load[given[t]] += 1
-                if t in offers:
-                    later[offers[t]] -= 1
-        return self.result(given, Algorithm.GREEDY)
+        pending_offers = Counter(offered_worker_by_task.values())
+        for (_, _, _, task_index), tied_workers in sorted(workers_by_priority.items()):
+            if task_index not in worker_by_task and (
+                free_workers := [
+                    worker_index for worker_index in tied_workers if free_capacity[worker_index] > 0
+                ]
+            ):
+                worker_by_task[task_index] = min(
+                    free_workers,
+                    key=lambda worker_index: (
+                        pending_offers[worker_index] >= free_capacity[worker_index],
+                        load[worker_index] + pending_offers[worker_index],
+                    ),
+                )
+                free_capacity[worker_by_task[task_index]] -= 1
+                load[worker_by_task[task_index]] += 1
+                if task_index in offered_worker_by_task:
+                    pending_offers[offered_worker_by_task[task_index]] -= 1
+        return self.build_assignment(worker_by_task, Algorithm.GREEDY)
 
-    def numbers(self) -> tuple[list[list[int]], list[int], list[int]]:
-        """Gains, capacities and loads for the solver. Rank outweighs fit, fit an offer, and an offer load.
+    def build_solver_input(self) -> tuple[list[list[int]], list[int], list[int]]:
+        """Return the gains, capacities and loads that the solver works with.
 
-        An assignment that is not the best can be improved by a chain of moves that meets each worker once. So a unit
-        need only exceed what such a chain changes in the smaller ones, and gains stay exact as floats (below 2**49).
+        The gains are scaled so that rank outweighs fit, fit outweighs an existing offer, and an offer
+        outweighs load.
+
+        An assignment that is not the best can be improved by a chain of moves that meets each worker once. So
+        each unit need only exceed what such a chain can change in the smaller units, and the gains stay exact
+        as floats (below 2**49).
         """
         capacities = [max(0, min(worker.capacity, len(self.tasks))) for worker in self.workers]
-        loads = [max(0, min(worker.load, MOST_TASKS)) for worker in self.workers]
-        chain = len(self.workers) + 1
-        per_offer = max(loads) + max(capacities) + 1
-        per_fit = per_offer * chain
+        loads = [max(0, min(worker.load, MAX_TASKS)) for worker in self.workers]
+        chain_length = len(self.workers) + 1
+        gain_per_offer = max(loads) + max(capacities) + 1
+        gain_per_fit = gain_per_offer * chain_length
         ranks = sorted({task.rank for task in self.tasks}, reverse=True)
-        worth = {rank: nth * per_fit * FULL * chain for nth, rank in enumerate(ranks, 1)}
+        gain_by_rank = {
+            rank: position * gain_per_fit * MAX_FIT * chain_length
+            for position, rank in enumerate(ranks, 1)
+        }
         gains = [
             [
-                worth[task.rank] + per_fit * fit + per_offer * (worker.name == task.offered)
+                gain_by_rank[task.rank]
+                + gain_per_fit * fit
+                + gain_per_offer * (worker.name == task.offered)
                 if fit and worker.capacity > 0
                 else 0
                 for worker, fit in zip(self.workers, row, strict=True)
             ]
-            for task, row in zip(self.tasks, self.fits, strict=True)
+            for task, row in zip(self.tasks, self.fit_matrix, strict=True)
         ]
         return gains, capacities, loads
 
-    def allows(self, given: dict[int, int]) -> bool:
+    def is_valid_assignment(self, worker_by_task: dict[int, int]) -> bool:
+        """Return whether each task goes to a worker who fits it, and no worker gets more tasks than its capacity."""
         return all(
-            0 <= t < len(self.tasks) and 0 <= w < len(self.workers) and self.fits[t][w]
-            for t, w in given.items()
-        ) and all(n <= self.workers[w].capacity for w, n in Counter(given.values()).items())
+            0 <= task_index < len(self.tasks)
+            and 0 <= worker_index < len(self.workers)
+            and self.fit_matrix[task_index][worker_index]
+            for task_index, worker_index in worker_by_task.items()
+        ) and all(
+            task_count <= self.workers[worker_index].capacity
+            for worker_index, task_count in Counter(worker_by_task.values()).items()
+        )
 
-    def result(self, given: dict[int, int], algorithm: Algorithm) -> Assignment:
-        """``given``: the worker of each task that has one."""
+    def build_assignment(self, worker_by_task: dict[int, int], algorithm: Algorithm) -> Assignment:
+        """Return the assignment by names, with a reason for each task that got no worker.
+
+        ``worker_by_task`` maps the index of each task that has a worker to the index of that worker.
+        """
         matches = tuple(
-            Match(self.tasks[t].name, self.workers[w].name, self.fits[t][w] / FULL)
-            for t, w in sorted(given.items())
+            Match(
+                self.tasks[task_index].name,
+                self.workers[worker_index].name,
+                self.fit_matrix[task_index][worker_index] / MAX_FIT,
+            )
+            for task_index, worker_index in sorted(worker_by_task.items())
         )
-        left = tuple(
-            Unassigned(task.name, self._reason(t))
-            for t, task in enumerate(self.tasks)
-            if t not in given
+        unassigned = tuple(
+            Unassigned(task.name, self._find_unassigned_reason(task_index))
+            for task_index, task in enumerate(self.tasks)
+            if task_index not in worker_by_task
         )
-        return Assignment(matches, left, algorithm)
+        return Assignment(matches, unassigned, algorithm)
 
-    def _reason(self, t: int) -> Reason:
-        if any(self.fits[t]):
-            return Reason.NO_CAPACITY
-        task = self.tasks[t]
-        allowed = [worker for worker in self.workers if has_access(worker, task)]
-        if not allowed:
-            return Reason.NO_ACCESS if self.workers else Reason.NO_WORKERS
-        if task.skills and not any(w.skills.get(s) for w in allowed for s in task.skills):
-            return Reason.NO_SKILL
-        return Reason.BARRED
+    def _find_unassigned_reason(self, task_index: int) -> UnassignedReason:
+        if any(self.fit_matrix[task_index]):
+            return UnassignedReason.NO_CAPACITY
+        task = self.tasks[task_index]
+        workers_with_access = [worker for worker in self.workers if has_access(worker, task)]
+        if not workers_with_access:
+            return UnassignedReason.NO_ACCESS if self.workers else UnassignedReason.NO_WORKERS
+        if task.skills and not any(
+            worker.skills.get(skill) for worker in workers_with_access for skill in task.skills
+        ):
+            return UnassignedReason.NO_SKILL
+        return UnassignedReason.BARRED

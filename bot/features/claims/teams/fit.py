@@ -1,4 +1,4 @@
-"""How well a worker fits a task, and which input is accepted."""
+"""Computes how well a worker fits a task, and validates the workers and tasks that are given."""
 
 from collections import Counter
 from collections.abc import Sequence
@@ -6,49 +6,65 @@ from collections.abc import Sequence
 from bot.errors import UserMistake
 from bot.features.claims.teams.model import Task, Worker
 
-FULL = 1000
-"""The best fit. Fits are whole numbers, so that ties are exact."""
-MOST_WORKERS = 200
-MOST_TASKS = 2000
-MOST_SKILLS = 200
+MAX_FIT = 1000
+"""The value of a perfect fit. Fits are whole numbers, so that ties are exact."""
+MAX_WORKERS = 200
+MAX_TASKS = 2000
+MAX_SKILLS = 200
 
 
-def ordered(workers: Sequence[Worker], tasks: Sequence[Task]) -> tuple[list[Worker], list[Task]]:
-    """Workers by name, tasks by rank and name. Raises UserMistake."""
+def validate_and_sort_input(
+    workers: Sequence[Worker], tasks: Sequence[Task]
+) -> tuple[list[Worker], list[Task]]:
+    """Return the workers sorted by name, and the tasks sorted by rank and name.
+
+    Raises UserMistake if there are too many, if a name occurs twice, or if a skill level is out of range.
+    """
     skills = {skill for task in tasks for skill in task.skills}
-    for what, names, most in (
-        ("agents and people", [worker.name for worker in workers], MOST_WORKERS),
-        ("items", [task.name for task in tasks], MOST_TASKS),
-        ("required skills", list(skills), MOST_SKILLS),
+    for noun, names, limit in (
+        ("agents and people", [worker.name for worker in workers], MAX_WORKERS),
+        ("items", [task.name for task in tasks], MAX_TASKS),
+        ("required skills", list(skills), MAX_SKILLS),
     ):
-        if len(names) > most:
-            how = "" if what == "agents and people" else ", with --issue"
-            raise UserMistake(f"{len(names)} {what} are too many: choose at most {most}{how}")
-        if twice := [name for name, times in Counter(names).items() if times > 1]:
-            raise UserMistake(f"two {what} are called {min(twice)}: rename one")
+        if len(names) > limit:
+            hint = "" if noun == "agents and people" else ", with --issue"
+            raise UserMistake(f"{len(names)} {noun} are too many: choose at most {limit}{hint}")
+        if duplicates := [name for name, count in Counter(names).items() if count > 1]:
+            raise UserMistake(f"two {noun} are called {min(duplicates)}: rename one")
     for worker in workers:
         if not all(0 <= level <= 1 for level in worker.skills.values()):
             raise UserMistake(f"give {worker.name} skill levels from 0 to 1")
-    return sorted(workers, key=lambda w: w.name), sorted(tasks, key=lambda t: (t.rank, t.name))
+    return sorted(workers, key=lambda worker: worker.name), sorted(
+        tasks, key=lambda task: (task.rank, task.name)
+    )
 
 
 def has_access(worker: Worker, task: Task) -> bool:
     return worker.repositories is None or task.repository in worker.repositories
 
 
-def levels(worker: Worker) -> dict[str, int]:
-    """The worker's skills, with levels from 1 to :data:`FULL`."""
-    return {skill: max(1, round(FULL * level)) for skill, level in worker.skills.items() if level}
+def scale_skill_levels(worker: Worker) -> dict[str, int]:
+    """Return the worker's skills with their levels as whole numbers from 1 to :data:`MAX_FIT`."""
+    return {
+        skill: max(1, round(MAX_FIT * level)) for skill, level in worker.skills.items() if level
+    }
 
 
-def fits(workers: Sequence[Worker], tasks: Sequence[Task]) -> list[list[int]]:
-    """For each task and worker, the mean level of the task's skills, rounded up; 0 if it cannot take the task."""
-    known = [levels(worker) for worker in workers]
+def compute_fit_matrix(workers: Sequence[Worker], tasks: Sequence[Task]) -> list[list[int]]:
+    """Return the fit of each worker for each task, with one row for each task.
+
+    A fit is the worker's mean level in the task's skills, rounded up. It is 0 if the worker cannot take the
+    task.
+    """
+    levels_by_worker = [scale_skill_levels(worker) for worker in workers]
     means = {
-        skills: [-(-sum(has[s] for s in skills & has.keys()) // len(skills)) for has in known]
+        skills: [
+            -(-sum(worker_levels[skill] for skill in skills & worker_levels.keys()) // len(skills))
+            for worker_levels in levels_by_worker
+        ]
         for skills in {task.skills for task in tasks if task.skills}
     }
-    means[frozenset()] = [FULL] * len(workers)
+    means[frozenset()] = [MAX_FIT] * len(workers)
     return [
         [
             mean if mean and has_access(worker, task) and worker.name not in task.barred else 0

@@ -1,6 +1,8 @@
-"""Searches for the best team: a local search, then all teams of the sizes whose upper bound allows a better one.
+"""Searches for the best team of workers for a set of tasks.
 
-Both stop after a fixed number of operations, so the result is the same on a slow machine. See docs/dev/teams.md.
+A local search comes first. An exhaustive search then tries all teams of those sizes whose upper bound allows
+a better team. Both stop after a fixed number of operations, so the result is the same on a slow machine. See
+docs/dev/teams.md.
 """
 
 import math
@@ -9,184 +11,301 @@ from dataclasses import astuple, replace
 from itertools import accumulate
 
 from bot.errors import UserMistake
-from bot.features.claims.teams.model import Distances, Mix, Task, Team, Wanted, Worker
-from bot.features.claims.teams.score import Group, Scorer
+from bot.features.claims.teams.model import Distances, Mix, Task, Team, TeamCriteria, Worker
+from bot.features.claims.teams.score import CandidateGroup, TeamScorer
 
-ROUNDS = 60
-WORK = 5_000_000
-"""The most rounds and operations for tightening the bound on fit."""
-
-
-def ceilings(scorer: Scorer, near: int) -> dict[int, tuple[int, float]]:
-    """For each size, the most skills covered and the highest score. Tightest for the size ``near``."""
-    skills = _largest_sums(one.covered for one in scorer.alone)
-    fit = _fit(scorer, near)
-    cheapest = [list(accumulate(sorted(row))) for row in scorer.costs]  # each starts with its own 0
-    found = {}
-    for size in range(1, len(scorer.names) + 1):
-        covered = min(scorer.coverable, skills[size])
-        diversity = scorer.diversity(math.log(max(1, covered)))
-        cost = sum(sorted(row[size - 1] for row in cheapest)[:size]) / max(1, size * (size - 1))
-        found[size] = covered, scorer.weighed(diversity, cost, fit[size] / scorer.perfect, size)
-    return found
+MAX_FIT_BOUND_ROUNDS = 60
+"""The maximum number of rounds for tightening the upper bound on fit."""
+MAX_FIT_BOUND_OPERATIONS = 5_000_000
+"""The maximum number of operations for tightening the upper bound on fit."""
 
 
-def _largest_sums(values: Iterable[int]) -> list[int]:
+def compute_upper_bounds(scorer: TeamScorer, target_size: int) -> dict[int, tuple[int, float]]:
+    """Return, for each team size, upper bounds on the number of covered skills and on the score.
+
+    The bounds are tightest for ``target_size``.
+    """
+    skill_bounds = _accumulate_largest_values(
+        solo_group.covered_skill_count for solo_group in scorer.solo_groups
+    )
+    fit_bounds = _compute_fit_upper_bounds(scorer, target_size)
+    cheapest_cost_sums = [
+        list(accumulate(sorted(row))) for row in scorer.pair_costs
+    ]  # each starts with its own 0
+    bounds = {}
+    for size in range(1, len(scorer.candidate_names) + 1):
+        covered = min(scorer.coverable_skill_count, skill_bounds[size])
+        diversity = scorer.compute_diversity(math.log(max(1, covered)))
+        cost = sum(sorted(row[size - 1] for row in cheapest_cost_sums)[:size]) / max(
+            1, size * (size - 1)
+        )
+        bounds[size] = (
+            covered,
+            scorer.compute_weighted_score(
+                diversity, cost, fit_bounds[size] / scorer.perfect_fit, size
+            ),
+        )
+    return bounds
+
+
+def _accumulate_largest_values(values: Iterable[int]) -> list[int]:
+    """Return a list whose entry ``n`` is the sum of the ``n`` largest values."""
     return list(accumulate(sorted(values, reverse=True), initial=0))
 
 
-def _fit(scorer: Scorer, near: int) -> list[int]:
-    """Upper bounds on fit by size. Any thresholds give one (Lagrangian relaxation); subgradient steps tune them."""
-    rows = [one.best for one in scorer.alone]
-    tops = [max(kind) for kind in zip(*rows, strict=True)]
-    bounds = [sum(tops)] * (len(rows) + 1)
-    thresholds = [top // 2 for top in tops]
-    for nth in range(min(ROUNDS, WORK // (len(rows) * len(tops)))):
-        gains = [sum(f - u for f, u in zip(row, thresholds, strict=True) if f > u) for row in rows]
-        base = sum(thresholds)
-        bounds = [min(b, base + g) for b, g in zip(bounds, _largest_sums(gains), strict=True)]
-        chosen = [row for _, row in sorted(zip(gains, rows, strict=True))[-near:]]
+def _compute_fit_upper_bounds(scorer: TeamScorer, target_size: int) -> list[int]:
+    """Return an upper bound on a team's total fit for each team size.
+
+    Any choice of thresholds gives such a bound (Lagrangian relaxation), and subgradient steps tune the
+    thresholds.
+    """
+    rows = [solo_group.best for solo_group in scorer.solo_groups]
+    best_fits = [max(kind_fits) for kind_fits in zip(*rows, strict=True)]
+    bounds = [sum(best_fits)] * (len(rows) + 1)
+    thresholds = [best_fit // 2 for best_fit in best_fits]
+    for round_number in range(
+        min(MAX_FIT_BOUND_ROUNDS, MAX_FIT_BOUND_OPERATIONS // (len(rows) * len(best_fits)))
+    ):
+        gains = [
+            sum(
+                fit - threshold
+                for fit, threshold in zip(row, thresholds, strict=True)
+                if fit > threshold
+            )
+            for row in rows
+        ]
+        threshold_sum = sum(thresholds)
+        bounds = [
+            min(bound, threshold_sum + gain_sum)
+            for bound, gain_sum in zip(bounds, _accumulate_largest_values(gains), strict=True)
+        ]
+        chosen_rows = [row for _, row in sorted(zip(gains, rows, strict=True))[-target_size:]]
         thresholds = [
-            min(top, max(0, u + round(top * 0.15 * 0.93**nth * (sum(f > u for f in kind) - 1))))
-            for u, top, *kind in zip(thresholds, tops, *chosen, strict=True)
+            min(
+                best_fit,
+                max(
+                    0,
+                    threshold
+                    + round(
+                        best_fit
+                        * 0.15
+                        * 0.93**round_number
+                        * (sum(fit > threshold for fit in kind_fits) - 1)
+                    ),
+                ),
+            )
+            for threshold, best_fit, *kind_fits in zip(
+                thresholds, best_fits, *chosen_rows, strict=True
+            )
         ]
     return bounds
 
 
-SEARCH = 5_000_000
-PROOF = 8_000_000
-"""The budgets of operations for the local search and for the exhaustive search."""
-ALWAYS_EXACT = 12
-STARTS = 8
-HEAVIEST = 1000
+LOCAL_SEARCH_BUDGET = 5_000_000
+"""The number of operations after which the local search stops."""
+EXHAUSTIVE_SEARCH_BUDGET = 8_000_000
+"""The number of operations that the exhaustive search may use."""
+MAX_CANDIDATES_FOR_EXACT_SEARCH = 12
+"""With up to this many candidates, the exhaustive search has no budget, so its result is always exact."""
+LOCAL_SEARCH_STARTS = 8
+MAX_WEIGHT = 1000
 
 
 def form_team(
     workers: Sequence[Worker],
     tasks: Sequence[Task],
     distances: Distances,
-    wanted: Wanted,
-    proof: int | None = None,
+    criteria: TeamCriteria,
+    exhaustive_budget: int | None = None,
 ) -> Team:
-    """``proof``: the budget of the exhaustive search, to measure the heuristic. Raises UserMistake."""
-    weights = wanted.weights
-    if not all(0 <= weight <= HEAVIEST for weight in astuple(weights)):
-        raise UserMistake(f"give weights from 0 to {HEAVIEST}")
-    if wanted.size is not None and wanted.size < 1:
+    """Return the best team that the search finds for ``tasks``. Raises UserMistake for invalid input.
+
+    ``exhaustive_budget`` overrides the budget of the exhaustive search, so that the heuristic can be
+    measured.
+    """
+    weights = criteria.weights
+    if not all(0 <= weight <= MAX_WEIGHT for weight in astuple(weights)):
+        raise UserMistake(f"give weights from 0 to {MAX_WEIGHT}")
+    if criteria.size is not None and criteria.size < 1:
         raise UserMistake("give a size of 1 or more, or optimal")
-    if wanted.mix is Mix.SPECIALISED:
+    if criteria.mix is Mix.SPECIALISED:
         weights = replace(weights, diversity=0.0)
-    scorer = Scorer(workers, tasks, distances, weights)
-    if not scorer.names:
+    scorer = TeamScorer(workers, tasks, distances, weights)
+    if not scorer.candidate_names:
         return Team(missing=tuple(scorer.skills), weights=weights)
-    search = _Search(scorer, wanted)
-    usual = PROOF if len(scorer.names) > ALWAYS_EXACT else math.inf
-    budget = usual if proof is None else proof
-    best, open_bounds = search.proved(search.local(), budget)
-    return _described(scorer, best, open_bounds)
+    search = _TeamSearch(scorer, criteria)
+    default_budget = (
+        EXHAUSTIVE_SEARCH_BUDGET
+        if len(scorer.candidate_names) > MAX_CANDIDATES_FOR_EXACT_SEARCH
+        else math.inf
+    )
+    budget = default_budget if exhaustive_budget is None else exhaustive_budget
+    best, open_bounds = search.search_exhaustively(search.search_locally(), budget)
+    return _build_team_result(scorer, best, open_bounds)
 
 
-class _Search:
-    def __init__(self, scorer: Scorer, wanted: Wanted) -> None:
+class _TeamSearch:
+    """The local and the exhaustive search for the best team among a scorer's candidates."""
+
+    def __init__(self, scorer: TeamScorer, criteria: TeamCriteria) -> None:
         self._scorer = scorer
-        self._count = count = len(scorer.names)
-        self._sizes = [min(wanted.size, count)] if wanted.size else range(1, count + 1)
-        self._smallest = wanted.mix is Mix.COVERING
+        self._candidate_count = count = len(scorer.candidate_names)
+        self._allowed_sizes = [min(criteria.size, count)] if criteria.size else range(1, count + 1)
+        self._prefers_smallest = criteria.mix is Mix.COVERING
 
-    def local(self) -> Group:
+    def search_locally(self) -> CandidateGroup:
         """Grow a team from each of the best candidates, then add, drop or swap a member while that helps."""
-        found = []
-        for start in sorted(self._scorer.alone, key=self._key)[:STARTS]:
-            group = self._grown(start)
-            while (better := min(self._around(group), key=self._key)) is not group:
+        local_optima = []
+        for start in sorted(self._scorer.solo_groups, key=self._rank_group)[:LOCAL_SEARCH_STARTS]:
+            group = self._grow_group(start)
+            while (
+                better := min(self._iterate_neighbours(group), key=self._rank_group)
+            ) is not group:
                 group = better
-            found.append(group)
-            if self._spent():
+            local_optima.append(group)
+            if self._is_local_budget_spent():
                 break
-        return min(found, key=self._key)
+        return min(local_optima, key=self._rank_group)
 
-    def proved(self, best: Group, work: float) -> tuple[Group, dict[int, tuple[int, float]]]:
-        """The best team found, and the bounds of the sizes that may still hold a better one."""
-        bounds = ceilings(self._scorer, len(best.members))
-        left = {size: bounds[size] for size in self._sizes}
+    def search_exhaustively(
+        self, best: CandidateGroup, budget: float
+    ) -> tuple[CandidateGroup, dict[int, tuple[int, float]]]:
+        """Try all teams of each size that may beat ``best``, as far as the budget of operations allows.
 
-        def promises(size: int) -> bool:
-            return self._order(*bounds[size], size) <= self._key(best)[0]
+        Returns the best team found, and the upper bounds of the sizes that may still hold a better one.
+        """
+        bounds = compute_upper_bounds(self._scorer, len(best.members))
+        unsearched_bounds = {size: bounds[size] for size in self._allowed_sizes}
 
-        for size in self._sizes:
-            needed = math.comb(self._count + 1, size) * self._scorer.step
-            if needed <= work and promises(size):
-                work -= needed
-                first = min(self._all(self._scorer.nobody, 0, size), key=self._key)
-                best = min(best, first, key=self._key)
-                del left[size]
-        return best, {size: bound for size, bound in left.items() if promises(size)}
+        def may_hold_better_team(size: int) -> bool:
+            return self._build_sort_key(*bounds[size], size) <= self._rank_group(best)[0]
 
-    def _order(self, covered: int, score: float, size: int) -> tuple[float, ...]:
-        """The sort key of a team; the lowest is the best."""
-        return -covered, size if self._smallest else 0, -score, size
+        for size in self._allowed_sizes:
+            needed_operations = (
+                math.comb(self._candidate_count + 1, size) * self._scorer.operations_per_step
+            )
+            if needed_operations <= budget and may_hold_better_team(size):
+                budget -= needed_operations
+                best_of_size = min(
+                    self._iterate_extensions(self._scorer.empty_group, 0, size),
+                    key=self._rank_group,
+                )
+                best = min(best, best_of_size, key=self._rank_group)
+                del unsearched_bounds[size]
+        return best, {
+            size: bound for size, bound in unsearched_bounds.items() if may_hold_better_team(size)
+        }
 
-    def _key(self, group: Group) -> tuple[tuple[float, ...], tuple[int, ...]]:
+    def _build_sort_key(self, covered: int, score: float, size: int) -> tuple[float, ...]:
+        """Return the sort key of a team with this coverage, score and size. The best team has the lowest key."""
+        return -covered, size if self._prefers_smallest else 0, -score, size
+
+    def _rank_group(self, group: CandidateGroup) -> tuple[tuple[float, ...], tuple[int, ...]]:
+        """Return the sort key of ``group``, with its members as the tie-breaker. The best group has the lowest key."""
         members = group.members
-        return self._order(group.covered, self._scorer.score(group), len(members)), members
+        return self._build_sort_key(
+            group.covered_skill_count, self._scorer.score_group(group), len(members)
+        ), members
 
-    def _spent(self) -> bool:
-        return self._scorer.work > SEARCH
+    def _is_local_budget_spent(self) -> bool:
+        return self._scorer.operation_count > LOCAL_SEARCH_BUDGET
 
-    def _others(self, group: Group) -> list[int]:
-        return sorted(set(range(self._count)).difference(group.members))
+    def _list_non_members(self, group: CandidateGroup) -> list[int]:
+        return sorted(set(range(self._candidate_count)).difference(group.members))
 
-    def _grown(self, group: Group) -> Group:
-        """Add members until the size is allowed and, if it may grow, all is covered."""
+    def _grow_group(self, group: CandidateGroup) -> CandidateGroup:
+        """Add the best candidates to ``group`` until its size is allowed and, if it may grow, it covers all
+        that it can.
+        """
         scorer = self._scorer
-        while len(group.members) < self._sizes[0 if group.covered == scorer.coverable else -1]:
-            others = self._others(group)
-            if self._spent():  # score only the one with the most new skills
-                lacking = [s for s, mass in enumerate(group.mass) if not mass]
-                new = {c: sum(scorer.alone[c].mass[s] > 0 for s in lacking) for c in others}
-                others = [max(new, key=new.__getitem__)]
-            group = min((scorer.joined(group, c) for c in others), key=self._key)
+        while (
+            len(group.members)
+            < self._allowed_sizes[
+                0 if group.covered_skill_count == scorer.coverable_skill_count else -1
+            ]
+        ):
+            candidates = self._list_non_members(group)
+            if self._is_local_budget_spent():  # score only the one with the most new skills
+                uncovered_skills = [
+                    skill_index for skill_index, mass in enumerate(group.mass) if not mass
+                ]
+                new_skill_counts = {
+                    candidate: sum(
+                        scorer.solo_groups[candidate].mass[skill_index] > 0
+                        for skill_index in uncovered_skills
+                    )
+                    for candidate in candidates
+                }
+                candidates = [max(new_skill_counts, key=new_skill_counts.__getitem__)]
+            group = min(
+                (scorer.add_member(group, candidate) for candidate in candidates),
+                key=self._rank_group,
+            )
         return group
 
-    def _around(self, group: Group) -> Iterator[Group]:
+    def _iterate_neighbours(self, group: CandidateGroup) -> Iterator[CandidateGroup]:
+        """Yield ``group``, and each group of an allowed size that differs by one added, dropped or swapped member."""
         yield group
-        others = self._others(group)
-        for out in (None, *group.members):
-            if self._spent():
+        non_members = self._list_non_members(group)
+        for dropped_member in (None, *group.members):
+            if self._is_local_budget_spent():
                 return
-            rest = self._scorer.group(c for c in group.members if c != out)
-            if out is not None and len(rest.members) in self._sizes:
-                yield rest
-            if len(rest.members) + 1 in self._sizes:
-                yield from (self._scorer.joined(rest, c) for c in others)
+            remaining_group = self._scorer.build_group(
+                candidate for candidate in group.members if candidate != dropped_member
+            )
+            if dropped_member is not None and len(remaining_group.members) in self._allowed_sizes:
+                yield remaining_group
+            if len(remaining_group.members) + 1 in self._allowed_sizes:
+                yield from (
+                    self._scorer.add_member(remaining_group, candidate) for candidate in non_members
+                )
 
-    def _all(self, group: Group, start: int, more: int) -> Iterator[Group]:
-        if not more:
+    def _iterate_extensions(
+        self, group: CandidateGroup, first_candidate: int, members_to_add: int
+    ) -> Iterator[CandidateGroup]:
+        """Yield every group that adds ``members_to_add`` members to ``group``, from the index
+        ``first_candidate`` on.
+        """
+        if not members_to_add:
             yield group
             return
-        for c in range(start, self._count - more + 1):
-            yield from self._all(self._scorer.joined(group, c), c + 1, more - 1)
+        for candidate in range(first_candidate, self._candidate_count - members_to_add + 1):
+            yield from self._iterate_extensions(
+                self._scorer.add_member(group, candidate), candidate + 1, members_to_add - 1
+            )
 
 
-def _described(scorer: Scorer, best: Group, left: dict[int, tuple[int, float]]) -> Team:
-    skills = zip(scorer.skills, best.mass, *(one.mass for one in scorer.alone), strict=True)
-    found = [(skill, bool(own), any(anybody)) for skill, own, *anybody in skills]
-    diversity, communication, fit = scorer.terms(best)
-    score = scorer.score(best)
-    bounds = [(best.covered, score), *left.values()]
+def _build_team_result(
+    scorer: TeamScorer, best: CandidateGroup, open_bounds: dict[int, tuple[int, float]]
+) -> Team:
+    """Return the result for the group ``best``: its members, skills and score, and how much better a team might be."""
+    skills = zip(
+        scorer.skills,
+        best.mass,
+        *(solo_group.mass for solo_group in scorer.solo_groups),
+        strict=True,
+    )
+    coverage = [
+        (skill, bool(in_team), any(in_candidates)) for skill, in_team, *in_candidates in skills
+    ]
+    diversity, communication, fit = scorer.compute_terms(best)
+    score = scorer.score_group(best)
+    bounds = [(best.covered_skill_count, score), *open_bounds.values()]
     return Team(
-        members=tuple(scorer.names[c] for c in best.members),
-        candidates=len(scorer.names),
-        covered=tuple(skill for skill, own, _ in found if own),
-        uncovered=tuple(skill for skill, own, anybody in found if anybody and not own),
-        missing=tuple(skill for skill, _, anybody in found if not anybody),
+        members=tuple(scorer.candidate_names[candidate] for candidate in best.members),
+        candidates=len(scorer.candidate_names),
+        covered=tuple(skill for skill, in_team, _ in coverage if in_team),
+        uncovered=tuple(
+            skill for skill, in_team, in_candidates in coverage if in_candidates and not in_team
+        ),
+        missing=tuple(skill for skill, _, in_candidates in coverage if not in_candidates),
         diversity=diversity,
         communication=communication,
         fit=fit,
         weights=scorer.weights,
         score=score,
-        exact=not left,
-        bound=max(most for _, most in bounds),
-        most_covered=max(most for most, _ in bounds),
-        fewest=min([len(best.members), *left]),
+        exact=not open_bounds,
+        bound=max(score_bound for _, score_bound in bounds),
+        most_covered=max(coverage_bound for coverage_bound, _ in bounds),
+        fewest=min([len(best.members), *open_bounds]),
     )

@@ -1,4 +1,4 @@
-"""What teams and assignments are computed from, and their results. Names are compared exactly."""
+"""Defines the inputs and the results of team formation and task assignment. Names are compared exactly."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -10,88 +10,107 @@ from bot.api.arguments import Option
 
 @dataclass(frozen=True, slots=True)
 class Worker:
-    """An agent or a person. ``skills``: levels from 0 to 1. ``capacity``: how many more tasks it can take.
-
-    ``repositories``: where it may work; ``None`` for everywhere. ``load``: how many tasks it has already.
-    """
+    """An agent or a person to whom tasks can be assigned."""
 
     name: str
     skills: Mapping[str, float] = field(default_factory=dict)
+    """The worker's level in each skill, from 0 to 1."""
     capacity: int = 1
+    """How many more tasks the worker can take."""
     repositories: frozenset[str] | None = None
+    """The repositories in which the worker may work, or None for all of them."""
     load: int = 0
+    """How many tasks the worker already has."""
 
 
 @dataclass(frozen=True, slots=True)
 class Task:
-    """A worker needs at least one of ``skills``, if there are any. ``rank``: the lowest comes first.
-
-    ``offered``: the worker that it is offered to now. ``barred``: workers who must not get it.
-    """
+    """A piece of work that can be assigned to a worker."""
 
     name: str
     repository: str
     skills: frozenset[str] = frozenset()
+    """The skills that the task asks for. If there are any, a worker needs at least one of them."""
     rank: int = 0
+    """The task's priority. The lowest rank comes first."""
     offered: str | None = None
+    """The name of the worker to whom the task is currently offered."""
     barred: frozenset[str] = frozenset()
+    """The names of the workers who must not get the task."""
 
 
 Distances = Mapping[tuple[str, str], int]
-"""Steps between two repositories, in either order. Neighbours are enough: longer paths are computed."""
+"""The number of steps between two repositories, by their names in either order.
+
+It is enough to give the distances of neighbours, since longer paths are computed.
+"""
 
 
 @dataclass(frozen=True, slots=True)
 class Weights:
-    """``size``: the penalty for each member."""
+    """The weights of the terms in a team's score."""
 
     diversity: float = 0.8
     communication: float = 0.2
     fit: float = 0.9
     size: float = 0.05
+    """The penalty for each member of the team."""
 
 
 class Mix(StrEnum):
+    """The goal by which the best team is chosen."""
+
     DIVERSE = "diverse"
-    """The best score."""
+    """Choose the team with the best score."""
     COVERING = "covering"
-    """The fewest members, then the best score."""
+    """Choose the team with the fewest members, and among those the one with the best score."""
     SPECIALISED = "specialised"
-    """The best score without diversity."""
+    """Choose the team with the best score when diversity is ignored."""
 
 
 @dataclass(frozen=True, slots=True)
-class Wanted:
-    """``size``: ``None`` for the optimal one. If there are fewer candidates, the team has them all."""
+class TeamCriteria:
+    """The goal, size and weights by which a team is formed."""
 
     mix: Mix = Mix.DIVERSE
     size: int | None = None
+    """The number of members, or None for the optimal number. If there are fewer candidates, the team has them all."""
     weights: Weights = Weights()
 
 
 @dataclass(frozen=True, slots=True)
 class Team:
-    """``candidates``: how many workers have free capacity and fit a task. ``weights``: as used for ``score``.
+    """The team that was formed, with the skills that it covers, its score, and how close to optimal it is.
 
-    Each required skill is ``covered``, ``uncovered`` (only candidates outside the team have it) or ``missing`` (no
-    candidate has it). The three terms are from 0 to 1. ``exact``: no team is better. The best team scores at most
-    ``bound``, covers at most ``most_covered`` skills, and has at least ``fewest`` members.
+    Each required skill is in exactly one of ``covered``, ``uncovered`` and ``missing``.
     """
 
     members: tuple[str, ...] = ()
     candidates: int = 0
+    """How many workers have free capacity and fit at least one task."""
     covered: tuple[str, ...] = ()
+    """The required skills that a member of the team has."""
     uncovered: tuple[str, ...] = ()
+    """The required skills that only candidates outside the team have."""
     missing: tuple[str, ...] = ()
+    """The required skills that no candidate has."""
     diversity: float = 0.0
+    """The score's term for the diversity of skills, from 0 to 1."""
     communication: float = 0.0
+    """The score's term for the cost of communication, from 0 to 1."""
     fit: float = 0.0
+    """The score's term for how well the members fit the tasks, from 0 to 1."""
     weights: Weights = Weights()
+    """The weights that were used to compute ``score``."""
     score: float = 0.0
     exact: bool = True
+    """Whether it is proven that no team is better."""
     bound: float = 0.0
+    """An upper bound on the score of the best possible team."""
     most_covered: int = 0
+    """An upper bound on the number of skills that the best possible team covers."""
     fewest: int = 0
+    """A lower bound on the number of members of the best possible team."""
 
 
 class Algorithm(StrEnum):
@@ -99,8 +118,8 @@ class Algorithm(StrEnum):
     GREEDY = "greedy"
 
 
-class Reason(StrEnum):
-    """Why nobody takes a task: the first of these that applies."""
+class UnassignedReason(StrEnum):
+    """The reason why no worker gets a task. The first member that applies is used."""
 
     NO_WORKERS = "no-workers"
     NO_ACCESS = "no-access"
@@ -111,6 +130,8 @@ class Reason(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Match:
+    """A task and the worker that it is assigned to, with their fit from 0 to 1."""
+
     task: str
     worker: str
     fit: float
@@ -118,31 +139,36 @@ class Match:
 
 @dataclass(frozen=True, slots=True)
 class Unassigned:
+    """A task that got no worker, with the reason."""
+
     task: str
-    reason: Reason
+    reason: UnassignedReason
 
 
 @dataclass(frozen=True, slots=True)
 class Assignment:
-    """Tasks are in the order of their rank. ``algorithm``: the one that was used.
-
-    ``trouble``: why that is not the one that was asked for, in one line for the operator.
-    """
+    """The result of assigning tasks to workers. The tasks are listed in the order of their rank."""
 
     matches: tuple[Match, ...]
     unassigned: tuple[Unassigned, ...]
     algorithm: Algorithm
+    """The algorithm that was actually used."""
     trouble: str | None = None
+    """Why ``algorithm`` is not the one that was asked for, in one line for the operator."""
 
 
 @dataclass(frozen=True, slots=True)
 class FormTeam:
-    wanted: Wanted = Wanted()
+    """The arguments of the operation ``team.form``."""
+
+    wanted: TeamCriteria = TeamCriteria()
     issue: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class AssignTasks:
+    """The arguments of the operation ``team.assign``."""
+
     algorithm: Algorithm = Algorithm.HUNGARIAN
     issue: str | None = None
     apply: bool = False
@@ -150,7 +176,10 @@ class AssignTasks:
 
 @dataclass(frozen=True, slots=True)
 class ProfileChange:
-    """``None`` keeps a value. ``skills``: such as ``docs=2``."""
+    """A change of a worker's skills or capacity on the roster. A field that is None keeps its current value.
+
+    A skill may have a level, as in ``docs=2``.
+    """
 
     name: str
     skills: Annotated[

@@ -1,6 +1,7 @@
-"""Offers, and the skills and capacity that they come from. ``bot/features/claims/teams/staffing.py`` chooses them.
+"""Stores the offers of issues to workers, and the skills and capacities from which the offers are computed.
 
-An offer blocks nobody: it only changes what a worker is shown first.
+``bot/features/claims/teams/staffing.py`` chooses the offers. An offer blocks nobody: it only changes which
+issue a worker is shown first.
 """
 
 from collections.abc import Iterator
@@ -26,31 +27,36 @@ from bot.work.reasons import TAKEN_STATUSES, ReasonKind, Status
 from bot.work.status import build_work_for_readers, is_workable
 
 ALL_WORK = IssueId(RepoId(0), 0)
+"""The id that stands in for a plan when all work is meant."""
 
 
 @dataclass(frozen=True, slots=True)
 class Offer:
-    """``worker``: an agent's name, or ``@login``."""
+    """The offer of an issue to one worker, which lasts until the time ``until``."""
 
     worker: str
+    """An agent's name, or ``@login`` for a person."""
     until: Instant
 
 
 @dataclass(frozen=True, slots=True)
-class Round:
-    """One ``--apply``. It is computed again when ``roster``, a digest of the roster and overbookings, is outdated."""
+class OfferRound:
+    """One assignment that was applied with ``--apply``, whose offers are kept up to date until the time ``until``."""
 
     algorithm: Algorithm
     until: Instant
     roster: str
+    """A digest of the roster and of the overbooked workers. When it is outdated, the assignment is computed again."""
 
 
 OFFERS = FeatureTable("offers", IssueId, Offer)
-ROUNDS = FeatureTable("offer-rounds", IssueId, Round, whole=True)
-"""The rounds, by the issue whose work was assigned, or by :data:`ALL_WORK`."""
+OFFER_ROUNDS = FeatureTable("offer-rounds", IssueId, OfferRound, whole=True)
+"""The applied assignments, keyed by the issue whose work was assigned, or by :data:`ALL_WORK`."""
 
 
 class OfferEnd(StrEnum):
+    """The reason why an offer has ended."""
+
     TAKEN = "taken"
     CLOSED = "closed"
     BLOCKED = "blocked"
@@ -60,37 +66,46 @@ class OfferEnd(StrEnum):
 
 @kind("offer-set")
 class OfferSet(Fact):
-    """``end``: what becomes of the offer that ``item`` had."""
+    """The offer of ``item`` is replaced by ``offer``, or removed if that is None."""
 
     item: IssueId
     offer: Offer | None
     end: OfferEnd = OfferEnd.WITHDRAWN
+    """The reason why the offer that ``item`` had before ends."""
 
 
 @kind("offer-round-set")
 class RoundSet(Fact):
+    """The applied assignment for ``plan`` is stored, or removed if ``round`` is None."""
+
     plan: IssueId
-    round: Round | None
+    round: OfferRound | None
 
 
 @kind("profile-set")
 class ProfileSet(Fact):
+    """The skills and capacity of the worker ``name`` are set, or reset if ``profile`` is None."""
+
     name: str
     profile: Profile | None
 
 
 @kind("staffing-changed")
 class StaffingChanged(FeatureInbound):
-    """All of these inbounds have the same ``item``, which keeps them in order."""
+    """A request to change offers, applied assignments or workers' profiles."""
 
     offers: tuple[OfferSet, ...] = ()
     rounds: tuple[RoundSet, ...] = ()
     profiles: tuple[ProfileSet, ...] = ()
     item: IssueId = ALL_WORK
+    """All of these inbounds have the same item, which keeps them in order."""
 
 
-def obstacle(item: IssueId, state: State) -> OfferEnd | None:
-    """Why ``item`` can have no offer. Blockers that are hidden from its readers do not count."""
+def find_offer_end_reason(item: IssueId, state: State) -> OfferEnd | None:
+    """Return why ``item`` cannot have an offer, or None if it can.
+
+    Blockers that are hidden from the item's readers do not count.
+    """
     if not is_workable(item, state):
         return OfferEnd.CLOSED
     standing = build_work_for_readers(state, item.repo).explain_status(item)
@@ -102,33 +117,38 @@ def obstacle(item: IssueId, state: State) -> OfferEnd | None:
     return OfferEnd.TAKEN if is_taken else OfferEnd.BLOCKED
 
 
-def ended(state: State, now: Instant) -> Iterator[OfferSet]:
+def list_ended_offers(state: State, now: Instant) -> Iterator[OfferSet]:
+    """Yield a fact that removes each offer that has expired, or whose item is no longer ready."""
     for item, offer in OFFERS.of(state).items():
-        end = OfferEnd.EXPIRED if offer.until <= now else obstacle(item, state)
+        end = OfferEnd.EXPIRED if offer.until <= now else find_offer_end_reason(item, state)
         if end:
             yield OfferSet(item, None, end)
 
 
-def offered_to(item: IssueId, state: State) -> str | None:
+def get_offered_worker(item: IssueId, state: State) -> str | None:
+    """Return the name of the worker to whom ``item`` is offered, or None."""
     offer = OFFERS.of(state).get(item)
     return offer.worker if offer else None
 
 
-def changed(inbound: Inbound, situation: Situation) -> Decision:
-    """An item that was taken or closed meanwhile gets no offer."""
+def decide_staffing_change(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the requested changes of offers, applied assignments and profiles.
+
+    An item that was taken or closed in the meantime gets no offer.
+    """
     if not isinstance(inbound, StaffingChanged):
         return EMPTY_DECISION
     state = situation.known
     offers = (
-        one
-        for one in inbound.offers
-        if not one.offer
-        or (is_workable(one.item, state) and not find_taken_reason(one.item, state))
+        fact
+        for fact in inbound.offers
+        if not fact.offer
+        or (is_workable(fact.item, state) and not find_taken_reason(fact.item, state))
     )
     return Decision((*offers, *inbound.rounds, *inbound.profiles, OperatorAnswered(())))
 
 
-def _set(
+def _put_or_drop(
     table: FeatureTable[Key, Value], branch: State, key: Key, value: Value | None, index: Index
 ) -> None:
     if value is None:
@@ -137,29 +157,40 @@ def _set(
         table.put(branch, key, value, index)
 
 
-def _sentence(one: OfferSet, log: LogFormatter) -> str:
-    if one.offer is None:
-        return f"the offer of {log.format_item(one.item)} ended: {one.end}"
-    return f"{log.format_item(one.item)} is offered to {one.offer.worker}"
+def _describe_offer_set(fact: OfferSet, log: LogFormatter) -> str:
+    if fact.offer is None:
+        return f"the offer of {log.format_item(fact.item)} ended: {fact.end}"
+    return f"{log.format_item(fact.item)} is offered to {fact.offer.worker}"
 
 
 FOLDS = (
-    Fold(OfferSet, lambda state, one, index, _: _set(OFFERS, state, one.item, one.offer, index)),
-    Fold(RoundSet, lambda state, one, index, _: _set(ROUNDS, state, one.plan, one.round, index)),
     Fold(
-        ProfileSet, lambda state, one, index, _: _set(PROFILES, state, one.name, one.profile, index)
+        OfferSet,
+        lambda state, fact, index, _: _put_or_drop(OFFERS, state, fact.item, fact.offer, index),
+    ),
+    Fold(
+        RoundSet,
+        lambda state, fact, index, _: _put_or_drop(
+            OFFER_ROUNDS, state, fact.plan, fact.round, index
+        ),
+    ),
+    Fold(
+        ProfileSet,
+        lambda state, fact, index, _: _put_or_drop(PROFILES, state, fact.name, fact.profile, index),
     ),
 )
-SENTENCES = (
-    LogDescription(StaffingChanged, lambda one, log: "offers, skills or a capacity are to change"),
-    LogDescription(OfferSet, _sentence),
+LOG_DESCRIPTIONS = (
     LogDescription(
-        RoundSet, lambda one, log: f"offers {'' if one.round else 'no longer '}follow the roster"
+        StaffingChanged, lambda inbound, log: "offers, skills or a capacity are to change"
+    ),
+    LogDescription(OfferSet, _describe_offer_set),
+    LogDescription(
+        RoundSet, lambda fact, log: f"offers {'' if fact.round else 'no longer '}follow the roster"
     ),
     LogDescription(
         ProfileSet,
-        lambda one, log: (
-            f"skills and capacity of {one.name} are {'set' if one.profile else 'reset'}"
+        lambda fact, log: (
+            f"skills and capacity of {fact.name} are {'set' if fact.profile else 'reset'}"
         ),
     ),
 )

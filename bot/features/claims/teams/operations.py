@@ -1,4 +1,4 @@
-"""The operations of ``ecos team`` and ``ecos crewai``."""
+"""Defines the API operations behind the commands ``ecos team`` and ``ecos crewai``."""
 
 from typing import TYPE_CHECKING
 
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from bot.features.claims.teams.staffing import Staffing
 
 
-def _teams(parts: Parts) -> "Staffing":
+def _get_staffing(parts: Parts) -> "Staffing":
     from bot.features.claims.teams.staffing import Staffing
 
     return parts[Staffing]
@@ -21,12 +21,30 @@ def _teams(parts: Parts) -> "Staffing":
 READS = Effect.READS
 IDEMPOTENT = Effect.IDEMPOTENT
 
-FORM = Operation("team.form", FormTeam, JsonObject, lambda bot: _teams(bot).form, READS, slow=True)
-ASSIGN = Operation(
-    "team.assign", AssignTasks, JsonObject, lambda bot: _teams(bot).assign, IDEMPOTENT, slow=True
+FORM = Operation(
+    "team.form", FormTeam, JsonObject, lambda bot: _get_staffing(bot).form_team, READS, slow=True
 )
-SET = Operation("team.set", ProfileChange, Profile, lambda bot: _teams(bot).roster.set, IDEMPOTENT)
-RESET = Operation("team.reset", Named, str, lambda bot: _teams(bot).roster.reset)
+ASSIGN = Operation(
+    "team.assign",
+    AssignTasks,
+    JsonObject,
+    lambda bot: _get_staffing(bot).assign_tasks,
+    IDEMPOTENT,
+    slow=True,
+)
+SET = Operation(
+    "team.set",
+    ProfileChange,
+    Profile,
+    lambda bot: _get_staffing(bot).roster.set_profile,
+    IDEMPOTENT,
+)
+RESET = Operation("team.reset", Named, str, lambda bot: _get_staffing(bot).roster.reset_profile)
 LIST = Operation(
-    "team.list", Nothing, list[RosterRow], lambda bot: _teams(bot).roster.rows, READS, slow=True
+    "team.list",
+    Nothing,
+    list[RosterRow],
+    lambda bot: _get_staffing(bot).roster.list_rows,
+    READS,
+    slow=True,
 )

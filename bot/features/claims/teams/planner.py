@@ -1,4 +1,4 @@
-"""Forms teams and assigns tasks off the event loop."""
+"""Runs team formation and task assignment outside the event loop, so that they do not block it."""
 
 import asyncio
 import json
@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.errors import Outage
-from bot.features.claims.teams.assignment import Problem
+from bot.features.claims.teams.assignment import AssignmentProblem
 from bot.features.claims.teams.formation import form_team
 from bot.features.claims.teams.model import (
     Algorithm,
@@ -14,48 +14,57 @@ from bot.features.claims.teams.model import (
     Distances,
     Task,
     Team,
-    Wanted,
+    TeamCriteria,
     Worker,
 )
 from bot.features.claims.teams.solver_process import SolverProcess
 
 
-class Planner:
-    """Without ``solver`` it starts no process, works on virtual time, and assigns with ``greedy``.
+class TeamPlanner:
+    """Forms teams and assigns tasks in a thread, or in the solver's process.
 
-    Both methods raise UserMistake for input that is invalid or too large.
+    Without ``solver`` the planner starts no process, works on virtual time, and assigns with the greedy
+    algorithm. ``form_team`` and ``assign_tasks`` raise UserMistake for input that is invalid or too large.
     """
 
     def __init__(self, solver: SolverProcess | None = None) -> None:
         self._solver = solver
 
     async def form_team(
-        self, workers: Sequence[Worker], tasks: Sequence[Task], distances: Distances, wanted: Wanted
+        self,
+        workers: Sequence[Worker],
+        tasks: Sequence[Task],
+        distances: Distances,
+        criteria: TeamCriteria,
     ) -> Team:
-        return await asyncio.to_thread(form_team, workers, tasks, distances, wanted)
+        return await asyncio.to_thread(form_team, workers, tasks, distances, criteria)
 
-    async def assign(
+    async def assign_tasks(
         self, workers: Sequence[Worker], tasks: Sequence[Task], algorithm: Algorithm
     ) -> Assignment:
-        """If the solver fails, the result is that of ``greedy`` and says why."""
-        problem = await asyncio.to_thread(Problem, workers, tasks)
+        """Assign the tasks to the workers with ``algorithm``.
+
+        If the solver fails, the result comes from the greedy algorithm, and its ``trouble`` says why.
+        """
+        problem = await asyncio.to_thread(AssignmentProblem, workers, tasks)
         trouble = None
         if algorithm is Algorithm.HUNGARIAN:
             try:
-                given = await self._solved(problem)
-                return await asyncio.to_thread(problem.result, given, algorithm)
+                worker_by_task = await self._solve_optimally(problem)
+                return await asyncio.to_thread(problem.build_assignment, worker_by_task, algorithm)
             except Outage as error:
                 trouble = str(error)
-        return replace(await asyncio.to_thread(problem.greedy), trouble=trouble)
+        return replace(await asyncio.to_thread(problem.solve_greedily), trouble=trouble)
 
     async def close(self) -> None:
         if self._solver is not None:
             await self._solver.close()
 
-    async def _solved(self, problem: Problem) -> dict[int, int]:
-        if not any(map(any, problem.fits)):
+    async def _solve_optimally(self, problem: AssignmentProblem) -> dict[int, int]:
+        """Return the index of the optimal worker for each task's index, computed by the solver. Raises Outage."""
+        if not any(map(any, problem.fit_matrix)):
             return {}
         if self._solver is None:
             raise Outage("no interpreter for crews: run make setup, or set ECOS_CREW_PYTHON")
-        line = await asyncio.to_thread(lambda: json.dumps(problem.numbers()).encode())
-        return await self._solver.ask(line, problem.allows)
+        line = await asyncio.to_thread(lambda: json.dumps(problem.build_solver_input()).encode())
+        return await self._solver.solve(line, problem.is_valid_assignment)

@@ -1,4 +1,6 @@
-"""The agents and people that work is assigned to, with their rights; and ``ecos team``, which changes their skills."""
+"""Lists the agents and people that work is assigned to, with their rights, and changes their skills for
+``ecos team``.
+"""
 
 import asyncio
 from collections import Counter
@@ -13,7 +15,7 @@ from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.features.claims.teams.model import ProfileChange, RosterRow
 from bot.features.claims.teams.offers import OFFERS, ProfileSet, StaffingChanged
-from bot.features.claims.teams.team_input import Candidate, loads
+from bot.features.claims.teams.team_input import RosterCandidate, count_worker_loads
 from bot.frozen import replace
 from bot.messaging.access import Access
 from bot.messaging.jsonrpc import Nothing
@@ -26,95 +28,106 @@ from bot.vocabulary import IssueId, Permission
 
 @dataclass(frozen=True, slots=True)
 class Roster:
+    """The agents and people that work can be assigned to, and the handlers that list and change their profiles."""
+
     calls: Calls
     access: Access
     released: Callable[[str], Collection[IssueId]]
+    """Returns the issues that the agent with this name has given back."""
     _users: dict[str, Actor] = field(default_factory=dict)
 
-    async def candidates(self) -> list[Candidate]:
-        """Raises Outage."""
+    async def list_candidates(self) -> list[RosterCandidate]:
+        """Return each worker on the roster with the repositories that it may see and work in. Raises Outage."""
         return await asyncio.gather(
-            *map(self._candidate, build_roster(self.access.state()).values())
+            *map(self._build_candidate, build_roster(self.access.state()).values())
         )
 
-    async def _candidate(self, profile: Profile) -> Candidate:
+    async def _build_candidate(self, profile: Profile) -> RosterCandidate:
         name = profile.name
         state = self.access.state()
         try:
             if not name.startswith("@"):
                 agent = await caller_of(Grant(name, agent=True), self.access, self.calls.ports)
-                return Candidate(profile, agent.sees, agent.works, {*self.released(name)})
-            user = await self._user(name[1:])
+                return RosterCandidate(profile, agent.sees, agent.works, {*self.released(name)})
+            user = await self._fetch_person(name[1:])
         except UserMistake as mistake:
-            return Candidate(profile, trouble=str(mistake))
-        homes = state.repositories.items()
-        repos = [repo for repo, one in homes if not state.is_inaccessible(one)]
+            return RosterCandidate(profile, trouble=str(mistake))
+        repositories = state.repositories.items()
+        repos = [repo for repo, repository in repositories if not state.is_inaccessible(repository)]
         roles = await asyncio.gather(*(self.access.role(user, repo) for repo in repos))
         sees, works = (
             frozenset(
-                repo for repo, role in zip(repos, roles, strict=True) if role.is_at_least(needed)
+                repo
+                for repo, role in zip(repos, roles, strict=True)
+                if role.is_at_least(permission)
             )
-            for needed in (Permission.READ, Permission.TRIAGE)
+            for permission in (Permission.READ, Permission.TRIAGE)
         )
         trouble = None if works else "has triage rights in no repository"
-        return Candidate(replace(profile, name=f"@{user.login}"), sees, works, trouble=trouble)
+        return RosterCandidate(
+            replace(profile, name=f"@{user.login}"), sees, works, trouble=trouble
+        )
 
-    async def _user(self, login: str) -> Actor:
+    async def _fetch_person(self, login: str) -> Actor:
+        """Return the GitHub user with ``login``, from a cache if possible. Raises UserMistake if that is not
+        a person.
+        """
         if login not in self._users and LOGIN_PATTERN.fullmatch(login):
             self._users[login] = await self.access.user(login)
         if login not in self._users or self._users[login].bot:
             raise UserMistake(f"{quoted(login)} is no person's login; `ecos agent add` adds bots")
         return self._users[login]
 
-    def _name(self, words: str) -> str:
-        name = words.strip().lower()
+    def _parse_worker_name(self, text: str) -> str:
+        name = text.strip().lower()
         if not name.startswith("@") and name not in build_roster(self.access.state()):
             raise UserMistake(
                 f"there is no agent {quoted(name)}: `ecos agent add` adds one; for a person, write @LOGIN"
             )
         return name
 
-    async def set(self, _: Caller, change: ProfileChange) -> Profile:
-        name = self._name(change.name)
+    async def set_profile(self, _: Caller, change: ProfileChange) -> Profile:
+        name = self._parse_worker_name(change.name)
         if name.startswith("@"):
-            await self._user(name[1:])
-        known = build_roster(self.access.state()).get(name)
-        profile = known or Profile(name)
+            await self._fetch_person(name[1:])
+        old_profile = build_roster(self.access.state()).get(name)
+        profile = old_profile or Profile(name)
         if change.skills is not None:
             profile = replace(profile, skills=skills_of(map(with_level, change.skills)))
         if change.capacity is not None:
             profile = replace(profile, capacity=capacity_of(change.capacity))
-        if profile != known:
+        if profile != old_profile:
             await self.calls.decide(StaffingChanged(profiles=(ProfileSet(name, profile),)))
         return profile
 
-    async def reset(self, _: Caller, named: Named) -> str:
+    async def reset_profile(self, _: Caller, named: Named) -> str:
+        """Remove the skills and capacity that were set on the terminal for a worker, and return a message about it."""
         name = named.name.strip().lower()
         if name not in PROFILES.of(self.access.state()):
             raise UserMistake(
-                f"nothing was set on the terminal for {quoted(self._name(name))}: see `ecos team list`"
+                f"nothing was set on the terminal for {quoted(self._parse_worker_name(name))}: see `ecos team list`"
             )
         await self.calls.decide(StaffingChanged(profiles=(ProfileSet(name, None),)))
-        stays = name in build_roster(self.access.state())
-        return f"{name} is reset." if stays else f"{name} is removed. Their claims stay."
+        stays_on_roster = name in build_roster(self.access.state())
+        return f"{name} is reset." if stays_on_roster else f"{name} is removed. Their claims stay."
 
-    async def rows(self, _: Caller, __: Nothing) -> list[RosterRow]:
-        candidates = await self.candidates()
+    async def list_rows(self, _: Caller, __: Nothing) -> list[RosterRow]:
+        candidates = await self.list_candidates()
         state = self.access.state()
-        held = loads(state, candidates)
-        offers = Counter(one.worker for one in OFFERS.of(state).values())
-        sources = {one.name: "ecosystem.yml" for one in state.policy.profiles}
+        load_by_worker = count_worker_loads(state, candidates)
+        offers = Counter(offer.worker for offer in OFFERS.of(state).values())
+        sources = {profile.name: "ecosystem.yml" for profile in state.policy.profiles}
         sources |= dict.fromkeys(PROFILES.of(state), "terminal")
         return [
             {
-                "name": (name := one.profile.name),
-                "skills": dict(one.profile.skills),
-                "capacity": one.profile.capacity,
-                "holds": held[name],
+                "name": (name := candidate.profile.name),
+                "skills": dict(candidate.profile.skills),
+                "capacity": candidate.profile.capacity,
+                "holds": load_by_worker[name],
                 "offers": offers[name],
-                "repositories": len(one.works),
+                "repositories": len(candidate.works),
                 "source": sources.get(name.lower(), "default"),
-                "trouble": one.trouble,
+                "trouble": candidate.trouble,
             }
-            for one in candidates
+            for candidate in candidates
         ]

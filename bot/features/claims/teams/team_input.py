@@ -1,5 +1,4 @@
-"""Turns the state into what ``bot/features/claims/teams`` computes with: workers, tasks and the graph of
-repositories."""
+"""Converts the state into the input of team formation and assignment: workers, tasks and the repository graph."""
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Mapping, Sequence
@@ -7,10 +6,14 @@ from dataclasses import dataclass
 from functools import cache
 from itertools import groupby
 
-from bot.features.claims.barriers import policy_barrier, required_skills, skill_names
-from bot.features.claims.teams.fit import MOST_TASKS
+from bot.features.claims.barriers import (
+    collect_required_skills,
+    collect_roster_skills,
+    find_policy_barrier,
+)
+from bot.features.claims.teams.fit import MAX_TASKS
 from bot.features.claims.teams.model import Distances, Task, Worker
-from bot.features.claims.teams.offers import ALL_WORK, OFFERS, offered_to
+from bot.features.claims.teams.offers import ALL_WORK, OFFERS, get_offered_worker
 from bot.record.policy import MAX_SKILL_LEVEL, Profile
 from bot.state.feature_tables.agents import build_roster
 from bot.state.feature_tables.claims import CLAIMS, MARKS, find_closing_pull
@@ -26,136 +29,175 @@ from bot.work.status import Work, build_work_for_readers, is_workable
 
 
 @dataclass(frozen=True, slots=True)
-class Candidate:
-    """``released``: what it gave back. ``trouble``: why it may work nowhere."""
+class RosterCandidate:
+    """A worker on the roster, with the repositories that it may see and work in."""
 
     profile: Profile
     sees: frozenset[RepoId] = frozenset()
     works: frozenset[RepoId] = frozenset()
     released: Collection[IssueId] = ()
+    """The issues that the worker has given back."""
     trouble: str | None = None
+    """Why the worker may not work anywhere, or None."""
 
 
 class TeamInput:
-    """The ready work for ``plans``. Skills are digests; ``names`` has those that the roster names.
-
-    ``offers``: those that an assignment replaces. ``left_out``: how many ready items are beyond the limit.
-    """
+    """The ready issues of some plans as tasks, and the roster as workers. Skills are represented by their digests."""
 
     def __init__(
         self,
         state: State,
-        candidates: Sequence[Candidate],
+        candidates: Sequence[RosterCandidate],
         *plans: IssueId,
         is_stale: Callable[[IssueId], bool] = lambda _: False,
     ) -> None:
         self._state = state
         self.candidates = candidates
-        self._seen_by = cache(lambda sees: Work(state, sees.__contains__))
-        self.names = skill_names(state)
-        self.scopes = {plan: _scope(plan, state) for plan in plans}
-        within = set[IssueId]().union(*self.scopes.values())
-        ready = [one for one in _ready(state) if one.item in within and not is_stale(one.item)]
-        self.left_out = len(ready[MOST_TASKS:])
-        self.items = {str(get_issue_ref(state, one.item)): one.item for one in ready[:MOST_TASKS]}
-        equals = groupby(ready[:MOST_TASKS], RankedItem.get_urgency_key)
-        ranks = (rank for rank, (_, group) in enumerate(equals) for _ in group)
-        self.tasks = [*map(self._task, self.items, ranks)]
-        self.offers = {item: one.worker for item, one in OFFERS.of(state).items() if item in within}
-        self.workers = self.workers_with([one for one in OFFERS.of(state) if one not in within])
-
-    def workers_with(self, offered: Collection[IssueId]) -> list[Worker]:
-        """The ``offered`` items count against capacity."""
-        busy = loads(self._state, self.candidates, offered)
-        return [_worker(one, busy[one.profile.name]) for one in self.candidates]
-
-    def _task(self, name: str, rank: int) -> Task:
-        state = self._state
-        item = self.items[name]
-        skills = required_skills(item, self.names, state)
-        barred = frozenset(
-            one.profile.name
-            for one in self.candidates
-            if item.repo in one.sees
-            if item in one.released or self._seen_by(one.sees).get_status(item) is not Status.READY
+        self._get_work_seen_by = cache(lambda sees: Work(state, sees.__contains__))
+        self.skill_names = collect_roster_skills(state)
+        """The names of the skills that the roster mentions, by their digests."""
+        self.items_by_plan = {plan: _list_plan_items(plan, state) for plan in plans}
+        items_in_scope = set[IssueId]().union(*self.items_by_plan.values())
+        ready = [
+            ranked
+            for ranked in _rank_ready_items(state)
+            if ranked.item in items_in_scope and not is_stale(ranked.item)
+        ]
+        self.left_out_count = len(ready[MAX_TASKS:])
+        """How many ready items exceed the limit on tasks, and are left out."""
+        self.item_by_task_name = {
+            str(get_issue_ref(state, ranked.item)): ranked.item for ranked in ready[:MAX_TASKS]
+        }
+        urgency_groups = groupby(ready[:MAX_TASKS], RankedItem.get_urgency_key)
+        ranks = (rank for rank, (_, group) in enumerate(urgency_groups) for _ in group)
+        self.tasks = [*map(self._build_task, self.item_by_task_name, ranks)]
+        self.offers = {
+            item: offer.worker for item, offer in OFFERS.of(state).items() if item in items_in_scope
+        }
+        """The existing offers that a new assignment replaces, as the worker's name for each item."""
+        self.workers = self.build_workers(
+            [item for item in OFFERS.of(state) if item not in items_in_scope]
         )
-        if policy_barrier(item, state):
-            barred |= {one.profile.name for one in self.candidates if one.profile.name[0] != "@"}
+
+    def build_workers(self, offered: Collection[IssueId]) -> list[Worker]:
+        """Return the workers with their free capacity. The ``offered`` items count against that capacity."""
+        load_by_worker = count_worker_loads(self._state, self.candidates, offered)
+        return [
+            _build_worker(candidate, load_by_worker[candidate.profile.name])
+            for candidate in self.candidates
+        ]
+
+    def _build_task(self, name: str, rank: int) -> Task:
+        state = self._state
+        item = self.item_by_task_name[name]
+        skills = collect_required_skills(item, self.skill_names, state)
+        barred = frozenset(
+            candidate.profile.name
+            for candidate in self.candidates
+            if item.repo in candidate.sees
+            if item in candidate.released
+            or self._get_work_seen_by(candidate.sees).get_status(item) is not Status.READY
+        )
+        if find_policy_barrier(item, state):
+            barred |= {
+                candidate.profile.name
+                for candidate in self.candidates
+                if candidate.profile.name[0] != "@"
+            }
         return Task(
             name=name,
             repository=str(item.repo),
             skills=skills,
             rank=rank,
-            offered=offered_to(item, state),
+            offered=get_offered_worker(item, state),
             barred=barred,
         )
 
-    def distances(self) -> Distances:
-        """Repositories with a confirmed link between their items are neighbours."""
+    def compute_distances(self) -> Distances:
+        """Return a distance of 1 for each pair of repositories that have a confirmed link between their items."""
         links = (link for link, record in self._state.links.items() if record.is_confirmed)
         pairs = {(link.source.repo, link.target.repo) for link in links}
-        return {(str(one), str(other)): 1 for one, other in pairs if one != other}
+        return {(str(source), str(target)): 1 for source, target in pairs if source != target}
 
 
-def loads(
-    state: State, candidates: Sequence[Candidate], offered: Collection[IssueId] = ()
+def count_worker_loads(
+    state: State, candidates: Sequence[RosterCandidate], offered: Collection[IssueId] = ()
 ) -> Mapping[str, int]:
-    """Claims and assignments that are not in review, and the ``offered`` items, where each may work."""
-    works = {one.profile.name: one.works for one in candidates}
-    return Counter(name for name, item in _held(state, offered) if item.repo in works.get(name, ()))
+    """Return how many issues each worker has, in the repositories where that worker may work.
+
+    This counts the claims and assignments that are not in review, and the ``offered`` items.
+    """
+    repos_by_worker = {candidate.profile.name: candidate.works for candidate in candidates}
+    return Counter(
+        name
+        for name, item in _list_held_items(state, offered)
+        if item.repo in repos_by_worker.get(name, ())
+    )
 
 
-def overbooked(state: State) -> list[tuple[str, IssueId]]:
-    """The work and offers of those who have offers beyond their capacity. Rights are not checked."""
-    held = _held(state, OFFERS.of(state))
-    busy = Counter(name for name, _ in held)
-    capacity = {one.name.lower(): one.capacity for one in build_roster(state).values()}
-    offered = {one.worker for one in OFFERS.of(state).values()}
-    full = {name for name in offered if busy[name] > capacity.get(name.lower(), 0)}
-    return sorted((name, item) for name, item in held if name in full)
+def list_overbooked_work(state: State) -> list[tuple[str, IssueId]]:
+    """Return the work and offers of each worker who has offers beyond its capacity, as pairs of name and item.
+
+    The workers' rights are not checked.
+    """
+    held_items = _list_held_items(state, OFFERS.of(state))
+    load_by_worker = Counter(name for name, _ in held_items)
+    capacity = {profile.name.lower(): profile.capacity for profile in build_roster(state).values()}
+    workers_with_offers = {offer.worker for offer in OFFERS.of(state).values()}
+    overbooked_workers = {
+        name for name in workers_with_offers if load_by_worker[name] > capacity.get(name.lower(), 0)
+    }
+    return sorted((name, item) for name, item in held_items if name in overbooked_workers)
 
 
-def _held(state: State, offered: Collection[IssueId]) -> list[tuple[str, IssueId]]:
-    held = {
+def _list_held_items(state: State, offered: Collection[IssueId]) -> list[tuple[str, IssueId]]:
+    """Return the worker's name and the item for each claim, assignment and ``offered`` item that is open and
+    not in review.
+    """
+    pairs = {
         (str(claim.holder), item) for item, claim in CLAIMS.of(state).items() if claim.expires_at
     }
-    held |= {
+    pairs |= {
         (f"@{login}", item)
-        for item, one in MARKS.of(state).items()
-        for login in one.manual_assignees
+        for item, item_marks in MARKS.of(state).items()
+        for login in item_marks.manual_assignees
     }
-    held |= {(OFFERS.of(state)[item].worker, item) for item in offered}
+    pairs |= {(OFFERS.of(state)[item].worker, item) for item in offered}
     return [
         (name, item)
-        for name, item in held
+        for name, item in pairs
         if is_workable(item, state) and find_closing_pull(item, state) is None
     ]
 
 
-def _scope(plan: IssueId, state: State) -> Collection[IssueId]:
+def _list_plan_items(plan: IssueId, state: State) -> Collection[IssueId]:
     if plan == ALL_WORK:
         return state.items
     return {plan, *find_remaining_items(plan, build_work_for_readers(state, None))}
 
 
-def _worker(candidate: Candidate, load: int) -> Worker:
+def _build_worker(candidate: RosterCandidate, load: int) -> Worker:
     profile = candidate.profile
     skills = {digest(skill): level / MAX_SKILL_LEVEL for skill, level in profile.skills}
-    free = max(0, profile.capacity - load)
-    return Worker(profile.name, skills, free, frozenset(map(str, candidate.works)), load)
+    free_capacity = max(0, profile.capacity - load)
+    return Worker(profile.name, skills, free_capacity, frozenset(map(str, candidate.works)), load)
 
 
-def _ready(state: State) -> list[RankedItem]:
-    """The best first. Each is ranked as its readers see it, since they see its offer."""
-    views = defaultdict[frozenset[RepoId], set[RepoId]](set)
+def _rank_ready_items(state: State) -> list[RankedItem]:
+    """Return all ready items, the best first. Each is ranked as its readers see it, since they also see its offer."""
+    repos_by_view = defaultdict[frozenset[RepoId], set[RepoId]](set)
     for repo in state.repositories:
-        views[
-            frozenset(one for one in state.repositories if may_readers_know(state, one, repo))
+        repos_by_view[
+            frozenset(
+                other_repo
+                for other_repo in state.repositories
+                if may_readers_know(state, other_repo, repo)
+            )
         ].add(repo)
-    found = list[RankedItem]()
-    for seen, repos in views.items():
-        work = Work(state, seen.__contains__)
-        found += group_by_status(
-            (one for one in find_open_items(work) if one.repo in repos), work
+    ready_items = list[RankedItem]()
+    for visible_repos, repos in repos_by_view.items():
+        work = Work(state, visible_repos.__contains__)
+        ready_items += group_by_status(
+            (item for item in find_open_items(work) if item.repo in repos), work
         ).ready
-    return sorted(found, key=RankedItem.get_sort_key)
+    return sorted(ready_items, key=RankedItem.get_sort_key)

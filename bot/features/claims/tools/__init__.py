@@ -1,1 +1,4 @@
-"""The handlers of the tools for claims, and of `ecos agent`. They do IO, so the rules do not import them."""
+"""Handles the agents' tools for claims, and the command `ecos agent`.
+
+These handlers do IO, so the rules do not import them.
+"""

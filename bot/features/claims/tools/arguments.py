@@ -1,4 +1,4 @@
-"""The arguments and results of the tools for claims, and of ``ecos agent``."""
+"""Defines the arguments and results of the agents' tools for claims, and of the command ``ecos agent``."""
 
 from typing import Annotated, Literal, NotRequired, TypedDict
 
@@ -41,14 +41,16 @@ class Ready(Arguments, frozen=True):
     without_label: WithoutLabels = ()
 
 
-class _Skipped(TypedDict, total=False):
-    """If the policy keeps ready issues from the agent: how many for each barrier, and what a person can do."""
+class _SkippedIssues(TypedDict, total=False):
+    """The fields that an answer has if the policy keeps ready issues from the agent."""
 
     skipped: dict[str, int]
+    """How many issues each barrier keeps from the agent."""
     message: str
+    """What a person can do about the skipped issues."""
 
 
-class ReadyList(_Skipped):
+class ReadyList(_SkippedIssues):
     ok: bool
     taken: list[ItemRow]
     counts: dict[str, int]
@@ -76,11 +78,14 @@ class Next(Arguments, frozen=True):
 
 
 class NextOutcome(Outcome, total=False):
-    """If nothing is ready: how many issues are ``taken`` and ``blocked``, and ``skipped`` for each barrier."""
+    """The result of the tool ``next``. The counts are present if no issue is ready."""
 
     taken: int
+    """How many issues are taken or were given back."""
     blocked: int
+    """How many issues are blocked."""
     skipped: dict[str, int]
+    """How many issues each barrier keeps from the agent."""
     stale: str
 
 
@@ -112,7 +117,10 @@ class Context(Arguments, frozen=True):
 
 
 class ContextEntry(TypedDict, total=False):
-    """An item, a comment or a note. ``title`` and ``text`` are None if the agent may not read them."""
+    """An item, a comment or a note in the result of the tool ``context``.
+
+    ``title`` and ``text`` are None if the agent may not read them.
+    """
 
     item: str
     state: str
@@ -130,30 +138,33 @@ class ContextEntry(TypedDict, total=False):
 
 
 class PullEntry(ContextEntry, PullDetails):
-    """The details are there for an open pull request that closes the issue."""
+    """A pull request in the result of the tool ``context``. It has details if it is open and closes the issue."""
 
 
 class PlanComment(ContextEntry, total=False):
-    """A comment by a person with rights. ``on``: the plan."""
+    """A comment that a person with rights wrote on one of the issue's plans."""
 
     on: str
+    """The name of the plan that the comment is on."""
 
 
 class QuestionEntry(ContextEntry, total=False):
-    """``kind``: question, not-planned, answer or released."""
+    """An agent's question or a person's answer in the result of the tool ``context``."""
 
     kind: str
+    """One of ``question``, ``not-planned``, ``answer`` and ``released``."""
     origin: str
 
 
 class ContextReport(ItemRow, total=False):
-    """``cut``: the text was shortened. ``left_out``: how many entries of each list, or why."""
+    """The result of the tool ``context``: an issue with its plans, blockers, comments, notes and pull requests."""
 
     ok: bool
     by: str
     state: str
     text: str | None
     cut: bool
+    """Whether the text was shortened."""
     questions: list[QuestionEntry]
     plan: list[ContextEntry]
     plan_comments: list[PlanComment]
@@ -171,6 +182,7 @@ class ContextReport(ItemRow, total=False):
     untrusted: list[ContextEntry]
     stale: str
     left_out: dict[str, int | str]
+    """For each list, how many entries were left out, or why entries are missing."""
 
 
 class Note(Arguments, frozen=True):

@@ -1,4 +1,7 @@
-"""What is ready for a caller. Callers who see the same repositories share one board."""
+"""Finds and ranks the issues that are ready for a caller.
+
+Callers who see the same repositories share one cached board of issues.
+"""
 
 import asyncio
 from collections import Counter, deque
@@ -11,14 +14,18 @@ from operator import itemgetter
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.api.staleness import StaleWork
-from bot.features.claims.barriers import Barrier, Barriers
+from bot.features.claims.barriers import Barrier, BarrierChecker
 from bot.features.claims.facts import ClaimEnded, ItemClaimed, LapsesCleared
 from bot.features.claims.repairs.facts import RepairNoted
-from bot.features.claims.teams.offers import OFFERS, obstacle
-from bot.features.claims.texts import why
+from bot.features.claims.teams.offers import OFFERS, find_offer_end_reason
+from bot.features.claims.texts import render_rank_reasons
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.repairs import repairable, repairs_for, why_repair
-from bot.features.claims.tools.screening import Screening, explained
+from bot.features.claims.tools.repairs import (
+    explain_repair_need,
+    find_repairable_pull,
+    list_issues_to_repair,
+)
+from bot.features.claims.tools.screening import IssueScreener, summarise_barriers
 from bot.features.claims.tools.waiting import WaitingCalls
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.runtime.freshness import Freshness
@@ -36,237 +43,298 @@ from bot.work.order import ItemFilter, ItemsByStatus, RankedItem, Ranker
 from bot.work.reasons import TAKEN_STATUSES, Status
 from bot.work.status import Work
 
-KEPT = 64
-"""Boards that are kept up to date."""
-BEHIND = 20_000
-"""A board that nobody asked while so many items changed is dropped."""
-RELEASED = 50
-"""So many of the issues that an agent gave back are not offered to it again: until it claims them, a person
-deals with them, or ecos restarts."""
+MAX_CACHED_BOARDS = 64
+"""The maximum number of boards that are kept up to date."""
+MAX_PENDING_BOARD_CHANGES = 20_000
+"""A cached board is dropped if more than this many items have changed since anybody used it."""
+MAX_REMEMBERED_RELEASES = 50
+"""How many of the issues that an agent gave back are remembered, so that they are not offered to it again.
+
+An issue is remembered until the agent claims it, a person deals with it, or ecos restarts.
+"""
 
 
 class Backlog:
-    """Call :meth:`folded` with each entry of the log."""
+    """The cached, ranked view of the open issues from which callers get their next work.
+
+    Call :meth:`on_entry_folded` with each entry of the log.
+    """
 
     def __init__(self, freshness: Freshness | None = None) -> None:
         self._boards: dict[frozenset[RepoId], StatusBoard] = {}
-        self.waiting = WaitingCalls()
-        self.stale = StaleWork(freshness)
+        self.waiting_calls = WaitingCalls()
+        self.stale_work = StaleWork(freshness)
         if freshness is not None:
-            freshness.listeners.append(self.waiting.note_change)
-        self.screening = Screening()
-        self._asked = Counter[IssueId]()
-        self._released: dict[str, deque[IssueId]] = {}
+            freshness.listeners.append(self.waiting_calls.note_change)
+        self.screening = IssueScreener()
+        self._pending_claims = Counter[IssueId]()
+        self._released_by_agent: dict[str, deque[IssueId]] = {}
 
-    def sorted(self, caller: Caller, plan: IssueId | None, wanted: ItemFilter) -> ItemsByStatus:
-        """Use it before the next ``await``."""
-        return wanted.filter_items(self._board(caller).get_items_by_status(plan), caller.state)
+    def sort_items(
+        self, caller: Caller, plan: IssueId | None, selection: ItemFilter
+    ) -> ItemsByStatus:
+        """Return the selected open items of ``plan``: the ready ones, the best first, and the others with their status.
 
-    def screened(
-        self, caller: Caller, plan: IssueId | None, wanted: ItemFilter
+        The result is valid for the current state only, so use it before the next ``await``.
+        """
+        return selection.filter_items(
+            self._get_current_board(caller).get_items_by_status(plan), caller.state
+        )
+
+    def sort_and_screen_items(
+        self, caller: Caller, plan: IssueId | None, selection: ItemFilter
     ) -> tuple[ItemsByStatus, dict[IssueId, Barrier]]:
-        """Like :meth:`sorted`, but the ready issues that the caller may not take are apart."""
-        backlog = self.sorted(caller, plan, wanted)
-        barrier = self.screening.known(caller)
-        ranks = backlog.ready if caller.state.policy.agent_rules != AgentRules() else ()
-        barriers = {rank.item: its for rank in ranks if (its := barrier(rank.item))}
-        if not barriers:
-            return backlog, barriers
-        allowed = [rank for rank in backlog.ready if rank.item not in barriers]
-        return ItemsByStatus(allowed, backlog.others), barriers
+        """Return the items as :meth:`sort_items` does, but without the ready issues that the caller may not take.
 
-    def repairs(self, caller: Caller, plan: IssueId | None, wanted: ItemFilter) -> list[IssueId]:
-        """The issues whose repair is the caller's turn, whether or not it may take them."""
-        board = self._board(caller)
+        Those issues are returned separately, each with its barrier.
+        """
+        sorted_items = self.sort_items(caller, plan, selection)
+        find_barrier = self.screening.build_barrier_finder(caller)
+        ranks = sorted_items.ready if caller.state.policy.agent_rules != AgentRules() else ()
+        barriers = {rank.item: barrier for rank in ranks if (barrier := find_barrier(rank.item))}
+        if not barriers:
+            return sorted_items, barriers
+        allowed = [rank for rank in sorted_items.ready if rank.item not in barriers]
+        return ItemsByStatus(allowed, sorted_items.others), barriers
+
+    def list_repair_issues(
+        self, caller: Caller, plan: IssueId | None, selection: ItemFilter
+    ) -> list[IssueId]:
+        """Return the selected issues whose repair is the caller's turn, even if a barrier keeps it from taking them."""
+        board = self._get_current_board(caller)
         items = (
-            item for item in repairs_for(caller, board.work) if wanted.matches(item, caller.state)
+            item
+            for item in list_issues_to_repair(caller, board.work)
+            if selection.matches(item, caller.state)
         )
         return [item for item in items if item in board.get_items_by_status(plan).others]
 
-    def work(self, caller: Caller) -> Work:
-        return self._board(caller).work
+    def get_work_view(self, caller: Caller) -> Work:
+        """Return the cached model of work for the repositories that the caller sees."""
+        return self._get_current_board(caller).work
 
-    def best(
+    def find_best_issue(
         self,
         caller: Caller,
         plan: IssueId | None,
-        wanted: ItemFilter,
+        selection: ItemFilter,
         skip: Callable[[IssueId], bool] = lambda _: False,
-        of_runner: Barriers | None = None,
+        runner_barriers: BarrierChecker | None = None,
     ) -> RankedItem | None:
-        """The first that nobody is asking for: repairs, the caller's answers and offers, the rest, those of others."""
+        """Return the best issue for the caller that nobody else is claiming at this moment, or None.
+
+        Repairs come first, then the issues with an answer or an offer for the caller, then the remaining
+        issues, and last those with an answer or an offer for others.
+        """
         state = caller.state
         name = str(caller.holder)
-        skipped = {*self.released(caller.holder.agent)}
+        released_items = {*self.list_released_issues(caller.holder.agent)}
         offers = OFFERS.of(state)
-        own = any(one.worker == name for one in offers.values())
+        has_own_offers = any(offer.worker == name for offer in offers.values())
         best: tuple[int, RankedItem | None] = 2, None
-        board = self._board(caller)
-        barrier = self.screening.known(caller, of_runner)
+        board = self._get_current_board(caller)
+        find_barrier = self.screening.build_barrier_finder(caller, runner_barriers)
         items = board.get_items_by_status(plan)
-        repairs = self.repairs(caller, plan, wanted)
-        answered, others = find_newly_answered_issues(caller.holder, state, caller.ports.now())
+        repairs = self.list_repair_issues(caller, plan, selection)
+        answered, answered_for_others = find_newly_answered_issues(
+            caller.holder, state, caller.ports.now()
+        )
         ranker = Ranker(board.work)
         ready = items.ready
-        if wanted.unblocked:
+        if selection.unblocked:
             ready = sorted(
-                (*ready, *map(ranker.rank_item, wanted.unblocked)), key=RankedItem.get_sort_key
+                (*ready, *map(ranker.rank_item, selection.unblocked)), key=RankedItem.get_sort_key
             )
         resumed = [rank for rank in ready if rank.item in answered] if answered else []
         for rank in chain(map(ranker.rank_item, repairs), resumed, ready):
             # Others who ask for the caller's own repair are refused, so it does not wait for them.
-            asked = rank.item in self._asked and not (
+            is_being_claimed = rank.item in self._pending_claims and not (
                 rank.item in repairs and rank.item in caller.claims()
             )
-            if asked or rank.item in skipped or not wanted.matches(rank.item, state):
+            if (
+                is_being_claimed
+                or rank.item in released_items
+                or not selection.matches(rank.item, state)
+            ):
                 continue
-            if skip(rank.item) or barrier(rank.item) or self.stale.is_stale(rank.item, board.work):
+            if (
+                skip(rank.item)
+                or find_barrier(rank.item)
+                or self.stale_work.is_stale(rank.item, board.work)
+            ):
                 continue
-            if rank.item in others:
+            if rank.item in answered_for_others:
                 best = min(best, (1, rank), key=itemgetter(0))
                 continue
             if rank.item in repairs or rank.item in answered:
                 return rank
             offer = offers.get(rank.item)
-            if (offer is None and not own) or (offer is not None and offer.worker == name):
+            if (offer is None and not has_own_offers) or (
+                offer is not None and offer.worker == name
+            ):
                 return rank
             best = min(best, (offer is not None, rank), key=itemgetter(0))
         return best[1]
 
-    def _board(self, caller: Caller) -> StatusBoard:
+    def _get_current_board(self, caller: Caller) -> StatusBoard:
+        """Return the board for the repositories that the caller sees, taken from the cache and brought up to date."""
         state = caller.state
         now = caller.ports.now()
         board = self._boards.pop(caller.sees, None) or StatusBoard(state, caller.sees, now)
-        if len(self._boards) >= KEPT:
+        if len(self._boards) >= MAX_CACHED_BOARDS:
             del self._boards[next(iter(self._boards))]
         board.advance_to(state, now)
         self._boards[caller.sees] = board
         return board
 
-    def released(self, agent: str) -> Collection[IssueId]:
-        return self._released.get(agent, ())
+    def list_released_issues(self, agent: str) -> Collection[IssueId]:
+        """Return the issues that ``agent`` has recently given back, which are not offered to it again."""
+        return self._released_by_agent.get(agent, ())
 
-    def folded(self, before: State, after: State, payload: Payload | None) -> None:
-        """Note what may have changed, and what agents give back, at whichever member."""
-        self.waiting.folded(payload)
-        if self._boards and (named := [*find_touched_items(before, payload)]):
+    def on_entry_folded(self, before: State, after: State, payload: Payload | None) -> None:
+        """Note which items a log entry may have changed, and which issues agents gave back.
+
+        This also covers the calls that another member of the group has received.
+        """
+        self.waiting_calls.on_entry_folded(payload)
+        if self._boards and (touched_items := [*find_touched_items(before, payload)]):
             for sees, board in [*self._boards.items()]:
-                board.touched_items.update(named)
-                if len(board.touched_items) > BEHIND:
+                board.touched_items.update(touched_items)
+                if len(board.touched_items) > MAX_PENDING_BOARD_CHANGES:
                     del self._boards[sees]
         if not isinstance(payload, Decided):
             return
         for fact in payload.facts:
             if isinstance(fact, ClaimEnded) and fact.given_back:
                 claim = CLAIMS.of(before).get(fact.item)
-                ended = fact.item not in CLAIMS.of(after)
-                if claim and ended and claim.holder.agent and claim.holder != TERMINAL_HOLDER:
-                    items = self._released.setdefault(claim.holder.agent, deque(maxlen=RELEASED))
+                has_ended = fact.item not in CLAIMS.of(after)
+                if claim and has_ended and claim.holder.agent and claim.holder != TERMINAL_HOLDER:
+                    items = self._released_by_agent.setdefault(
+                        claim.holder.agent, deque(maxlen=MAX_REMEMBERED_RELEASES)
+                    )
                     items.append(fact.item)
             elif isinstance(fact, LapsesCleared):
-                self._forget(fact.item, *self._released)
-            elif isinstance(fact, RepairNoted) and _has_new_request(fact, before):
+                self._forget_release(fact.item, *self._released_by_agent)
+            elif isinstance(fact, RepairNoted) and _has_new_repair_request(fact, before):
                 for item in list_issues_closed_by(fact.item, after):
-                    self._forget(item, *self._released)
+                    self._forget_release(item, *self._released_by_agent)
             elif isinstance(fact, ItemClaimed):
-                self._forget(fact.item, fact.holder.agent)
+                self._forget_release(fact.item, fact.holder.agent)
 
-    def _forget(self, item: IssueId, *agents: str) -> None:
+    def _forget_release(self, item: IssueId, *agents: str) -> None:
+        """Forget that ``agents`` gave ``item`` back, so that it can be offered to them again."""
         for agent in agents:
-            while item in self.released(agent):
-                self._released[agent].remove(item)
+            while item in self.list_released_issues(agent):
+                self._released_by_agent[agent].remove(item)
 
     @contextmanager
-    def asking(self, item: IssueId) -> Iterator[None]:
-        """Others are offered the next item meanwhile. That saves refusals; the log alone decides who gets one."""
-        self._asked[item] += 1
+    def mark_claim_pending(self, item: IssueId) -> Iterator[None]:
+        """Mark ``item`` as being claimed for the duration of the block, so that other callers are offered the
+        next item.
+
+        This only saves refusals. The log alone decides who gets an item.
+        """
+        self._pending_claims[item] += 1
         try:
             yield
         finally:
-            self._asked[item] -= 1
-            if not self._asked[item]:
-                del self._asked[item]
-                self.waiting.wake()  # it may still be ready
+            self._pending_claims[item] -= 1
+            if not self._pending_claims[item]:
+                del self._pending_claims[item]
+                self.waiting_calls.wake()  # it may still be ready
 
 
-def _has_new_request(noted: RepairNoted, before: State) -> bool:
-    earlier = {request.key for request in get_repair_state(noted.item, before).requests}
-    return bool(noted.repair and {request.key for request in noted.repair.requests} - earlier)
+def _has_new_repair_request(fact: RepairNoted, before: State) -> bool:
+    earlier_keys = {request.key for request in get_repair_state(fact.item, before).requests}
+    return bool(fact.repair and {request.key for request in fact.repair.requests} - earlier_keys)
 
 
-async def ready(backlog: Backlog, caller: Caller, asked: tools.Ready) -> tools.ReadyList:
-    """It only reads, so it also answers from the data folder of a scan."""
-    plan, wanted = await scope(caller, asked)
-    staleness = backlog.stale.check_plan(caller, plan, wanted.repos)
-    candidates = backlog.sorted(caller, plan, wanted).ready
-    await backlog.screening.learn(caller, (rank.item for rank in candidates))
-    (found, barriers) = backlog.screened(caller, plan, wanted)
+async def list_ready_issues(
+    backlog: Backlog, caller: Caller, params: tools.Ready
+) -> tools.ReadyList:
+    """Handle the tool ``ready``: list the issues that can start now, the best first, and those that are taken.
+
+    The tool only reads, so it also answers from the data folder of a scan.
+    """
+    plan, selection = await resolve_scope(caller, params)
+    staleness = backlog.stale_work.check_plan(caller, plan, selection.repos)
+    candidates = backlog.sort_items(caller, plan, selection).ready
+    await backlog.screening.prefetch_author_rights(caller, (rank.item for rank in candidates))
+    (sorted_items, barriers) = backlog.sort_and_screen_items(caller, plan, selection)
     claims = CLAIMS.of(caller.state)
-    free = [*found.ready]
-    counts = found.count_by_status()
-    if own := {*offers_to(caller)}:
-        free.sort(key=lambda one: one.item not in own)
-    work = backlog.work(caller)
-    held = nsmallest(
-        asked.limit,
-        found.list_with_status(*TAKEN_STATUSES),
-        key=lambda one: (one not in claims, one),
+    ready_items = [*sorted_items.ready]
+    counts = sorted_items.count_by_status()
+    if own_offers := {*list_open_offers(caller)}:
+        ready_items.sort(key=lambda rank: rank.item not in own_offers)
+    work = backlog.get_work_view(caller)
+    taken_items = nsmallest(
+        params.limit,
+        sorted_items.list_with_status(*TAKEN_STATUSES),
+        key=lambda item: (item not in claims, item),
     )
-    listed: tools.ReadyList = {
+    result: tools.ReadyList = {
         "ok": True,
-        "taken": [caller.status(one, work) for one in held],
+        "taken": [caller.status(item, work) for item in taken_items],
         "counts": counts,
-        "ready": await asyncio.gather(*(described(caller, rank) for rank in free[: asked.limit])),
+        "ready": await asyncio.gather(
+            *(describe_ranked_issue(caller, rank) for rank in ready_items[: params.limit])
+        ),
     }
     if barriers:
-        listed["skipped"], listed["message"] = explained(backlog.screening, caller, barriers)
+        result["skipped"], result["message"] = summarise_barriers(
+            backlog.screening, caller, barriers
+        )
     if staleness:
-        listed["stale"] = staleness.message
-    return listed
+        result["stale"] = staleness.message
+    return result
 
 
-async def scope(
-    caller: Caller, asked: tools.Ready | tools.Next
+async def resolve_scope(
+    caller: Caller, params: tools.Ready | tools.Next
 ) -> tuple[IssueId | None, ItemFilter]:
-    """The plan, repositories and labels that are asked for. Raises UserMistake."""
+    """Return the plan, and the selection of repositories and labels, that the arguments ask for. Raises UserMistake."""
     repos = caller.works
-    if asked.repository:
-        repos &= {await caller.access.repository(caller.grant, asked.repository)}
-    labels, without = (tuple(map(label_digest, one)) for one in (asked.label, asked.without_label))
-    wanted = ItemFilter(None if repos == caller.sees else repos, labels, without)
-    return caller.item(asked.plan) if asked.plan else None, wanted
+    if params.repository:
+        repos &= {await caller.access.repository(caller.grant, params.repository)}
+    labels, excluded_labels = (
+        tuple(map(label_digest, label_names))
+        for label_names in (params.label, params.without_label)
+    )
+    selection = ItemFilter(None if repos == caller.sees else repos, labels, excluded_labels)
+    return caller.item(params.plan) if params.plan else None, selection
 
 
-async def described(caller: Caller, rank: RankedItem) -> ItemRow:
-    if pull := repairable(caller, rank.item):
-        repair: ItemRow = {"why": why_repair(caller, pull), **caller.status(rank.item)}
+async def describe_ranked_issue(caller: Caller, rank: RankedItem) -> ItemRow:
+    """Return the row for a ready issue or a repair, with its title, its status and why it is next."""
+    if pull := find_repairable_pull(caller, rank.item):
+        repair: ItemRow = {"why": explain_repair_need(caller, pull), **caller.status(rank.item)}
         return {**await caller.titled(rank.item), **repair}
     return {
-        **await offered(caller, rank.item),
-        "why": str(why(rank, caller.name)),
+        **await describe_item_with_offer(caller, rank.item),
+        "why": str(render_rank_reasons(rank, caller.name)),
         "status": Status.READY.value,
         "reasons": [],
     }
 
 
-async def offered(caller: Caller, item: IssueId) -> ItemRow:
-    """The item with its title, and with its offer if it has one."""
+async def describe_item_with_offer(caller: Caller, item: IssueId) -> ItemRow:
+    """Return the row for ``item`` with its title, and with its offer if it has one."""
     row = await caller.titled(item)
     if offer := OFFERS.of(caller.state).get(item):
         row |= {"offered_to": offer.worker, "offered_until": timestamp(offer.until)}
     return row
 
 
-def offers_to(caller: Caller) -> list[IssueId]:
-    """Those that it can take now."""
+def list_open_offers(caller: Caller) -> list[IssueId]:
+    """Return the issues that are offered to the caller and that it can take now."""
     state = caller.state
     work = caller.work()
-    barriers = Barriers(caller.holder, state)
+    barriers = BarrierChecker(caller.holder, state)
     return sorted(
         item
         for item, offer in OFFERS.of(state).items()
         if offer.worker == str(caller.holder) and item.repo in caller.works
         if work.get_status(item) is Status.READY
-        and not obstacle(item, state)
-        and not barriers.at(item)
+        and not find_offer_end_reason(item, state)
+        and not barriers.find_barrier(item)
     )

@@ -1,4 +1,4 @@
-"""Puts the calls about claims into the log, and finds their tokens, refusals and filed issues there."""
+"""Writes agents' calls about claims to the log, and reads the resulting tokens, refusals and filed issues from it."""
 
 import asyncio
 from contextlib import suppress
@@ -7,7 +7,7 @@ from hashlib import sha256
 from bot.api.caller import Caller
 from bot.api.calls import CLAIM_OVER, Calls
 from bot.errors import Outage, UserMistake
-from bot.features.claims.discoveries.filing import DISCOVERED, UNPLACED
+from bot.features.claims.discoveries.filing import DISCOVERED_ISSUES, PENDING_LINKS
 from bot.features.claims.inbounds import ClaimRefused, WorkCalled
 from bot.features.claims.messages import WorkRefused
 from bot.github.writes.marker import reply_marker
@@ -23,79 +23,104 @@ from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, Holder
 from bot.system.tasks import wait_for
 from bot.vocabulary import Index, IssueId
 
-LINKING_SECONDS = 2.0
+LINK_WAIT_SECONDS = 2.0
 
 
 class ClaimCalls:
+    """Submits calls about claims to the log, and looks up what became of them."""
+
     def __init__(self, calls: Calls) -> None:
         self.replica = calls.replica
         self.ports = calls.ports
-        self.text = calls.text
+        self.build_text = calls.text
         self._calls = calls
-        self._noting = set[str]()
+        self._refusals_being_logged = set[str]()
 
-    async def decide(self, call: WorkCalled, *texts: Text) -> str | WorkRefused:
-        """Returns its cause if it was done. Raises Outage."""
+    async def submit(self, call: WorkCalled, *texts: Text) -> str | WorkRefused:
+        """Submit ``call`` to the log and wait for the decision.
+
+        Returns the call's cause, which is its key in the log, if it was carried out, or else the refusal.
+        Raises Outage.
+        """
         cause, messages = await self._calls.decide(call, *texts)
         return next((message for message in messages if isinstance(message, WorkRefused)), cause)
 
-    async def note_refusal(self, message: WorkRefused, by: Holder) -> None:
-        """Logs it once for each claim and asker. If the log is away, the refusal is not counted."""
+    async def record_refusal(self, message: WorkRefused, by: Holder) -> None:
+        """Log that an agent was refused an issue, once for each claim and agent.
+
+        If the log is unavailable, the refusal is not counted.
+        """
         claim = CLAIMS.of(self.replica.state).get(message.item)
-        name = sha256(codec.dump((message.item, by.agent, claim.token if claim else message.taken)))
-        cause = f"call:{name.hexdigest()[:32]}"
-        if cause in self._noting or self.ports.history.by_key(cause):
+        key_hash = sha256(
+            codec.dump((message.item, by.agent, claim.token if claim else message.taken))
+        )
+        cause = f"call:{key_hash.hexdigest()[:32]}"
+        if cause in self._refusals_being_logged or self.ports.history.by_key(cause):
             return
-        self._noting.add(cause)
+        self._refusals_being_logged.add(cause)
         try:
             with suppress(Outage, TimeoutError):
                 await wait_for(self._calls.send(cause, ClaimRefused(message.item, by), ()), BRIEFLY)
         finally:
-            self._noting.discard(cause)
+            self._refusals_being_logged.discard(cause)
 
-    def token(self, cause: str, item: IssueId) -> Index:
-        """The index of the decision that took effect. After a change of leader, one without effect may follow it."""
-        entries = (one.entry for one in self.ports.history.by_key(cause))
-        decisions = [one.index for one in entries if one.kind == codec.get_kind_name(Decided)]
+    def find_claim_token(self, cause: str, item: IssueId) -> Index:
+        """Return the token of the claim that ``cause`` made, which is the index of the decision that took effect.
+
+        After a change of leader, a second decision without effect may follow that one.
+        """
+        entries = (record.entry for record in self.ports.history.by_key(cause))
+        decision_indexes = [
+            entry.index for entry in entries if entry.kind == codec.get_kind_name(Decided)
+        ]
         claim = CLAIMS.of(self.replica.state).get(item)
-        return claim.token if claim and claim.token in decisions else decisions[-1]
+        return claim.token if claim and claim.token in decision_indexes else decision_indexes[-1]
 
-    async def file(
+    async def submit_filing(
         self, call: WorkCalled, texts: tuple[Text, ...], refused: WorkRefused | None
     ) -> str | WorkRefused:
-        """As :meth:`decide`, but a repeated call gets the cause of the first. ``refused``: the answer to a new one.
+        """Submit a call that files an issue, as :meth:`submit` does, but give a repeated call the cause of the first.
 
-        The filings of an agent at an item are numbered, so that all members give the next one the same cause.
-        A number that was used before a restore is left out, or the two issues would be taken for twins.
+        ``refused``, if set, is the answer to a call that is not a repetition.
+
+        The filings of an agent at an item are numbered, so that all members of the group give the next one
+        the same cause. A number that was used before a restore is skipped, or else the two issues would be
+        taken for duplicates.
         """
         history = self.ports.history
-        nth = 0
-        used = {discovery.marker for discovery in DISCOVERED.of(self.replica.state).values()}
+        filing_number = 0
+        used_markers = {
+            discovery.marker for discovery in DISCOVERED_ISSUES.of(self.replica.state).values()
+        }
         while True:
-            name = sha256(codec.dump((call.by.agent, call.item, nth))).hexdigest()
-            cause = f"call:{name[:32]}"
-            nth = nth + 1
-            if new := not history.by_key(cause):
-                if reply_marker(make_action_id(cause, 0)) in used:
+            key_hash = sha256(codec.dump((call.by.agent, call.item, filing_number))).hexdigest()
+            cause = f"call:{key_hash[:32]}"
+            filing_number = filing_number + 1
+            if is_new := not history.by_key(cause):
+                if reply_marker(make_action_id(cause, 0)) in used_markers:
                     continue
                 if refused:
                     return refused
                 await self._calls.send(cause, call, texts)
-            first = load_inbound(history, cause)
-            assert isinstance(first, WorkCalled)
-            words = [history.text(one) for one in (first.text, first.title) if one]
-            if words != [one.content for one in texts] or _place(first) != _place(call):
+            first_call = load_inbound(history, cause)
+            assert isinstance(first_call, WorkCalled)
+            stored_texts = [
+                history.text(text_id) for text_id in (first_call.text, first_call.title) if text_id
+            ]
+            if stored_texts != [text.content for text in texts] or _get_placement_key(
+                first_call
+            ) != _get_placement_key(call):
                 continue
-            refusal = await self._refusal(cause)
-            if new or not (refusal or isinstance(self.filed(cause), str)):
+            refusal = await self._wait_for_refusal(cause)
+            if is_new or not (refusal or isinstance(self.find_filing_result(cause), str)):
                 return refusal or cause
 
-    async def _refusal(self, cause: str) -> WorkRefused | None:
-        """Waits until ``cause`` is decided."""
+    async def _wait_for_refusal(self, cause: str) -> WorkRefused | None:
+        """Wait until ``cause`` is decided, and return its refusal, or None if it was not refused."""
         await self.replica.wait_until(lambda: self._is_decided(cause))
-        life = self.ports.history.by_key(cause)
-        payloads = (codec.decode(one.entry) for one in reversed(life))
-        match next((one.facts for one in payloads if isinstance(one, Decided)), ()):
+        records = self.ports.history.by_key(cause)
+        payloads = (codec.decode(record.entry) for record in reversed(records))
+        match next((payload.facts for payload in payloads if isinstance(payload, Decided)), ()):
             case (OperatorAnswered((WorkRefused() as refused,)), *_):
                 return refused
             case _:
@@ -103,17 +128,23 @@ class ClaimCalls:
 
     def _is_decided(self, cause: str) -> bool:
         state = self.replica.state
-        life = self.ports.history.by_key(cause)
-        return bool(life) and life[0].entry.index <= state.applied and cause not in state.waiting
+        records = self.ports.history.by_key(cause)
+        return (
+            bool(records) and records[0].entry.index <= state.applied and cause not in state.waiting
+        )
 
-    async def linked(self, new: IssueId) -> None:
-        """Waits briefly until the links of a new issue count, so that the caller's next call sees them."""
+    async def wait_until_linked(self, new_issue: IssueId) -> None:
+        """Wait briefly until the links of a new issue are in the state, so that the caller's next call sees them."""
         with suppress(TimeoutError):  # they come later
-            async with asyncio.timeout(LINKING_SECONDS):
-                await self.replica.wait_until(lambda: new not in UNPLACED.of(self.replica.state))
+            async with asyncio.timeout(LINK_WAIT_SECONDS):
+                await self.replica.wait_until(
+                    lambda: new_issue not in PENDING_LINKS.of(self.replica.state)
+                )
 
-    def filed(self, cause: str) -> int | str | None:
-        """The number of the issue that it filed, why that was given up, or ``None`` while it is under way."""
+    def find_filing_result(self, cause: str) -> int | str | None:
+        """Return the number of the issue that ``cause`` filed, the reason why it was given up, or None while
+        it is pending.
+        """
         for outcome in self._calls.list_outcomes(cause):
             if isinstance(outcome, str):
                 return outcome
@@ -122,14 +153,18 @@ class ClaimCalls:
         return None
 
 
-def _place(call: WorkCalled) -> object:
+def _get_placement_key(call: WorkCalled) -> object:
+    """Return the repository and relation of the issue that ``call`` files, for comparing two calls."""
     return call.placement and (call.placement.repo, call.placement.kinship)
 
 
-def token_of(caller: Caller, item: IssueId, token: int | None) -> Index | None:
-    """The person at the terminal need not type the token, nor does an agent that a runner started."""
-    implied = caller.grant.only or (token is None and caller.holder == TERMINAL_HOLDER)
-    own = caller.claims().get(item) if implied else None
-    if caller.grant.only and own is None:
+def resolve_claim_token(caller: Caller, item: IssueId, token: int | None) -> Index | None:
+    """Return the claim token to use for the caller's call about ``item``, or None if there is none.
+
+    The person at the terminal need not give the token, and neither does an agent that a runner started.
+    """
+    is_implied = caller.grant.only or (token is None and caller.holder == TERMINAL_HOLDER)
+    own_claim = caller.claims().get(item) if is_implied else None
+    if caller.grant.only and own_claim is None:
         raise UserMistake(CLAIM_OVER)
-    return own.token if own else Index(token) if token else None
+    return own_claim.token if own_claim else Index(token) if token else None

@@ -1,4 +1,4 @@
-"""What a new worker needs to know of an issue, within a given size."""
+"""Implements the tool ``context``, which collects what a new worker needs to know about an issue, within a size."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable
@@ -12,20 +12,21 @@ from bot.api.comments import ListedComment, fetch_thread
 from bot.api.fitting import fitted
 from bot.features.claims.facts import NOTES
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.finished import how_finished
-from bot.features.claims.tools.holds import questions
-from bot.features.claims.tools.pull_report import add_to_context
+from bot.features.claims.tools.finished import describe_finished_item
+from bot.features.claims.tools.holds import list_questions_and_answers
+from bot.features.claims.tools.pull_report import add_pull_report_to_context
 from bot.messaging.events.formats import timestamp
 from bot.orchestrator.say.audience import get_other_end
 from bot.state.feature_tables.joint_runs import find_joined_pull, list_pull_members
 from bot.vocabulary import IssueId, ItemKind
 from bot.work.graph import find_reachable
 
-MOST = 20
-"""Items of each list."""
-PLANS = 3
-COUNT_SIZE = len('"comments": 500, ')
-LISTS = (
+MAX_ITEMS_PER_LIST = 20
+"""The maximum number of items in the list of blockers and in that of pull requests."""
+MAX_PLANS = 3
+COMMENT_COUNT_CHARS = len('"comments": 500, ')
+"""The characters reserved for the count of omitted comments, which is added after the result has been shortened."""
+SHORTENABLE_LISTS = (
     "questions",
     "plan",
     "plan_comments",
@@ -42,42 +43,62 @@ LISTS = (
     "untrusted",
 )
 
-SessionsNear = Callable[[Caller, list[IssueId], int, dict[str, int | str]], Awaitable[JsonObject]]
-"""For these items and this size: ``sessions`` and ``session_notes``. It notes in the last what it leaves out."""
+SessionContextReader = Callable[
+    [Caller, list[IssueId], int, dict[str, int | str]], Awaitable[JsonObject]
+]
+"""A function that returns the fields ``sessions`` and ``session_notes`` for the given items and size.
+
+It notes what it leaves out in its last argument.
+"""
 
 
 @dataclass(slots=True)
-class _Collector:
-    """``untrusted``: the texts of people without triage rights. ``left_out``: how many entries of each list."""
+class _ContextCollector:
+    """Builds the entries of a ``context`` result, and keeps track of what is untrusted or left out."""
 
     caller: Caller
     with_untrusted: bool
     untrusted: list[JsonObject] = field(default_factory=list)
+    """The entries for texts by people without triage rights."""
     left_out: dict[str, int | str] = field(default_factory=dict)
+    """For each list, how many entries were left out, or why entries are missing."""
 
-    async def item(self, item: IssueId, *, text: bool = False) -> JsonObject:
+    async def describe_item(self, item: IssueId, *, with_text: bool = False) -> JsonObject:
         caller = self.caller
-        known = self.caller.state.items.get(item)
-        if known is None:
+        snapshot = self.caller.state.items.get(item)
+        if snapshot is None:
             return {"item": str(caller.name(item))}
         title, body = await caller.passages(item)
-        entry: JsonObject = {**await caller.titled(item, title), "by": known.author.login}
+        entry: JsonObject = {**await caller.titled(item, title), "by": snapshot.author.login}
         if not title.readable:
-            words = {"title": title.cleaned()} | ({"text": body.cleaned()} if text else {})
-            self.untrusted.append({key: entry[key] for key in ("item", "by", "origin")} | words)
-        return entry | {"state": known.state.value} | ({"text": body.text()} if text else {})
+            untrusted_texts = {"title": title.cleaned()} | (
+                {"text": body.cleaned()} if with_text else {}
+            )
+            self.untrusted.append(
+                {key: entry[key] for key in ("item", "by", "origin")} | untrusted_texts
+            )
+        return (
+            entry | {"state": snapshot.state.value} | ({"text": body.text()} if with_text else {})
+        )
 
-    async def items(self, name: str, items: Iterable[IssueId]) -> list[JsonObject]:
-        listed = [*dict.fromkeys(items)]
-        self.left_out[name] = len(listed[MOST:])
-        entries = [await self.item(one) for one in listed[:MOST]]
-        if name == "blockers":
-            for entry, item in zip(entries, listed, strict=False):
-                entry.update(await how_finished(self.caller, item))
+    async def describe_items(self, list_name: str, items: Iterable[IssueId]) -> list[JsonObject]:
+        """Return the entries of the first items for the list ``list_name``, and count the rest as left out.
+
+        The entry of a finished blocker also says how it was finished.
+        """
+        unique_items = [*dict.fromkeys(items)]
+        self.left_out[list_name] = len(unique_items[MAX_ITEMS_PER_LIST:])
+        entries = [await self.describe_item(item) for item in unique_items[:MAX_ITEMS_PER_LIST]]
+        if list_name == "blockers":
+            for entry, item in zip(entries, unique_items, strict=False):
+                entry.update(await describe_finished_item(self.caller, item))
         return entries
 
-    async def comments(self, item: IssueId) -> list[JsonObject]:
-        """The newest first, without those of ecos and mere commands."""
+    async def list_comments(self, item: IssueId) -> list[JsonObject]:
+        """Return the trusted comments on ``item``, the newest first, and add the others to ``untrusted``.
+
+        The comments of ecos, and those that contain only commands, are left out.
+        """
         readable = list[JsonObject]()
         comments = await self._fetch_comments(item, "comments")
         passages = await asyncio.gather(*(comment.read(self.caller) for comment in comments))
@@ -107,73 +128,97 @@ class _Collector:
             if text
         ]
 
-    async def notes(self, item: IssueId) -> list[JsonObject]:
+    async def list_notes(self, item: IssueId) -> list[JsonObject]:
         caller = self.caller
         entries = list[JsonObject]()
         for note in reversed(NOTES.of(caller.state).get(item, ())):
-            if (words := caller.words(note.text)) is not None:
-                passage = await caller.passage(words, note.by, item.repo)
+            if (note_text := caller.words(note.text)) is not None:
+                passage = await caller.passage(note_text, note.by, item.repo)
                 entries.append({**passage.row(), "at": timestamp(note.at)})
         return entries
 
-    async def _fetch_comments(self, item: IssueId, name: str) -> tuple[ListedComment, ...]:
+    async def _fetch_comments(self, item: IssueId, list_name: str) -> tuple[ListedComment, ...]:
         thread = await fetch_thread(item, self.caller.state, self.caller.access.github.send)
         if thread.missing:
-            self.left_out[name] = thread.missing
+            self.left_out[list_name] = thread.missing
         return thread.comments
 
 
-async def context(
-    sessions: SessionsNear, caller: Caller, asked: tools.Context
+async def build_context_report(
+    read_sessions: SessionContextReader, caller: Caller, params: tools.Context
 ) -> tools.ContextReport:
-    item = caller.item(asked.item)
+    """Return the issue with its plans, blockers, comments, notes and pull requests, shortened to the requested size."""
+    item = caller.item(params.item)
     state = caller.state
-    untrusted = asked.untrusted and caller.grant.only is None  # no person watches a runner's agent
-    collect = _Collector(caller, untrusted)
-    ends = (
+    with_untrusted = (
+        params.untrusted and caller.grant.only is None
+    )  # no person watches a runner's agent
+    collector = _ContextCollector(caller, with_untrusted)
+    confirmed_links = (
         (link, get_other_end(link, item))
         for link in state.list_links_in_effect(item)
         if state.links[link].is_confirmed
     )
-    near = [(link, end) for link, end in ends if end.repo in caller.sees and end in state.items]
+    visible_links = [
+        (link, end)
+        for link, end in confirmed_links
+        if end.repo in caller.sees and end in state.items
+    ]
     work = caller.work()
-    needed = (one.item for one in (*work.find_blockers(item), *work.find_direct_dependencies(item)))
-    pulls = (end for _, end in near if state.items[end].kind is ItemKind.PULL_REQUEST)
-    above = [
+    dependencies = (
+        dependency.item
+        for dependency in (*work.find_blockers(item), *work.find_direct_dependencies(item))
+    )
+    pulls = (end for _, end in visible_links if state.items[end].kind is ItemKind.PULL_REQUEST)
+    ancestors = [
         *islice(
             find_reachable(
                 item,
-                lambda one: (*work.list_open_containing_items(one), *work.list_blocked_items(one)),
+                lambda ancestor: (
+                    *work.list_open_containing_items(ancestor),
+                    *work.list_blocked_items(ancestor),
+                ),
             ),
             1_000,
         )
     ]
-    plans = [*filter(work.masters.__contains__, above)]
+    plans = [*filter(work.masters.__contains__, ancestors)]
     parents = sorted(work.find_parents(item))
-    nearest_plans = [*dict.fromkeys(parents + plans)][:PLANS]
-    result: JsonObject = {"ok": True, **await collect.item(item, text=True), **caller.status(item)}
-    if joined := find_joined_pull(item, state):
-        others = [issue for issue in list_pull_members(joined, state) if issue != item]
-        result["joined_issues"] = [await collect.item(issue, text=True) for issue in others]
-    result |= {
-        "questions": await questions(caller, item),
-        "plan": [await collect.item(plan, text=True) for plan in nearest_plans],
-        "plan_comments": await collect.list_plan_comments(nearest_plans),
-        "blockers": await collect.items("blockers", (*work.list_awaited_items(item), *needed)),
-        "pull_requests": await collect.items("pull_requests", pulls),
-        "decisions": await collect.comments(item),
-        "notes": await collect.notes(item),
-        **await sessions(
-            caller, [*dict.fromkeys((item, *parents, *plans, *above))], asked.size, collect.left_out
-        ),
-        "untrusted": collect.untrusted if untrusted else [],
+    nearest_plans = [*dict.fromkeys(parents + plans)][:MAX_PLANS]
+    result: JsonObject = {
+        "ok": True,
+        **await collector.describe_item(item, with_text=True),
+        **caller.status(item),
     }
-    collect.left_out |= await add_to_context(result, caller, item, asked.size)
-    collect.left_out["untrusted"] = 0 if untrusted else len(collect.untrusted)
-    result["left_out"] = {name: count for name, count in collect.left_out.items() if count}
+    if joined_pull := find_joined_pull(item, state):
+        other_issues = [issue for issue in list_pull_members(joined_pull, state) if issue != item]
+        result["joined_issues"] = [
+            await collector.describe_item(issue, with_text=True) for issue in other_issues
+        ]
+    result |= {
+        "questions": await list_questions_and_answers(caller, item),
+        "plan": [await collector.describe_item(plan, with_text=True) for plan in nearest_plans],
+        "plan_comments": await collector.list_plan_comments(nearest_plans),
+        "blockers": await collector.describe_items(
+            "blockers", (*work.list_awaited_items(item), *dependencies)
+        ),
+        "pull_requests": await collector.describe_items("pull_requests", pulls),
+        "decisions": await collector.list_comments(item),
+        "notes": await collector.list_notes(item),
+        **await read_sessions(
+            caller,
+            [*dict.fromkeys((item, *parents, *plans, *ancestors))],
+            params.size,
+            collector.left_out,
+        ),
+        "untrusted": collector.untrusted if with_untrusted else [],
+    }
+    collector.left_out |= await add_pull_report_to_context(result, caller, item, params.size)
+    collector.left_out["untrusted"] = 0 if with_untrusted else len(collector.untrusted)
+    result["left_out"] = {name: count for name, count in collector.left_out.items() if count}
     result["comments"] = result["decisions"]  # one list, so it is shortened under both names
-    lists = tuple(name for name in LISTS if name in result)
-    result = fitted(result, asked.size - COUNT_SIZE, lists, ("text", "title"))
+    lists = tuple(name for name in SHORTENABLE_LISTS if name in result)
+    result = fitted(result, params.size - COMMENT_COUNT_CHARS, lists, ("text", "title"))
     if count := result["left_out"].get("decisions"):
         result["left_out"].setdefault("comments", count)
     return cast("tools.ContextReport", result)

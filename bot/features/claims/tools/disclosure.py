@@ -8,34 +8,42 @@ from bot.state.visibility import may_readers_know
 from bot.vocabulary import RepoId, RepoName, Visibility
 
 
-def hidden_name(caller: Caller, words: str, where: RepoId) -> RepoName | None:
-    """A repository of the caller's that ``words`` name, as ``owner/name`` or ``name#12``, and ``where`` may not."""
+def find_hidden_repository_name(caller: Caller, text: str, target_repo: RepoId) -> RepoName | None:
+    """Return a repository that ``text`` mentions and that the readers of ``target_repo`` may not know of, or None.
+
+    Only repositories that the caller sees are considered. A mention is ``owner/name`` or ``name#12``.
+    """
     state = caller.state
     for repo in sorted(caller.sees):
-        if repo in state.repositories and not may_readers_know(state, repo, where):
+        if repo in state.repositories and not may_readers_know(state, repo, target_repo):
             name = state.repositories[repo].snapshot.name
-            full = re.escape(str(name))
-            short = re.escape(name.name)
-            if re.search(rf"(?<![\w-])(?:{full}(?![\w-])|{short}#[0-9])", words, re.IGNORECASE):
+            full_name = re.escape(str(name))
+            short_name = re.escape(name.name)
+            if re.search(
+                rf"(?<![\w-])(?:{full_name}(?![\w-])|{short_name}#[0-9])", text, re.IGNORECASE
+            ):
                 return name
     return None
 
 
-def check_names(caller: Caller, words: str, where: RepoId) -> None:
-    """Raises UserMistake."""
-    if name := hidden_name(caller, words, where):
-        home = caller.state.repositories[where].snapshot.name
+def reject_hidden_repository_names(caller: Caller, text: str, target_repo: RepoId) -> None:
+    """Raise UserMistake if ``text`` mentions a repository that the readers of ``target_repo`` may not know of."""
+    if name := find_hidden_repository_name(caller, text, target_repo):
+        target_name = caller.state.repositories[target_repo].snapshot.name
         raise UserMistake(
-            f"nothing was done: readers of {home} may not know of {name}; leave it out of your text"
+            f"nothing was done: readers of {target_name} may not know of {name}; leave it out of your text"
         )
 
 
-def why_unposted(caller: Caller, note: str, where: RepoId) -> str | None:
-    """Why the note of ``done`` stays off GitHub. Other notes are never public, so that needs the operator's consent."""
+def find_reason_not_to_post_note(caller: Caller, note: str, target_repo: RepoId) -> str | None:
+    """Return why the note of ``done`` must not be posted on GitHub, or None if it may be.
+
+    Other notes are never public, so posting this one in a public repository needs the operator's consent.
+    """
     state = caller.state
-    if name := hidden_name(caller, note, where):
+    if name := find_hidden_repository_name(caller, note, target_repo):
         return f"its readers may not know of {name}"
-    public = state.repositories[where].snapshot.visibility is Visibility.PUBLIC
-    if public and not state.policy.agent_rules.publish_done_note:
+    is_public = state.repositories[target_repo].snapshot.visibility is Visibility.PUBLIC
+    if is_public and not state.policy.agent_rules.publish_done_note:
         return "the repository is public, and `agent_rules.publish_done_note` is not set"
     return None

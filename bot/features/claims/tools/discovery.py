@@ -1,52 +1,63 @@
-"""Where the tool ``discovered`` files its issue, and how it is linked."""
+"""Decides in which repository the tool ``discovered`` files its new issue, and how that issue is linked."""
 
 from bot.api.caller import Caller, claims_of
 from bot.errors import UserMistake
 from bot.features.claims.inbounds import Kinship, Placement
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.disclosure import check_names
+from bot.features.claims.tools.disclosure import reject_hidden_repository_names
 from bot.state.visibility import may_readers_know
 from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.endings import get_end_reason
 
 
-def found_at(caller: Caller, asked: tools.Discovered) -> IssueId:
-    """The item that it names, else that of its token, else the only claim. Raises UserMistake.
+def find_origin_item(caller: Caller, params: tools.Discovered) -> IssueId:
+    """Return the item that the agent was working on when it discovered the new issue. Raises UserMistake.
 
-    An instance without claims means that of its agent, as after a claim in the main checkout.
+    That is the item that the call names, else the item of its token, else the caller's only claim. For an
+    instance without claims, the claim of its agent is used, as after a claim in the main checkout.
     """
-    if asked.item is not None:
-        return caller.workable(asked.item)
+    if params.item is not None:
+        return caller.workable(params.item)
     if caller.grant.only:
         return caller.grant.only
     claims = claims_of(caller.holder.agent, caller.state).items()
-    held = {item: claim for item, claim in claims if claim.expires_at and item.repo in caller.works}
+    active_claims = {
+        item: claim for item, claim in claims if claim.expires_at and item.repo in caller.works
+    }
     items = (
-        [item for item, claim in held.items() if claim.token == asked.token]
-        or [item for item, claim in held.items() if claim.holder.is_same(caller.holder)]
-        or [item for item, claim in held.items() if not claim.holder.instance]
+        [item for item, claim in active_claims.items() if claim.token == params.token]
+        or [item for item, claim in active_claims.items() if claim.holder.is_same(caller.holder)]
+        or [item for item, claim in active_claims.items() if not claim.holder.instance]
     )
     if len(items) != 1:
         raise UserMistake("name the item at which you found it: you hold none, or several")
     return items[0]
 
 
-async def placement_of(caller: Caller, item: IssueId, asked: tools.Discovered) -> Placement | None:
-    """``None`` without a relation and a repository. Raises UserMistake."""
-    if asked.relation is None and not asked.repository:
+async def build_placement(
+    caller: Caller, item: IssueId, params: tools.Discovered
+) -> Placement | None:
+    """Return the repository, relation and plan of the issue to file, after checking that they are allowed.
+
+    The result is None if the call gives neither a relation nor a repository. Raises UserMistake.
+    """
+    if params.relation is None and not params.repository:
         return None
-    kinship = Kinship(asked.relation or Kinship.RELATED)
+    kinship = Kinship(params.relation or Kinship.RELATED)
     repo = item.repo
-    if asked.repository:
-        repo = await caller.access.repository(caller.grant, asked.repository)
+    if params.repository:
+        repo = await caller.access.repository(caller.grant, params.repository)
     _check_relation(caller, item, kinship)
     _check_repository(caller, item, repo, kinship)
-    check_names(caller, f"{asked.title}\n{asked.body}", repo)
-    plan = None if kinship is Kinship.PART else _plan(caller, item, repo, kinship)
+    reject_hidden_repository_names(caller, f"{params.title}\n{params.body}", repo)
+    plan = (
+        None if kinship is Kinship.PART else _find_plan_for_new_issue(caller, item, repo, kinship)
+    )
     return Placement(repo, kinship, plan, await caller.provenance(repo))
 
 
 def _check_relation(caller: Caller, item: IssueId, kinship: Kinship) -> None:
+    """Raise UserMistake if ``item`` cannot get a new issue with this relation."""
     name = caller.name(item)
     if kinship is not Kinship.RELATED and get_end_reason(item, caller.state) is not None:
         raise UserMistake(f"{name} is closed, so it gets no {kinship}: file it as related")
@@ -55,30 +66,36 @@ def _check_relation(caller: Caller, item: IssueId, kinship: Kinship) -> None:
 
 
 def _check_repository(caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship) -> None:
+    """Raise UserMistake if an issue that was discovered at ``item`` cannot be filed in ``repo``."""
     state = caller.state
     name = caller.name(item)
-    home = state.repositories[repo]
-    there = home.snapshot.name
+    repository = state.repositories[repo]
+    repo_name = repository.snapshot.name
     if repo not in caller.works:
-        raise UserMistake(f"{caller.holder} may not work in {there}: leave out the repository")
-    if home.installation is None or home.snapshot.archived:
+        raise UserMistake(f"{caller.holder} may not work in {repo_name}: leave out the repository")
+    if repository.installation is None or repository.snapshot.archived:
         raise UserMistake(
-            f"{there} is archived, or ecos does not serve it: name another repository"
+            f"{repo_name} is archived, or ecos does not serve it: name another repository"
         )
     if not may_readers_know(state, item.repo, repo):
         raise UserMistake(
-            f"readers of {there} may not see {name}, so nothing from there is filed in it: "
+            f"readers of {repo_name} may not see {name}, so nothing from there is filed in it: "
             "leave out the repository"
         )
     if kinship is Kinship.BLOCKER and not may_readers_know(state, repo, item.repo):
         raise UserMistake(
-            f"readers of {name} may not see {there}, so an issue there cannot block them: "
+            f"readers of {name} may not see {repo_name}, so an issue there cannot block them: "
             "leave out the repository, or file it as related"
         )
 
 
-def _plan(caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship) -> IssueId | None:
-    """The open issue that ``item`` is work of, a parent first, as far as the readers of ``repo`` may know it."""
+def _find_plan_for_new_issue(
+    caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship
+) -> IssueId | None:
+    """Return the plan that the new issue joins: an open issue that ``item`` is work of, preferably a parent.
+
+    Only plans that the readers of ``repo`` may know of are considered.
+    """
     work = caller.work()
     if item in work.masters and kinship is Kinship.RELATED:
         return item
@@ -90,14 +107,17 @@ def _plan(caller: Caller, item: IssueId, repo: RepoId, kinship: Kinship) -> Issu
     return min(plans, key=lambda plan: plan not in work.find_parents(item), default=None)
 
 
-def outlook(caller: Caller, item: IssueId, placement: Placement | None) -> str:
-    """What the new issue means for the caller, with a blank before it."""
+def describe_new_issue_effect(caller: Caller, item: IssueId, placement: Placement | None) -> str:
+    """Return sentences that tell the caller what the new issue means for its plan and for ``item``.
+
+    Unless it is empty, the text begins with a space, so that it can be appended to a message.
+    """
     if placement is None:
         return ""
     name = caller.name(item)
-    plan = f" It is a part of {caller.name(placement.plan)}." if placement.plan else ""
+    plan_sentence = f" It is a part of {caller.name(placement.plan)}." if placement.plan else ""
     if placement.kinship is Kinship.RELATED:
-        return plan
-    waits = "is done only after this part" if placement.kinship is Kinship.PART else "waits for it"
+        return plan_sentence
+    effect = "is done only after this part" if placement.kinship is Kinship.PART else "waits for it"
     advice = "; `release` it if you cannot go on" if item in caller.claims() else ""
-    return f"{plan} {name} {waits}{advice}."
+    return f"{plan_sentence} {name} {effect}{advice}."

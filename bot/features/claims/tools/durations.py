@@ -1,22 +1,23 @@
-"""Reads how long a claim is to last."""
+"""Parses the duration that a caller asks for a claim."""
 
 import re
 
 from bot.config.values import quoted
 from bot.errors import UserMistake
-from bot.features.claims.rules import LONGEST
+from bot.features.claims.rules import MAX_CLAIM_DURATION
 from bot.vocabulary import DAY, HOUR, Duration
 
 MINUTE = Duration(60_000)
 
 
-def duration_of(words: str | None) -> Duration | None:
-    if not words:
+def parse_claim_duration(text: str | None) -> Duration | None:
+    """Parse a duration such as ``30m``, ``2h`` or ``3d``, or return None if none is given. Raises UserMistake."""
+    if not text:
         return None
-    found = re.fullmatch(r"([0-9]+) ?([mhd])", words.strip().lower())
-    duration = int(found[1]) * {"m": MINUTE, "h": HOUR, "d": DAY}[found[2]] if found else 0
-    if not MINUTE <= duration <= LONGEST:
+    match = re.fullmatch(r"([0-9]+) ?([mhd])", text.strip().lower())
+    duration = int(match[1]) * {"m": MINUTE, "h": HOUR, "d": DAY}[match[2]] if match else 0
+    if not MINUTE <= duration <= MAX_CLAIM_DURATION:
         raise UserMistake(
-            f"{quoted(words)} is no time for a claim: write 30m, 2h or 3d, at most 30d"
+            f"{quoted(text)} is no time for a claim: write 30m, 2h or 3d, at most 30d"
         )
     return Duration(duration)

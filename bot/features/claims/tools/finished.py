@@ -1,4 +1,4 @@
-"""What ``context`` tells of a finished blocker: its last note, and the pull request that closed it."""
+"""Describes a finished blocker for the tool ``context``: its last note, and the pull request that closed it."""
 
 from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
@@ -8,24 +8,27 @@ from bot.state.feature_tables.claims import find_closing_pull
 from bot.vocabulary import IssueId
 from bot.work.endings import get_end_reason
 
-SHOWN = 1_000
-"""Characters of a note, so that long ones leave room for all blockers. The blocker's own context has the rest."""
+MAX_NOTE_CHARS = 1_000
+"""The maximum length of a blocker's note, so that long notes leave room for all blockers.
+
+The blocker's own context has the rest of the note.
+"""
 
 
-async def how_finished(caller: Caller, item: IssueId) -> JsonObject:
-    """Nothing for an item that is open."""
+async def describe_finished_item(caller: Caller, item: IssueId) -> JsonObject:
+    """Return the last note of a finished item and the pull request that closed it. An open item gives no fields."""
     state = caller.state
-    told = JsonObject()
+    fields = JsonObject()
     if get_end_reason(item, state) is None:
-        return told
+        return fields
     pull = find_closing_pull(item, state)
     if pull is not None and not pull.is_open_pull and pull.id.repo in caller.sees:
-        told["pull_request"] = str(caller.name(pull.id))
+        fields["pull_request"] = str(caller.name(pull.id))
     for note in reversed(NOTES.of(state).get(item, ())):
-        if (words := caller.words(note.text)) is not None:
-            passage = await caller.passage(words, note.by, item.repo)
+        if (note_text := caller.words(note.text)) is not None:
+            passage = await caller.passage(note_text, note.by, item.repo)
             row: JsonObject = {**passage.row(), "at": timestamp(note.at)}
-            if len(row["text"] or "") > SHOWN:
-                row |= {"text": row["text"][:SHOWN], "cut": True}
-            return told | {"last_note": row}
-    return told
+            if len(row["text"] or "") > MAX_NOTE_CHARS:
+                row |= {"text": row["text"][:MAX_NOTE_CHARS], "cut": True}
+            return fields | {"last_note": row}
+    return fields

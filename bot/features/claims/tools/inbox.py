@@ -1,32 +1,35 @@
-"""The tool ``inbox``: the caller's claims and offers, and the events for it."""
+"""Implements the tool ``inbox``, which lists the caller's claims and offers, and the events that concern it."""
 
 from typing import cast
 
 from bot.api.arguments import ItemRow
 from bot.api.caller import Caller
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.backlog import offered, offers_to
-from bot.features.claims.tools.overlaps import overlaps
-from bot.features.claims.tools.pull_report import RecentFeedback, for_inbox
+from bot.features.claims.tools.backlog import describe_item_with_offer, list_open_offers
+from bot.features.claims.tools.overlaps import list_overlaps
+from bot.features.claims.tools.pull_report import FeedbackCache, build_inbox_pull_fields
 from bot.messaging.events.feed import Feed
 from bot.messaging.events.inbox import unread
 from bot.state.feature_tables.claims import Claim
 from bot.vocabulary import IssueId
 
 
-async def inbox(
-    feed: Feed, recent: RecentFeedback, caller: Caller, asked: tools.Inbox
+async def read_inbox(
+    feed: Feed, feedback_cache: FeedbackCache, caller: Caller, params: tools.Inbox
 ) -> tools.InboxContents:
-    pulls = await for_inbox(caller, recent)  # first, so that a timeout loses no event
-    events, more = await unread(feed, caller.access, caller.ports.log, caller.grant, asked.after)
-    claims = [_row(caller, item, claim) for item, claim in caller.claims().items()]
-    offers = [await offered(caller, item) for item in offers_to(caller)]
+    """Return the caller's claims, offers and unread events, and the feedback on its pull requests."""
+    pull_fields = await build_inbox_pull_fields(
+        caller, feedback_cache
+    )  # first, so that a timeout loses no event
+    events, more = await unread(feed, caller.access, caller.ports.log, caller.grant, params.after)
+    claims = [_build_claim_row(caller, item, claim) for item, claim in caller.claims().items()]
+    offers = [await describe_item_with_offer(caller, item) for item in list_open_offers(caller)]
     contents = {"ok": True, "claims": claims, "offers": offers, "events": events, "more": more}
-    return cast("tools.InboxContents", contents | pulls)
+    return cast("tools.InboxContents", contents | pull_fields)
 
 
-def _row(caller: Caller, item: IssueId, claim: Claim) -> ItemRow:
+def _build_claim_row(caller: Caller, item: IssueId, claim: Claim) -> ItemRow:
     row: ItemRow = {**caller.status(item), "token": claim.token}
-    if overlapped := overlaps(caller, item):
-        row["overlaps"] = overlapped
+    if path_overlaps := list_overlaps(caller, item):
+        row["overlaps"] = path_overlaps
     return row

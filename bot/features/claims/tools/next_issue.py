@@ -1,4 +1,4 @@
-"""The tool ``next``: claims the best issue that is ready, or waits for one."""
+"""Implements the tool ``next``, which claims the best issue that is ready, or waits for one."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
@@ -10,125 +10,149 @@ from bot.api.staleness import SHORT_WAIT, STALE
 from bot.errors import Outage, UserMistake
 from bot.features.claims.messages import WorkRefused
 from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.backlog import Backlog, described, scope
-from bot.features.claims.tools.durations import duration_of
-from bot.features.claims.tools.screening import explained, lack_of_room
-from bot.features.claims.tools.waiting import PAUSE
+from bot.features.claims.tools.backlog import Backlog, describe_ranked_issue, resolve_scope
+from bot.features.claims.tools.durations import parse_claim_duration
+from bot.features.claims.tools.screening import find_capacity_barrier, summarise_barriers
+from bot.features.claims.tools.waiting import MIN_WAKE_INTERVAL_SECONDS
 from bot.messaging.tokens import Grants
 from bot.record.clients import Grant
 from bot.state.feature_tables.claims import Claim
 from bot.vocabulary import Duration, IssueId
 from bot.work.order import ItemFilter
 
-Take = Callable[[Caller, IssueId, Duration | None], Awaitable[Outcome | WorkRefused]]
-Renew = Callable[[Mapping[IssueId, Claim]], Awaitable[None]]
+IssueClaimer = Callable[[Caller, IssueId, Duration | None], Awaitable[Outcome | WorkRefused]]
+ClaimRenewer = Callable[[Mapping[IssueId, Claim]], Awaitable[None]]
 
-RECHECK = 15.0
-"""Seconds after which a waiting call looks again unasked: roles on GitHub and the time change without an entry."""
+RECHECK_INTERVAL_SECONDS = 15.0
+"""The time after which a waiting call checks for work again without being woken.
+
+Roles on GitHub and the time can change without an entry in the log.
+"""
 
 
-class NextIssue:
-    def __init__(self, backlog: Backlog, take: Take, renew: Renew, tokens: Grants) -> None:
+class NextIssueTool:
+    """The handler of the tool ``next``."""
+
+    def __init__(
+        self, backlog: Backlog, take: IssueClaimer, renew: ClaimRenewer, tokens: Grants
+    ) -> None:
         self._backlog = backlog
-        self._take = take
-        self._renew = renew
+        self._claim_issue = take
+        self._renew_claims = renew
         self._tokens = tokens
 
-    async def next(self, caller: Caller, asked: tools.Next) -> tools.NextOutcome:
+    async def claim_next_issue(self, caller: Caller, params: tools.Next) -> tools.NextOutcome:
+        """Claim the best ready issue for the caller, wait for one if that was asked, or say why none is ready."""
         token = self._tokens.named(caller.grant.name)
-        (plan, wanted) = await scope(caller, asked)
-        lasting = duration_of(asked.lasting)
-        if claimed := await self._claim_best(caller, (plan, wanted), lasting, set()):
+        (plan, selection) = await resolve_scope(caller, params)
+        lasting = parse_claim_duration(params.lasting)
+        if claimed := await self._claim_best_issue(caller, (plan, selection), lasting, set()):
             return claimed
-        staleness = self._backlog.stale.check_plan(caller, plan, wanted.repos)
-        if asked.wait or (staleness and not staleness.is_lasting):
-            return await self._wait(caller, asked, token)
-        return self._nothing_ready(caller, plan, wanted)
+        staleness = self._backlog.stale_work.check_plan(caller, plan, selection.repos)
+        if params.wait or (staleness and not staleness.is_lasting):
+            return await self._wait_for_issue(caller, params, token)
+        return self._build_nothing_ready_outcome(caller, plan, selection)
 
-    async def _wait(
-        self, caller: Caller, asked: tools.Next, token: Grant | None
+    async def _wait_for_issue(
+        self, caller: Caller, params: tools.Next, token: Grant | None
     ) -> tools.NextOutcome:
-        """Each look has the caller's present rights. What was refused is tried again only after a change."""
-        waiting = self._backlog.waiting
+        """Wait until an issue can be claimed or the time is up, and return the outcome.
+
+        Each check for work uses the rights that the caller has at that time. An issue that was refused is
+        tried again only after a change, or at the periodic recheck.
+        """
+        waiting_calls = self._backlog.waiting_calls
         clock = asyncio.get_running_loop().time
-        end = clock() + (asked.wait or SHORT_WAIT)
-        recheck = clock() + RECHECK
-        within = await scope(caller, asked)
-        lasting = duration_of(asked.lasting)
+        deadline = clock() + (params.wait or SHORT_WAIT)
+        next_recheck = clock() + RECHECK_INTERVAL_SECONDS
+        search_scope = await resolve_scope(caller, params)
+        lasting = parse_claim_duration(params.lasting)
         tried = set[IssueId]()
-        changes = waiting.changes
-        with waiting.joined(caller.holder.agent) as turn:
-            while not waiting.closed:
-                rung = turn.notification_count
-                before = (caller.sees, caller.works)
+        seen_change_count = waiting_calls.change_count
+        with waiting_calls.join_queue(caller.holder.agent) as notifier:
+            while not waiting_calls.closed:
+                ring_count = notifier.notification_count
+                previous_rights = (caller.sees, caller.works)
                 caller = await caller_of(caller.grant, caller.access, caller.ports)
-                if (caller.sees, caller.works) != before:
-                    within = await scope(caller, asked)
+                if (caller.sees, caller.works) != previous_rights:
+                    search_scope = await resolve_scope(caller, params)
                 if self._tokens.named(caller.grant.name) is not token:
                     raise UserMistake("the token was revoked while this call waited")
-                if waiting.changes != changes or clock() >= recheck:
+                if waiting_calls.change_count != seen_change_count or clock() >= next_recheck:
                     tried = set()
-                    changes = waiting.changes
-                if claimed := await self._claim_best(caller, within, lasting, tried):
+                    seen_change_count = waiting_calls.change_count
+                if claimed := await self._claim_best_issue(caller, search_scope, lasting, tried):
                     return claimed
-                if clock() >= end or not asked.wait:
-                    outcome = self._nothing_ready(caller, *within)
-                    is_settled = "stale" not in outcome and waiting.changes == changes
-                    if clock() >= end or is_settled:
+                if clock() >= deadline or not params.wait:
+                    outcome = self._build_nothing_ready_outcome(caller, *search_scope)
+                    is_settled = (
+                        "stale" not in outcome and waiting_calls.change_count == seen_change_count
+                    )
+                    if clock() >= deadline or is_settled:
                         return outcome
-                if clock() >= recheck:
-                    recheck = clock() + RECHECK
-                    await self._renew(caller.claims())
-                await turn.wait(rung, max(PAUSE, min(end, recheck) - clock()))
+                if clock() >= next_recheck:
+                    next_recheck = clock() + RECHECK_INTERVAL_SECONDS
+                    await self._renew_claims(caller.claims())
+                await notifier.wait(
+                    ring_count,
+                    max(MIN_WAKE_INTERVAL_SECONDS, min(deadline, next_recheck) - clock()),
+                )
         raise Outage("ecos stops, and nothing was claimed: call again")
 
-    async def _claim_best(
+    async def _claim_best_issue(
         self,
         caller: Caller,
-        within: tuple[IssueId | None, ItemFilter],
+        search_scope: tuple[IssueId | None, ItemFilter],
         lasting: Duration | None,
         tried: set[IssueId],
     ) -> tools.NextOutcome | None:
-        plan, wanted = within
-        while not lack_of_room(caller) and (
-            best := self._backlog.best(caller, plan, wanted, tried.__contains__)
+        """Try to claim the ready issues, the best first, and return the first success or None. Adds each to
+        ``tried``.
+        """
+        plan, selection = search_scope
+        while not find_capacity_barrier(caller) and (
+            best := self._backlog.find_best_issue(caller, plan, selection, tried.__contains__)
         ):
             tried.add(best.item)
-            with self._backlog.asking(best.item):
+            with self._backlog.mark_claim_pending(best.item):
                 # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
-                row = await described(caller, best)
-                result = await self._take(caller, best.item, lasting)
+                row = await describe_ranked_issue(caller, best)
+                result = await self._claim_issue(caller, best.item, lasting)
             if not isinstance(result, WorkRefused) and result["ok"]:
                 return cast("tools.NextOutcome", {**row, **result})
         return None
 
-    def _nothing_ready(
-        self, caller: Caller, plan: IssueId | None, wanted: ItemFilter
+    def _build_nothing_ready_outcome(
+        self, caller: Caller, plan: IssueId | None, selection: ItemFilter
     ) -> tools.NextOutcome:
-        allowed, barriers = self._backlog.screened(caller, plan, wanted)
+        allowed, barriers = self._backlog.sort_and_screen_items(caller, plan, selection)
         counts = allowed.count_by_status()
-        if room := lack_of_room(caller):
-            barriers |= {rank.item: room for rank in allowed.ready}
+        if capacity_barrier := find_capacity_barrier(caller):
+            barriers |= {rank.item: capacity_barrier for rank in allowed.ready}
             counts["ready"] = 0
-        barrier = self._backlog.screening.known(caller)
-        repairs = self._backlog.repairs(caller, plan, wanted)
-        barriers = {item: its for item in repairs if (its := barrier(item) or room)} | barriers
-        held = counts["taken"] + counts["ready"]
+        find_barrier = self._backlog.screening.build_barrier_finder(caller)
+        repairs = self._backlog.list_repair_issues(caller, plan, selection)
+        barriers = {
+            item: barrier for item in repairs if (barrier := find_barrier(item) or capacity_barrier)
+        } | barriers
+        taken_count = counts["taken"] + counts["ready"]
         blocked = counts["blocked"]
         on_hold = f", {counts['on_hold']} on hold for a person" if "on_hold" in counts else ""
-        tally = f"{held} taken or given back, {blocked} blocked{on_hold}"
+        tally = f"{taken_count} taken or given back, {blocked} blocked{on_hold}"
         message = f"Nothing is ready for {caller.holder}: {tally}."
         outcome: tools.NextOutcome = {
             "ok": False,
             "reason": "nothing-ready",
             "message": message,
-            "taken": held,
+            "taken": taken_count,
             "blocked": blocked,
         }
         if barriers:
-            outcome["skipped"], advice = explained(self._backlog.screening, caller, barriers)
+            outcome["skipped"], advice = summarise_barriers(
+                self._backlog.screening, caller, barriers
+            )
             outcome["message"] += f" {advice}"
-        if staleness := self._backlog.stale.check_plan(caller, plan, wanted.repos):
+        if staleness := self._backlog.stale_work.check_plan(caller, plan, selection.repos):
             outcome["reason"], outcome["stale"] = STALE, staleness.message
             outcome["message"] = f"{staleness.message} Work there waits: call again, with `wait`."
         return outcome

@@ -1,4 +1,7 @@
-"""``claim`` with ``paths``, and the overlaps in answers. An agent is told only its own paths, never another's words."""
+"""Records the paths that a claim will change, and reports where they overlap with those of other claims.
+
+An agent is shown only its own paths, never the text that another agent gave.
+"""
 
 from collections.abc import Awaitable, Callable, Iterator
 from itertools import islice, takewhile
@@ -8,71 +11,90 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.config.values import quoted
 from bot.errors import UserMistake
-from bot.features.claims.paths import PATHS, Paths, PathsReported, digest, neighbours, overlapping
+from bot.features.claims.paths import (
+    CLAIMED_PATHS,
+    Paths,
+    PathsReported,
+    digest_path,
+    find_overlapping_positions,
+    list_paths_of_other_holders,
+)
 from bot.features.claims.tools import arguments as tools
 from bot.state.feature_tables.claims import CLAIMS
 from bot.vocabulary import Index, IssueId
 
-MOST_PATHS = 100
-LONGEST_PATH = 300
-SHOWN = 10
-"""Overlaps of one claim, and paths of one overlap."""
+MAX_PATHS_PER_CLAIM = 100
+MAX_PATH_CHARS = 300
+MAX_SHOWN_OVERLAPS = 10
+"""The maximum number of overlaps that are shown for one claim, and also of paths for one overlap."""
 
 
 async def claim_with_paths(
     calls: Calls,
-    claim: Callable[[Caller, tools.Claim], Awaitable[Outcome]],
+    claim_issue: Callable[[Caller, tools.Claim], Awaitable[Outcome]],
     caller: Caller,
-    asked: tools.Claim,
+    params: tools.Claim,
 ) -> Outcome:
-    """The paths replace those that the claim had."""
-    paths = sorted({_parts(path) for path in asked.paths})
-    if len(paths) > MOST_PATHS:
-        raise UserMistake(f"nothing was done: give at most {MOST_PATHS} paths, or their folders")
-    item = caller.workable(asked.item)
-    outcome = await claim(caller, asked)
+    """Handle the tool ``claim``: claim the issue, record the given paths, and report overlaps with other claims.
+
+    The given paths replace those that the claim had.
+    """
+    paths = sorted({_parse_path(path) for path in params.paths})
+    if len(paths) > MAX_PATHS_PER_CLAIM:
+        raise UserMistake(
+            f"nothing was done: give at most {MAX_PATHS_PER_CLAIM} paths, or their folders"
+        )
+    item = caller.workable(params.item)
+    outcome = await claim_issue(caller, params)
     if not outcome["ok"]:
         return outcome
-    token = Index(outcome.get("token") or asked.token or 0)
-    digests = tuple(map(digest, paths))
-    before = PATHS.of(caller.state).get(item)
-    if paths and (before is None or before.digests != digests):
+    token = Index(outcome.get("token") or params.token or 0)
+    digests = tuple(map(digest_path, paths))
+    previous_paths = CLAIMED_PATHS.of(caller.state).get(item)
+    if paths and (previous_paths is None or previous_paths.digests != digests):
         text = calls.text("\n".join("/".join(parts) or "." for parts in paths), item)
         await calls.decide(PathsReported(item, Paths(token, text.id, digests)), text)
-    if overlapped := overlaps(caller, item):
-        outcome["overlaps"] = overlapped
+    if path_overlaps := list_overlaps(caller, item):
+        outcome["overlaps"] = path_overlaps
         outcome["message"] += " Others change some of your paths: see `overlaps`."
     return outcome
 
 
-def overlaps(caller: Caller, item: IssueId) -> list[Overlap]:
-    """Those of the caller's claim of ``item``."""
-    return [*islice(_overlaps(caller, item), SHOWN)]
+def list_overlaps(caller: Caller, item: IssueId) -> list[Overlap]:
+    """Return the first few overlaps between the paths of the caller's claim of ``item`` and those of other claims."""
+    return [*islice(_iterate_overlaps(caller, item), MAX_SHOWN_OVERLAPS)]
 
 
-def _overlaps(caller: Caller, item: IssueId) -> Iterator[Overlap]:
+def _iterate_overlaps(caller: Caller, item: IssueId) -> Iterator[Overlap]:
     state = caller.state
-    own = PATHS.of(state).get(item)
+    own_paths = CLAIMED_PATHS.of(state).get(item)
     claims = CLAIMS.of(state)
-    if own is None or item not in claims or not claims[item].holder.is_same(caller.holder):
+    if own_paths is None or item not in claims or not claims[item].holder.is_same(caller.holder):
         return
-    for other, theirs in neighbours(item, state):
-        if positions := overlapping(own, theirs):
-            lines = (caller.words(own.text) or "").splitlines()
+    for other_item, other_paths in list_paths_of_other_holders(item, state):
+        if positions := find_overlapping_positions(own_paths, other_paths):
+            lines = (caller.words(own_paths.text) or "").splitlines()
             yield {
-                "item": str(caller.name(other)),
-                "holder": claims[other].holder.inbox,
-                "paths": [lines[nth] for nth in positions[:SHOWN] if nth < len(lines)],
+                "item": str(caller.name(other_item)),
+                "holder": claims[other_item].holder.inbox,
+                "paths": [
+                    lines[position]
+                    for position in positions[:MAX_SHOWN_OVERLAPS]
+                    if position < len(lines)
+                ],
             }
 
 
-def _parts(path: str) -> tuple[str, ...]:
-    """A pattern stands for the folder in which it begins. Raises UserMistake."""
+def _parse_path(path: str) -> tuple[str, ...]:
+    """Split a path from the repository's root into its components. Raises UserMistake for any other path.
+
+    A pattern with ``*`` stands for the folder in which the pattern begins.
+    """
     parts = path.strip().replace("\\", "/").split("/")
-    outside = not parts[0] or parts[0].endswith(":") or ".." in parts
-    if outside or not path.isprintable() or len(path) > LONGEST_PATH:
+    is_outside_repository = not parts[0] or parts[0].endswith(":") or ".." in parts
+    if is_outside_repository or not path.isprintable() or len(path) > MAX_PATH_CHARS:
         raise UserMistake(
             f"nothing was done: {quoted(path)} is no path from the repository's root, such as src/cache.py"
         )
-    fixed = takewhile(lambda part: "*" not in part, parts)
-    return tuple(part for part in fixed if part not in ("", "."))
+    literal_parts = takewhile(lambda part: "*" not in part, parts)
+    return tuple(part for part in literal_parts if part not in ("", "."))

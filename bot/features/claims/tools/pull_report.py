@@ -1,4 +1,7 @@
-"""What ``context`` and ``inbox`` say of pull requests. The texts come from GitHub, not from the log."""
+"""Reports the checks, reviews and conflicts of pull requests for the tools ``context`` and ``inbox``.
+
+The texts come from GitHub, not from the log.
+"""
 
 import asyncio
 from collections.abc import Sequence
@@ -8,9 +11,13 @@ from bot.api.arguments import JsonObject
 from bot.api.caller import Caller
 from bot.api.comments import says_something
 from bot.api.fitting import fitted
-from bot.features.claims.repairs.evidence import add_place, describe_failures, shorten_hunks
+from bot.features.claims.repairs.evidence import (
+    add_comment_location,
+    describe_failed_checks,
+    shorten_hunks,
+)
 from bot.features.claims.repairs.rows import PullDetails, ReviewRow
-from bot.features.claims.tools.wishes import list_wishes
+from bot.features.claims.tools.wishes import list_repair_instructions
 from bot.github.changes import Review
 from bot.github.evidence.failures import Failure, fetch_failures
 from bot.github.feedback import FeedbackReader, LineComment, MergeablePull
@@ -23,75 +30,100 @@ from bot.state.feature_tables.runs import CI_RUNS, list_latest_failed_runs
 from bot.text.hidden import without_invisible
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState
 
-MOST_PULLS = 5
-"""That one answer tells of. Each costs eight requests, and about three for each job that failed."""
-MOST_CLOSED = 2
-"""Pull requests that were closed unmerged, of which ``context`` has the reviews and comments."""
-FRESH = 60_000
-"""For so long, ``inbox`` does not ask GitHub again about a pull request of which the log has no news."""
-INBOX_SIZE = 6_000
-"""Characters. ``context`` has room for more."""
-LISTS = ("failed_checks", "reviews")
+MAX_REPORTED_PULLS = 5
+"""The maximum number of open pull requests that one answer describes in detail.
+
+Each costs eight requests to GitHub, and about three more for each job that failed.
+"""
+MAX_REJECTED_PULLS = 2
+"""The maximum number of pull requests that were closed unmerged and whose reviews and comments ``context`` shows."""
+FEEDBACK_CACHE_MS = 60_000
+"""How long ``inbox`` reuses GitHub's answer about a pull request, as long as the log has no news of it."""
+MAX_INBOX_REPORT_CHARS = 6_000
+"""The size of the report on pull requests in ``inbox``. The tool ``context`` has room for more."""
+SHORTENABLE_LISTS = ("failed_checks", "reviews")
 
 
 @dataclass(slots=True)
 class Report:
-    """``failures``: each with the name of its pull request. ``left_out``: how many entries of a list, or why."""
+    """The details, failed checks and reviews that were collected about some pull requests."""
 
     pulls: list[PullDetails] = field(default_factory=list)
     failures: list[tuple[str, Failure]] = field(default_factory=list)
+    """The failed checks, each with the name of its pull request."""
     reviews: list[ReviewRow] = field(default_factory=list)
     left_out: dict[str, int | str] = field(default_factory=dict)
+    """For each list, how many entries were left out, or why entries are missing."""
 
-    def leave_out(self, missing: dict[str, int | str]) -> None:
-        """The counts of several pull requests add up."""
-        for name, what in missing.items():
-            if isinstance(what, int) and isinstance(before := self.left_out.get(name), int):
-                self.left_out[name] = before + what
-            elif what:
-                self.left_out[name] = what
+    def record_left_out(self, missing: dict[str, int | str]) -> None:
+        """Record in ``left_out`` what is missing from each list. The counts of several pull requests add up."""
+        for list_name, count_or_reason in missing.items():
+            if isinstance(count_or_reason, int) and isinstance(
+                earlier_count := self.left_out.get(list_name), int
+            ):
+                self.left_out[list_name] = earlier_count + count_or_reason
+            elif count_or_reason:
+                self.left_out[list_name] = count_or_reason
 
-    def lists(self, size: int) -> JsonObject:
-        """Return the lists for an answer of ``size`` characters. No long log or hunk pushes other entries out."""
-        checks = describe_failures(self.failures, size)
+    def build_lists(self, size: int) -> JsonObject:
+        """Return the lists of failed checks and reviews for an answer of ``size`` characters.
+
+        Long logs and diff hunks are shortened, so that they do not push other entries out.
+        """
+        checks = describe_failed_checks(self.failures, size)
         shorten_hunks(self.reviews, size)
         return {"failed_checks": checks, "reviews": self.reviews}
 
 
 @dataclass(frozen=True, slots=True)
-class _Feedback:
+class _PullFeedback:
+    """What GitHub shows about one pull request: its mergeability, failed checks, reviews and comments."""
+
     pull: MergeablePull | None = None
     failures: Sequence[Failure] = ()
     texts: Sequence[Review | Comment] = ()
     missing: dict[str, int | str] = field(default_factory=dict)
 
 
-class RecentFeedback:
-    """GitHub's answers of the last minute, so that agents can call ``inbox`` as often as they like."""
+class FeedbackCache:
+    """Caches GitHub's answers about pull requests for a minute, so that agents can call ``inbox`` as often as
+    they like.
+    """
 
     def __init__(self) -> None:
-        self._answers: dict[IssueId, tuple[Instant, object, _Feedback]] = {}
+        self._entries: dict[IssueId, tuple[Instant, object, _PullFeedback]] = {}
 
-    async def of(self, caller: Caller, pull: IssueId) -> _Feedback:
+    async def get_or_fetch(self, caller: Caller, pull: IssueId) -> _PullFeedback:
+        """Return the feedback on ``pull`` from the cache, or fetch it if the entry is too old or the log has
+        news of it.
+        """
         state = caller.state
         now = caller.ports.now()
         version = (
             *(state.items[pull].updated_at, state.heads.get(pull)),
             *(CI_RUNS.of(state).get(pull), get_repair_state(pull, state).verdicts),
         )
-        match self._answers.get(pull):
-            case (at, known, feedback) if known == version and 0 <= now - at < FRESH:
+        match self._entries.get(pull):
+            case (fetched_at, cached_version, feedback) if (
+                cached_version == version and 0 <= now - fetched_at < FEEDBACK_CACHE_MS
+            ):
                 return feedback
-        feedback = await _read(caller, pull)
-        self._answers = {one: a for one, a in self._answers.items() if 0 <= now - a[0] < FRESH}
-        self._answers[pull] = now, version, feedback
+        feedback = await _fetch_feedback(caller, pull)
+        self._entries = {
+            cached_pull: entry
+            for cached_pull, entry in self._entries.items()
+            if 0 <= now - entry[0] < FEEDBACK_CACHE_MS
+        }
+        self._entries[pull] = now, version, feedback
         return feedback
 
 
-async def report(
-    caller: Caller, items: Sequence[IssueId], recent: RecentFeedback | None = None
+async def build_pull_report(
+    caller: Caller, items: Sequence[IssueId], feedback_cache: FeedbackCache | None = None
 ) -> Report:
-    """About the open pull requests among ``items`` that the caller sees; first those that need repair."""
+    """Return a report on the open pull requests among ``items`` that the caller sees. Those that need repair
+    come first.
+    """
     state = caller.state
     result = Report()
     pulls = [
@@ -100,45 +132,55 @@ async def report(
         if item.repo in caller.sees and item in state.items and state.items[item].is_open_pull
     ]
     pulls.sort(key=lambda pull: not list_flaw_names(pull, state))
-    if pulls[MOST_PULLS:]:
-        result.left_out["pull_request_details"] = len(pulls[MOST_PULLS:])
-    read = recent.of if recent else _read
-    answers = await asyncio.gather(*(read(caller, pull) for pull in pulls[:MOST_PULLS]))
-    for pull, feedback in zip(pulls, answers, strict=False):
-        await _add(result, caller, pull, feedback)
+    if pulls[MAX_REPORTED_PULLS:]:
+        result.left_out["pull_request_details"] = len(pulls[MAX_REPORTED_PULLS:])
+    fetch_feedback = feedback_cache.get_or_fetch if feedback_cache else _fetch_feedback
+    feedbacks = await asyncio.gather(
+        *(fetch_feedback(caller, pull) for pull in pulls[:MAX_REPORTED_PULLS])
+    )
+    for pull, feedback in zip(pulls, feedbacks, strict=False):
+        await _add_pull_to_report(result, caller, pull, feedback)
     return result
 
 
-async def _read(caller: Caller, pull: IssueId) -> _Feedback:
-    """Fetch what GitHub shows of ``pull``; of a closed one, no checks."""
+async def _fetch_feedback(caller: Caller, pull: IssueId) -> _PullFeedback:
+    """Fetch the reviews, comments and failed checks of ``pull`` from GitHub. For a closed one, no checks are
+    fetched.
+    """
     state = caller.state
-    home = state.repositories.get(pull.repo)
-    if home is None or home.installation is None:
-        return _Feedback()
-    ref = IssueRef(home.snapshot.name, pull.number)
-    github = FeedbackReader(caller.access.github.send, home.installation, ref, {})
-    shown, reviews, lines, comments = await asyncio.gather(
+    repository = state.repositories.get(pull.repo)
+    if repository is None or repository.installation is None:
+        return _PullFeedback()
+    ref = IssueRef(repository.snapshot.name, pull.number)
+    github = FeedbackReader(caller.access.github.send, repository.installation, ref, {})
+    github_pull, reviews, line_comments, comments = await asyncio.gather(
         github.pull(), github.reviews(), github.unresolved_comments(), github.comments()
     )
-    feedback = _Feedback(shown, texts=(*reviews, *lines, *comments), missing=github.missing)
-    head = shown.head.sha if shown and shown.head else state.heads.get(pull)
+    feedback = _PullFeedback(
+        github_pull, texts=(*reviews, *line_comments, *comments), missing=github.missing
+    )
+    head = github_pull.head.sha if github_pull and github_pull.head else state.heads.get(pull)
     if not head or not state.items[pull].is_open_pull:
         return feedback
-    logged = [run for run in list_latest_failed_runs(state, pull) if run.commit == head]
-    workflow_runs = {run.id for run in logged if run.kind is RunKind.WORKFLOW}
+    logged_failures = [run for run in list_latest_failed_runs(state, pull) if run.commit == head]
+    workflow_runs = {run.id for run in logged_failures if run.kind is RunKind.WORKFLOW}
     failures = await fetch_failures(github, head, workflow_runs)
     # The log has the names of the failed checks that GitHub does not list for ecos.
-    listed = {RunKind.GATE, *(failure.kind for failure in failures)}
+    listed_kinds = {RunKind.GATE, *(failure.kind for failure in failures)}
     failures += (
-        Failure(run.kind, caller.words(run.name)) for run in logged if run.kind not in listed
+        Failure(run.kind, caller.words(run.name))
+        for run in logged_failures
+        if run.kind not in listed_kinds
     )
     return replace(feedback, failures=failures)
 
 
-async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedback) -> None:
+async def _add_pull_to_report(
+    result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback
+) -> None:
     head = feedback.pull.head if feedback.pull else None
     name = str(caller.name(pull))
-    branch = _find_own_branch(pull, feedback)
+    branch = _find_branch_unless_fork(pull, feedback)
     commit = head.sha if head else caller.state.heads.get(pull)
     mergeable = feedback.pull.mergeable if feedback.pull else None
     reviews = await _list_reviews(result, caller, pull, feedback)
@@ -146,69 +188,86 @@ async def _add(result: Report, caller: Caller, pull: IssueId, feedback: _Feedbac
         {
             "item": name,
             "branch": branch and without_invisible(branch),
-            "branch_origin": await _find_origin(caller, pull),
+            "branch_origin": await _find_author_origin(caller, pull),
             "commit": commit,
             "conflicts": None if mergeable is None else not mergeable,
             "verdicts": {row["by"]: row["verdict"] for row in reviews if "verdict" in row},
             "needs_repair": list_flaw_names(pull, caller.state),
         }
     )
-    result.reviews += await list_wishes(caller, pull)
+    result.reviews += await list_repair_instructions(caller, pull)
     result.reviews += reversed(reviews)
     result.failures += ((name, failure) for failure in feedback.failures)
 
 
-def _find_own_branch(pull: IssueId, feedback: _Feedback) -> str | None:
-    """Whoever owns a fork chooses the names of its branch and files, and their lines, so these are left out."""
+def _find_branch_unless_fork(pull: IssueId, feedback: _PullFeedback) -> str | None:
+    """Return the name of the pull request's branch, or None if the branch is in a fork or unknown.
+
+    Whoever owns a fork chooses the names of its branch and files, and their lines, so these are left out of
+    the report.
+    """
     head = feedback.pull.head if feedback.pull else None
     return head.ref if head and head.repo and head.repo.id == pull.repo else None
 
 
-async def _find_origin(caller: Caller, pull: IssueId) -> str:
+async def _find_author_origin(caller: Caller, pull: IssueId) -> str:
+    """Return the ``origin`` of the pull request's author, such as ``maintainer``, which says how far to trust them."""
     author = caller.state.items[pull].author if pull in caller.state.items else None
     return (await caller.passage(None, author, pull.repo)).origin
 
 
 async def _list_reviews(
-    result: Report, caller: Caller, pull: IssueId, feedback: _Feedback
+    result: Report, caller: Caller, pull: IssueId, feedback: _PullFeedback
 ) -> list[ReviewRow]:
-    """Return the reviews and comments that the caller may read, oldest first. ``result`` counts the others."""
-    with_path = bool(_find_own_branch(pull, feedback))
-    said = (text for text in feedback.texts if _time(text) and _is_feedback(caller, text))
-    written = sorted(said, key=lambda text: (_time(text), text.id))
-    rows = await asyncio.gather(*(_row(caller, pull, text, with_path) for text in written))
+    """Return the reviews and comments that the caller may read, the oldest first. The others are counted in
+    ``result``.
+    """
+    with_path = bool(_find_branch_unless_fork(pull, feedback))
+    feedback_texts = (
+        text for text in feedback.texts if _get_submission_time(text) and _is_feedback(caller, text)
+    )
+    sorted_texts = sorted(feedback_texts, key=lambda text: (_get_submission_time(text), text.id))
+    rows = await asyncio.gather(
+        *(_build_review_row(caller, pull, text, with_path) for text in sorted_texts)
+    )
     reviews = [row for row in rows if row]
-    result.leave_out({"untrusted_reviews": len(rows) - len(reviews), **feedback.missing})
+    result.record_left_out({"untrusted_reviews": len(rows) - len(reviews), **feedback.missing})
     for row in reviews:
         if "path" in row:
-            row["path_origin"] = await _find_origin(caller, pull)
+            row["path_origin"] = await _find_author_origin(caller, pull)
     return reviews
 
 
-async def _list_rejections(
+async def _list_rejected_pull_reviews(
     result: Report, caller: Caller, items: Sequence[IssueId]
 ) -> list[ReviewRow]:
-    """Return what was said on the newest pull requests among ``items`` that were closed unmerged, newest first."""
-    known = caller.state.items
-    closed = [
+    """Return the reviews and comments of the newest pull requests among ``items`` that were closed unmerged.
+
+    The newest come first.
+    """
+    snapshots = caller.state.items
+    closed_pulls = [
         item
         for item in items
         if item.repo in caller.sees
-        and item in known
-        and (known[item].kind, known[item].state) == (ItemKind.PULL_REQUEST, ItemState.CLOSED)
+        and item in snapshots
+        and (snapshots[item].kind, snapshots[item].state)
+        == (ItemKind.PULL_REQUEST, ItemState.CLOSED)
     ]
-    newest = sorted(closed, key=lambda pull: known[pull].created_at, reverse=True)[:MOST_CLOSED]
-    answers = await asyncio.gather(*(_read(caller, pull) for pull in newest))
+    newest_pulls = sorted(closed_pulls, key=lambda pull: snapshots[pull].created_at, reverse=True)[
+        :MAX_REJECTED_PULLS
+    ]
+    feedbacks = await asyncio.gather(*(_fetch_feedback(caller, pull) for pull in newest_pulls))
     rows: list[ReviewRow] = []
-    for pull, feedback in zip(newest, answers, strict=True):
+    for pull, feedback in zip(newest_pulls, feedbacks, strict=True):
         rows += reversed(await _list_reviews(result, caller, pull, feedback))
     return rows
 
 
-def _time(text: Review | Comment) -> Instant:
-    """0 for a review that is not submitted."""
-    at = text.submitted_at if isinstance(text, Review) else text.created_at
-    return instant(at) if at else Instant(0)
+def _get_submission_time(text: Review | Comment) -> Instant:
+    """Return when a review or comment was written, or 0 for a review that is not submitted."""
+    time_text = text.submitted_at if isinstance(text, Review) else text.created_at
+    return instant(time_text) if time_text else Instant(0)
 
 
 def _is_feedback(caller: Caller, text: Review | Comment) -> bool:
@@ -216,49 +275,59 @@ def _is_feedback(caller: Caller, text: Review | Comment) -> bool:
     return has_verdict or says_something(caller.state, text.user, text.body)
 
 
-async def _row(
+async def _build_review_row(
     caller: Caller, pull: IssueId, text: Review | Comment, with_path: bool
 ) -> ReviewRow | None:
-    """``None`` for what the caller may not read."""
+    """Return the row for one review or comment, or None if the caller may not read it."""
     author = actor(text.user, GHOST)
     verdict = text.verdict if isinstance(text, Review) else None
-    passage = await caller.comment(pull, text.body or "", author, _time(text))
+    passage = await caller.comment(pull, text.body or "", author, _get_submission_time(text))
     if not passage.readable:
         return None
-    at = timestamp(_time(text))
+    written_at = timestamp(_get_submission_time(text))
     row = ReviewRow(
         pull_request=str(caller.name(pull)),
         by=passage.by,
         origin=passage.origin,
-        at=at,
+        at=written_at,
         text=passage.text(),
     )
     if verdict:
         row["verdict"] = verdict.value
     if isinstance(text, LineComment) and with_path:
-        add_place(row, text)
+        add_comment_location(row, text)
     return row
 
 
-async def for_inbox(caller: Caller, recent: RecentFeedback) -> JsonObject:
-    """The fields about the pull requests of the caller's claims; none if there are none."""
+async def build_inbox_pull_fields(caller: Caller, feedback_cache: FeedbackCache) -> JsonObject:
+    """Return the fields of ``inbox`` about the pull requests of the caller's claims, or no fields if there are none."""
     pulls = [claim.pull for claim in caller.claims().values() if claim.pull]
-    found = await report(caller, pulls, recent)
-    if not found.pulls:
+    pull_report = await build_pull_report(caller, pulls, feedback_cache)
+    if not pull_report.pulls:
         return {}
-    fields = {"pull_requests": found.pulls, **found.lists(INBOX_SIZE), "left_out": found.left_out}
-    return fitted(fields, INBOX_SIZE, LISTS, ("text",))
+    fields = {
+        "pull_requests": pull_report.pulls,
+        **pull_report.build_lists(MAX_INBOX_REPORT_CHARS),
+        "left_out": pull_report.left_out,
+    }
+    return fitted(fields, MAX_INBOX_REPORT_CHARS, SHORTENABLE_LISTS, ("text",))
 
 
-async def add_to_context(
+async def add_pull_report_to_context(
     result: JsonObject, caller: Caller, item: IssueId, size: int
 ) -> dict[str, int | str]:
-    """Adds what there is to say of ``item``, or of the pull requests that close it. Returns what is left out."""
+    """Add to a ``context`` result the report on ``item``, or on the pull requests that close it.
+
+    Returns what was left out of each list.
+    """
     items = [item, *sorted(find_closing_items(item, caller.state))]
-    found = await report(caller, items)
-    result["rejections"] = await _list_rejections(found, caller, items)
+    pull_report = await build_pull_report(caller, items)
+    result["rejections"] = await _list_rejected_pull_reviews(pull_report, caller, items)
     shorten_hunks(result["rejections"], size)
     entries = {entry["item"]: entry for entry in result["pull_requests"]}
-    detailed = [entries.pop(details["item"], {}) | details for details in found.pulls]
-    result |= {"pull_requests": [*detailed, *entries.values()], **found.lists(size)}
-    return found.left_out
+    detailed_entries = [entries.pop(details["item"], {}) | details for details in pull_report.pulls]
+    result |= {
+        "pull_requests": [*detailed_entries, *entries.values()],
+        **pull_report.build_lists(size),
+    }
+    return pull_report.left_out

@@ -23,12 +23,14 @@ from bot.state.feature_tables.agents import (
 
 @dataclass(frozen=True, slots=True)
 class AgentRegistry:
+    """The handlers of ``ecos agent``, which add, list and revoke agents."""
+
     calls: Calls
     access: Access
     tokens: Tokens
 
-    async def add(self, _: Caller, row: AgentRow) -> Added:
-        """An agent that exists without a token gets one."""
+    async def add_agent(self, _: Caller, row: AgentRow) -> Added:
+        """Register an agent and create its token. An agent that already exists without a token only gets a token."""
         name = row.name
         agent = find_agent_by_name(row.name, self.access.state())
         if agent is not None and row != AgentRow(name):
@@ -39,14 +41,15 @@ class AgentRegistry:
             raise UserMistake(
                 f"{name} has a token: for a new one, first `ecos token revoke {name}`"
             )
-        new = agent or await self._agent(row)
+        new_agent = agent or await self._build_agent(row)
         # The token comes first: of two who add this name at once, only the one who gets it sets the rights.
         token = await self.tokens.add(Grant(name, agent=True))
         if agent is None:
-            await self.calls.decide(AgentChanged(name, new))
-        return Added(token, self._row(new, {name}))
+            await self.calls.decide(AgentChanged(name, new_agent))
+        return Added(token, self._build_agent_row(new_agent, {name}))
 
-    async def _agent(self, row: AgentRow) -> Agent:
+    async def _build_agent(self, row: AgentRow) -> Agent:
+        """Validate the options of a new agent, and return the agent. Raises UserMistake."""
         state = self.access.state()
         if not AGENT_NAME_PATTERN.fullmatch(row.name):
             raise UserMistake(
@@ -65,15 +68,20 @@ class AgentRegistry:
             raise UserMistake(
                 f"{user.login} is a bot: give --bot and --repositories instead of --as"
             )
-        repos = {await self.access.repository(OPERATOR, one) for one in row.repositories}
-        names = sorted(self.access.state().repositories[one].snapshot.name for one in repos)
+        repos = {
+            await self.access.repository(OPERATOR, repo_name) for repo_name in row.repositories
+        }
+        names = sorted(self.access.state().repositories[repo].snapshot.name for repo in repos)
         return Agent(row.name, tuple(names), user.login if user else None, row.bot)
 
-    async def rows(self, _: Caller, __: Nothing) -> list[AgentRow]:
-        tokens = {one.name for one in self.tokens.grants() if one.agent}
-        return [self._row(one, tokens) for one in list_all_agents(self.access.state())]
+    async def list_agents(self, _: Caller, __: Nothing) -> list[AgentRow]:
+        names_with_token = {grant.name for grant in self.tokens.grants() if grant.agent}
+        return [
+            self._build_agent_row(agent, names_with_token)
+            for agent in list_all_agents(self.access.state())
+        ]
 
-    async def revoke(self, _: Caller, named: Named) -> str:
+    async def revoke_agent(self, _: Caller, named: Named) -> str:
         name = named.name
         if Grant(name, agent=True) in self.tokens.grants():
             await self.tokens.revoke(name)
@@ -84,16 +92,16 @@ class AgentRegistry:
             return f"The token of {name} is revoked. Remove the agent from ecosystem.yml, too."
         return f"{name} is revoked, and its claims end."
 
-    def _row(self, agent: Agent, tokens: set[str]) -> AgentRow:
+    def _build_agent_row(self, agent: Agent, names_with_token: set[str]) -> AgentRow:
         confirmed = (
             agent.user is None or find_consenting_user(agent, self.access.state()) is not None
         )
-        names = tuple(map(str, agent.repositories))
+        repo_names = tuple(map(str, agent.repositories))
         return AgentRow(
             name=agent.name,
-            repositories=names,
+            repositories=repo_names,
             user=agent.user,
             bot=agent.bot,
             confirmed=confirmed,
-            has_token=agent.name in tokens,
+            has_token=agent.name in names_with_token,
         )

@@ -1,9 +1,9 @@
-"""Which repairs a caller can take, and which pull requests count as its work."""
+"""Finds the repairs of pull requests that a caller can take, and decides which pull requests count as its work."""
 
 from bot.api.arguments import Outcome
 from bot.api.caller import Caller, claims_of
-from bot.features.claims.facts import LAPSED
-from bot.features.claims.repairs.rules import is_first, may_take
+from bot.features.claims.facts import EXPIRED_CLAIMS
+from bot.features.claims.repairs.rules import has_repair_priority, may_take_repair
 from bot.state.feature_tables.claims import (
     CLAIMS,
     get_stored_marks,
@@ -25,7 +25,7 @@ from bot.vocabulary import IssueId
 from bot.work.reasons import Status
 from bot.work.status import Work
 
-WORDS = {
+FLAW_DESCRIPTIONS = {
     "checks-failed": "checks failed",
     "changes-requested": "changes were requested",
     "repair-requested": "a repair was requested",
@@ -35,15 +35,15 @@ WORDS = {
 }
 
 
-def repairable(caller: Caller, item: IssueId) -> IssueId | None:
-    """The pull request of ``item`` that needs repair, if the caller may work on it."""
+def find_repairable_pull(caller: Caller, item: IssueId) -> IssueId | None:
+    """Return the pull request of ``item`` that needs repair, or None if there is none that the caller may work on."""
     pull = find_pull_to_repair(item, caller.state)
     return pull if pull and pull.repo in caller.works else None
 
 
-def interrupted_repair(caller: Caller, item: IssueId) -> IssueId | None:
-    """The pull request that the expired claim of ``item`` was repairing, if it still needs that."""
-    claim = LAPSED.of(caller.state).get(item)
+def find_interrupted_repair(caller: Caller, item: IssueId) -> IssueId | None:
+    """Return the pull request that the expired claim of ``item`` was repairing, if it still needs that repair."""
+    claim = EXPIRED_CLAIMS.of(caller.state).get(item)
     pull = claim.pull if claim else None
     return (
         pull
@@ -52,8 +52,11 @@ def interrupted_repair(caller: Caller, item: IssueId) -> IssueId | None:
     )
 
 
-def repairs_for(caller: Caller, work: Work) -> list[IssueId]:
-    """The issues: the caller's own first, then those whose pull request has waited longest."""
+def list_issues_to_repair(caller: Caller, work: Work) -> list[IssueId]:
+    """Return the issues whose pull request the caller may repair now.
+
+    The caller's own come first, then those whose pull request has waited longest.
+    """
     state = caller.state
     now = caller.ports.now()
     ranked = []
@@ -68,31 +71,37 @@ def repairs_for(caller: Caller, work: Work) -> list[IssueId]:
         ):
             continue
         if (
-            may_take(caller.holder, item, pull, state, now)
+            may_take_repair(caller.holder, item, pull, state, now)
             and work.get_status(item) is Status.IN_REVIEW
         ):
-            first = is_first(caller.holder, item, pull, state)
-            ranked.append((not first, min(cause.at for cause in reasons), item))
+            has_priority = has_repair_priority(caller.holder, item, pull, state)
+            ranked.append((not has_priority, min(cause.at for cause in reasons), item))
     return [item for *_, item in sorted(ranked)]
 
 
-def why_repair(caller: Caller, pull: IssueId) -> str:
-    reasons = ", ".join(WORDS[flaw] for flaw in list_flaw_names(pull, caller.state))
+def explain_repair_need(caller: Caller, pull: IssueId) -> str:
+    """Return a sentence that names ``pull`` and says why it needs repair."""
+    reasons = ", ".join(FLAW_DESCRIPTIONS[flaw] for flaw in list_flaw_names(pull, caller.state))
     return f"{caller.name(pull)} needs repair: {reasons}"
 
 
-def with_repair(caller: Caller, claimed: Outcome, pull: IssueId, reasons: list[str]) -> Outcome:
-    """The answer to a claim, with what the repair is."""
+def add_repair_instructions(
+    caller: Caller, claim_outcome: Outcome, pull: IssueId, reasons: list[str]
+) -> Outcome:
+    """Return the answer to a successful claim, extended by the pull request to repair and how to do that."""
     name = str(caller.name(pull))
     message = (
-        f"{claimed['message']} Repair {name}: `context` has its branch, failed checks and reviews. "
+        f"{claim_outcome['message']} Repair {name}: `context` has its branch, failed checks and reviews. "
         "Push to that branch, then call `done`."
     )
-    return {**claimed, "message": message, "pull_request": name, "needs_repair": reasons}
+    return {**claim_outcome, "message": message, "pull_request": name, "needs_repair": reasons}
 
 
-def outlook_of_repairs(caller: Caller, pull: IssueId, *, named: bool) -> str:
-    """A sentence for the answer to ``done`` if ``next`` will not give the repairs of ``pull``."""
+def explain_why_no_repairs_follow(caller: Caller, pull: IssueId, *, was_named: bool) -> str:
+    """Return a sentence for the answer to ``done`` if ``next`` will not give the caller the repairs of ``pull``.
+
+    Otherwise the result is empty. ``was_named`` says whether the call of ``done`` named that pull request.
+    """
     if pull.repo not in caller.works:
         return ""
     if is_repair_given_up(pull, caller.state):
@@ -101,15 +110,16 @@ def outlook_of_repairs(caller: Caller, pull: IssueId, *, named: bool) -> str:
         )
     if is_agent_pull(pull, caller.state):
         return ""
-    if named or not is_open_same_repo_pull(pull, caller.state):
+    if was_named or not is_open_same_repo_pull(pull, caller.state):
         return f" You get no repairs of {caller.name(pull)}: it is from a fork, or not known to be yours."
     return f" If {caller.name(pull)} is yours, call `done` with it as `pull_request` to get its repairs."
 
 
-async def is_callers(caller: Caller, item: IssueId, pull: IssueId) -> bool:
-    """Whether the holder of ``item`` may have opened ``pull``.
+async def may_be_callers_pull(caller: Caller, item: IssueId, pull: IssueId) -> bool:
+    """Return whether the caller, who holds ``item``, may be the one who opened ``pull``.
 
-    An agent without an account pushes as some person with rights, so only time and issues tell whose work it is.
+    An agent without its own account pushes as some person with rights. So only the time and the linked issues
+    tell whose work the pull request is.
     """
     snapshot = caller.state.items[pull]
     claim = CLAIMS.of(caller.state).get(item)
@@ -118,26 +128,30 @@ async def is_callers(caller: Caller, item: IssueId, pull: IssueId) -> bool:
     if (
         claim is None
         or not claim.was_made_by_time(snapshot.created_at)
-        or _is_other_work(caller, item, pull)
+        or _is_pull_for_other_work(caller, item, pull)
     ):
         return False
     return (await caller.passage(None, snapshot.author, pull.repo)).origin == "maintainer"
 
 
-def _is_other_work(caller: Caller, item: IssueId, pull: IssueId) -> bool:
-    """Whether ``pull`` closes only issues that the agent does not hold, or one that its author has."""
+def _is_pull_for_other_work(caller: Caller, item: IssueId, pull: IssueId) -> bool:
+    """Return whether ``pull`` seems to be somebody else's work, judging by the issues that it closes.
+
+    It does if it closes only issues that the agent does not hold, or an issue that its author has claimed or
+    is assigned to.
+    """
     state = caller.state
     claims = CLAIMS.of(caller.state)
     author = state.items[pull].author.login
     for issue in list_issues_closed_by(pull, state):
-        claimed = issue in claims and claims[issue].holder.has_login(author)
+        is_claimed_by_author = issue in claims and claims[issue].holder.has_login(author)
         if issue.repo in caller.sees and (
-            claimed or author in get_stored_marks(issue, state).manual_assignees
+            is_claimed_by_author or author in get_stored_marks(issue, state).manual_assignees
         ):
             return True
-    others = {
+    other_issues = {
         issue
         for issue in list_issues_closed_instead(pull, item, state)
         if issue.repo in caller.sees
     }
-    return bool(others) and others.isdisjoint(claims_of(caller.holder.agent, state))
+    return bool(other_issues) and other_issues.isdisjoint(claims_of(caller.holder.agent, state))

@@ -1,4 +1,4 @@
-"""Which issues an agent may take: the barriers of the state, and whether it may read their texts."""
+"""Decides which issues an agent may take, by the barriers in the state and by whether it may read their texts."""
 
 import asyncio
 from collections import Counter, defaultdict
@@ -8,8 +8,8 @@ from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 from bot.api.arguments import Outcome, success
 from bot.api.caller import Caller, claims_of
 from bot.errors import Outage
-from bot.features.claims.barriers import Barrier, Barriers, WorkBarred
-from bot.features.claims.texts import barred, skipped
+from bot.features.claims.barriers import Barrier, BarrierChecker, WorkBarred
+from bot.features.claims.texts import render_barrier_refusal, render_skipped_issues
 from bot.orchestrator.decide.writer_rights import PermissionCache, fetch_permissions
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.agents import get_configured_profiles
@@ -22,117 +22,152 @@ from bot.state.feature_tables.approvals import (
 from bot.state.feature_tables.claims import TERMINAL_HOLDER
 from bot.vocabulary import Duration, Instant, IssueId, Permission, RepoId
 
-REMEMBERED = Duration(900_000)
-"""How long lists go by the rights of authors that are known. A claim always checks them again."""
-NAMED = 3
-"""Skipped issues that a message names for each barrier."""
-HIDDEN = (
+RIGHTS_CACHE_DURATION = Duration(900_000)
+"""How long lists of issues rely on the cached rights of authors. A claim always checks the rights again."""
+MAX_NAMED_ISSUES_PER_BARRIER = 3
+"""The maximum number of skipped issues that a message names for each barrier."""
+HIDDEN_RIGHTS_TEXT = (
     "in a repository where GitHub does not tell ecos who has triage rights "
     "(start `ecos serve` with a token that may push there)"
 )
 
 
-class Screening:
-    """Remembers the rights of authors, since a public backlog has too many to ask for at each call."""
+class IssueScreener:
+    """Finds the barriers that keep an agent from an issue, such as an author without rights.
+
+    The rights of authors are cached, since a public backlog has too many authors to ask GitHub about at each
+    call.
+    """
 
     def __init__(self) -> None:
-        self._rights: dict[RepoId, tuple[Instant, PermissionCache]] = {}
-        self._asking = defaultdict[RepoId, asyncio.Lock](asyncio.Lock)
-        self._claiming = defaultdict[str, asyncio.Lock](asyncio.Lock)
+        self._rights_cache: dict[RepoId, tuple[Instant, PermissionCache]] = {}
+        self._rights_locks = defaultdict[RepoId, asyncio.Lock](asyncio.Lock)
+        self._claim_locks = defaultdict[str, asyncio.Lock](asyncio.Lock)
 
-    def turn(self, caller: Caller) -> AbstractAsyncContextManager[None]:
-        """With a capacity, the instances of an agent claim one after another, so that each sees the others' claims."""
+    def get_claim_lock(self, caller: Caller) -> AbstractAsyncContextManager[None]:
+        """Return the lock to hold while the caller claims an issue. It does nothing unless agents obey the roster.
+
+        With a capacity, the instances of an agent must claim one after another, so that each sees the others'
+        claims.
+        """
         if caller.state.policy.agent_rules.obey_roster:
-            return self._claiming[caller.holder.agent]
+            return self._claim_locks[caller.holder.agent]
         return nullcontext()
 
-    def known(
-        self, caller: Caller, of_runner: Barriers | None = None
+    def build_barrier_finder(
+        self, caller: Caller, runner_barriers: BarrierChecker | None = None
     ) -> Callable[[IssueId], Barrier | None]:
-        """The barrier at an item, without asking GitHub. Use it before the next ``await``."""
-        barriers = of_runner or Barriers(caller.holder, caller.state)
+        """Return a function that finds the caller's barrier at an item without asking GitHub.
+
+        The function is valid for the current state only, so use it before the next ``await``.
+        """
+        barriers = runner_barriers or BarrierChecker(caller.holder, caller.state)
         if not barriers.rules.skip_unreadable:
-            return barriers.at
-        return lambda item: barriers.at(item) or self._known_unreadable(caller, item)
+            return barriers.find_barrier
+        return lambda item: (
+            barriers.find_barrier(item) or self._find_unreadable_barrier(caller, item)
+        )
 
-    def _known_unreadable(self, caller: Caller, item: IssueId) -> Barrier | None:
-        return Barrier.UNREADABLE if self.is_unvouched(caller, item, trust_agents=True) else None
+    def _find_unreadable_barrier(self, caller: Caller, item: IssueId) -> Barrier | None:
+        return (
+            Barrier.UNREADABLE if self.is_known_untrusted(caller, item, trust_agents=True) else None
+        )
 
-    def is_unvouched(self, caller: Caller, item: IssueId, *, trust_agents: bool) -> bool:
-        """Whether its text is not approved, and known to be by somebody without rights. It does not ask GitHub."""
+    def is_known_untrusted(self, caller: Caller, item: IssueId, *, trust_agents: bool) -> bool:
+        """Return whether the text of ``item`` is not approved, and is known to be by somebody without rights.
+
+        This uses only cached rights, and does not ask GitHub.
+        """
         state = caller.state
-        rights = self._remembered(caller, item.repo)
+        rights = self._get_cached_rights(caller, item.repo)
         if item not in state.items or find_current_approval(item, state):
             return False
-        if self.is_hidden(caller, item.repo):
+        if self.are_rights_hidden(caller, item.repo):
             return True
         for writer in (
             state.items[item].author,
             *list_bot_editors(item, DESCRIPTION_PLACEHOLDER_TIME, state),
         ):
             if writer.bot or not writer.login:
-                outsider = not (trust_agents and is_agent_account(writer, item.repo, state))
+                is_outsider = not (trust_agents and is_agent_account(writer, item.repo, state))
             else:
                 right = rights.get_permission(writer.id) if rights else None
-                outsider = right is not None and not right.is_at_least(Permission.TRIAGE)
-            if outsider:
+                is_outsider = right is not None and not right.is_at_least(Permission.TRIAGE)
+            if is_outsider:
                 return True
         return False
 
-    def is_hidden(self, caller: Caller, repo: RepoId) -> bool:
-        """Whether GitHub is known to refuse to tell people's rights there, as it does to a token that may not push."""
-        rights = self._remembered(caller, repo)
+    def are_rights_hidden(self, caller: Caller, repo: RepoId) -> bool:
+        """Return whether GitHub is known to refuse to tell people's rights in ``repo``.
+
+        GitHub refuses this to a token that may not push there.
+        """
+        rights = self._get_cached_rights(caller, repo)
         return rights is not None and rights.others is Permission.UNKNOWN
 
-    def _remembered(self, caller: Caller, repo: RepoId) -> PermissionCache | None:
-        until, rights = self._rights.get(repo, (0, None))
+    def _get_cached_rights(self, caller: Caller, repo: RepoId) -> PermissionCache | None:
+        until, rights = self._rights_cache.get(repo, (0, None))
         return rights if caller.ports.now() < until else None
 
-    async def learn(self, caller: Caller, items: Iterable[IssueId]) -> None:
-        """Ask for the rights of the authors, where they decide whether the caller may take ``items``."""
+    async def prefetch_author_rights(self, caller: Caller, items: Iterable[IssueId]) -> None:
+        """Fetch and cache the rights of the authors of ``items``, where these decide whether the caller may
+        take an item.
+        """
         state = caller.state
-        barrier = self.known(caller)
-        if not Barriers(caller.holder, state).rules.skip_unreadable:
+        find_barrier = self.build_barrier_finder(caller)
+        if not BarrierChecker(caller.holder, state).rules.skip_unreadable:
             return
         undecided = (
-            item for item in items if not barrier(item) and not find_current_approval(item, state)
+            item
+            for item in items
+            if not find_barrier(item) and not find_current_approval(item, state)
         )
         authors = {(state.items[item].author, item.repo) for item in undecided}
-        await asyncio.gather(*(self.learn_right(caller, *pair) for pair in authors))
+        await asyncio.gather(*(self.cache_author_rights(caller, *pair) for pair in authors))
 
-    async def learn_right(self, caller: Caller, author: Actor, repo: RepoId) -> None:
-        home = caller.state.repositories.get(repo)
-        if author.bot or not author.login or home is None or home.installation is None:
+    async def cache_author_rights(self, caller: Caller, author: Actor, repo: RepoId) -> None:
+        """Fetch the rights of ``author`` in ``repo`` unless they are cached. An outage is ignored."""
+        repository = caller.state.repositories.get(repo)
+        if author.bot or not author.login or repository is None or repository.installation is None:
             return
         with suppress(Outage):
-            async with self._asking[repo]:
-                if (rights := self._remembered(caller, repo)) is None:
+            async with self._rights_locks[repo]:
+                if (rights := self._get_cached_rights(caller, repo)) is None:
                     rights = await fetch_permissions(
-                        home, author, caller.access.github.send, probe=True
+                        repository, author, caller.access.github.send, probe=True
                     )
-                    self._rights[repo] = Instant(caller.ports.now() + REMEMBERED), rights
+                    self._rights_cache[repo] = (
+                        Instant(caller.ports.now() + RIGHTS_CACHE_DURATION),
+                        rights,
+                    )
             if rights.get_permission(author.id) is None:
                 rights.known[author.id] = await caller.access.role(author, repo)
 
-    async def refusal(self, caller: Caller, item: IssueId) -> Outcome | None:
-        """Why the caller may not claim ``item``, by the rights as they are now."""
-        own = caller.claims().get(item)
-        room = None if own and own.expires_at else lack_of_room(caller)
-        barrier = room or Barriers(caller.holder, caller.state).at(item)
+    async def find_claim_refusal(self, caller: Caller, item: IssueId) -> Outcome | None:
+        """Return the answer that refuses the caller's claim of ``item``, or None if no barrier applies.
+
+        This checks the rights as they are now, not the cached ones.
+        """
+        own_claim = caller.claims().get(item)
+        capacity_barrier = (
+            None if own_claim and own_claim.expires_at else find_capacity_barrier(caller)
+        )
+        barrier = capacity_barrier or BarrierChecker(caller.holder, caller.state).find_barrier(item)
         if barrier is not None:
-            return _refusal(caller, item, barrier)
-        if (refused := await unreadable(caller, item)) and item in caller.state.items:
+            return _build_barrier_refusal(caller, item, barrier)
+        if (refused := await refuse_if_unreadable(caller, item)) and item in caller.state.items:
             author = caller.state.items[item].author
-            await self.learn_right(caller, author, item.repo)
+            await self.cache_author_rights(caller, author, item.repo)
         return refused
 
 
-def lack_of_room(caller: Caller) -> Barrier | None:
-    """Claims in review, or in a hidden repository, use no capacity.
+def find_capacity_barrier(caller: Caller) -> Barrier | None:
+    """Return the barrier that applies if the caller has no capacity for another claim, or None.
 
-    All instances of an agent share it, unless it has no profile.
+    Claims that are in review, or in a hidden repository, use no capacity. All instances of an agent share its
+    capacity, unless the agent has no profile.
     """
-    capacity = Barriers(caller.holder, caller.state).capacity
+    capacity = BarrierChecker(caller.holder, caller.state).capacity
     if capacity is None:
         return None
     agent = caller.holder.agent
@@ -147,8 +182,11 @@ def lack_of_room(caller: Caller) -> Barrier | None:
     return Barrier.NO_CAPACITY if capacity else Barrier.PAUSED
 
 
-async def unreadable(caller: Caller, item: IssueId) -> Outcome | None:
-    """The refusal if the policy keeps the caller from taking or finishing what it may not read. Raises Outage."""
+async def refuse_if_unreadable(caller: Caller, item: IssueId) -> Outcome | None:
+    """Return a refusal if the policy keeps the caller from taking or finishing an issue that it may not read.
+
+    Otherwise the result is None. Raises Outage.
+    """
     state = caller.state
     if not state.policy.agent_rules.skip_unreadable or caller.holder == TERMINAL_HOLDER:
         return None
@@ -158,25 +196,39 @@ async def unreadable(caller: Caller, item: IssueId) -> Outcome | None:
     if author.login and not author.bot:
         # This raises during an outage, so that the author is not mistaken for an outsider.
         await caller.access.role(author, item.repo)
-    return _refusal(caller, item, Barrier.UNREADABLE)
+    return _build_barrier_refusal(caller, item, Barrier.UNREADABLE)
 
 
-def _refusal(caller: Caller, item: IssueId, barrier: Barrier) -> Outcome:
-    message = barred(WorkBarred(item, barrier, caller.holder.agent), caller.state, caller.name)
+def _build_barrier_refusal(caller: Caller, item: IssueId, barrier: Barrier) -> Outcome:
+    message = render_barrier_refusal(
+        WorkBarred(item, barrier, caller.holder.agent), caller.state, caller.name
+    )
     return success(str(message), caller.status(item)) | {"ok": False, "reason": barrier.value}
 
 
-def explained(
-    screening: Screening, caller: Caller, barriers: dict[IssueId, Barrier]
+def summarise_barriers(
+    screening: IssueScreener, caller: Caller, barriers: dict[IssueId, Barrier]
 ) -> tuple[dict[str, int], str]:
-    """How many ready issues each barrier keeps from the caller, and sentences on what a person can do about it."""
+    """Return how many ready issues each barrier keeps from the caller, and sentences on what a person can do
+    about it.
+    """
     counts = Counter(barriers.values())
     sentences = []
     for barrier in filter(counts.__contains__, Barrier):
-        items = [item for item, its in barriers.items() if its is barrier][:NAMED]
-        first = WorkBarred(items[0], barrier, caller.holder.agent)
-        sentences.append(skipped(first, counts[barrier], [*map(caller.name, items)], caller.state))
-    unread = (item for item, its in barriers.items() if its is Barrier.UNREADABLE)
-    if hidden := sum(screening.is_hidden(caller, item.repo) for item in unread):
-        sentences.append(f"{hidden} of them: {HIDDEN}.")
+        items = [item for item, item_barrier in barriers.items() if item_barrier is barrier][
+            :MAX_NAMED_ISSUES_PER_BARRIER
+        ]
+        first_barred = WorkBarred(items[0], barrier, caller.holder.agent)
+        sentences.append(
+            render_skipped_issues(
+                first_barred, counts[barrier], [*map(caller.name, items)], caller.state
+            )
+        )
+    unreadable_items = (
+        item for item, item_barrier in barriers.items() if item_barrier is Barrier.UNREADABLE
+    )
+    if hidden_count := sum(
+        screening.are_rights_hidden(caller, item.repo) for item in unreadable_items
+    ):
+        sentences.append(f"{hidden_count} of them: {HIDDEN_RIGHTS_TEXT}.")
     return {barrier.value: count for barrier, count in counts.items()}, " ".join(sentences)

@@ -1,4 +1,4 @@
-"""The handlers of the tools for claims. They check rights and sizes; who gets a claim is decided in the log."""
+"""Handles the agents' tools for claims. The handlers check rights and sizes, but the log decides who gets a claim."""
 
 import asyncio
 import json
@@ -11,32 +11,42 @@ from bot.api.caller import Caller, claims_of
 from bot.api.calls import Calls
 from bot.api.staleness import STALE
 from bot.errors import UserMistake
-from bot.features.claims.discoveries.filing import find_recognised
+from bot.features.claims.discoveries.filing import find_issue_filed_by_same_call
 from bot.features.claims.facts import NOTES
 from bot.features.claims.inbounds import Verb, WorkCalled
 from bot.features.claims.messages import Reason, WorkRefused
-from bot.features.claims.rules import act, forbidden, hindrances, lapsed, resumable
-from bot.features.claims.texts import refusal
-from bot.features.claims.tools import arguments as tools
-from bot.features.claims.tools.backlog import Backlog, described, ready
-from bot.features.claims.tools.calls import ClaimCalls, token_of
-from bot.features.claims.tools.context import SessionsNear, context
-from bot.features.claims.tools.disclosure import why_unposted
-from bot.features.claims.tools.discovery import found_at, outlook, placement_of
-from bot.features.claims.tools.durations import MINUTE, duration_of
-from bot.features.claims.tools.holds import HoldTools
-from bot.features.claims.tools.inbox import inbox
-from bot.features.claims.tools.next_issue import NextIssue
-from bot.features.claims.tools.overlaps import claim_with_paths
-from bot.features.claims.tools.pull_report import RecentFeedback
-from bot.features.claims.tools.repairs import (
-    interrupted_repair,
-    is_callers,
-    outlook_of_repairs,
-    repairable,
-    with_repair,
+from bot.features.claims.rules import (
+    evaluate_work_call,
+    find_expired_claim,
+    find_resumable_claim,
+    find_status_refusal,
+    list_reasons_not_ready,
 )
-from bot.features.claims.tools.screening import unreadable
+from bot.features.claims.texts import render_work_refusal
+from bot.features.claims.tools import arguments as tools
+from bot.features.claims.tools.backlog import Backlog, describe_ranked_issue, list_ready_issues
+from bot.features.claims.tools.calls import ClaimCalls, resolve_claim_token
+from bot.features.claims.tools.context import SessionContextReader, build_context_report
+from bot.features.claims.tools.disclosure import find_reason_not_to_post_note
+from bot.features.claims.tools.discovery import (
+    build_placement,
+    describe_new_issue_effect,
+    find_origin_item,
+)
+from bot.features.claims.tools.durations import MINUTE, parse_claim_duration
+from bot.features.claims.tools.holds import HoldTools
+from bot.features.claims.tools.inbox import read_inbox
+from bot.features.claims.tools.next_issue import NextIssueTool
+from bot.features.claims.tools.overlaps import claim_with_paths
+from bot.features.claims.tools.pull_report import FeedbackCache
+from bot.features.claims.tools.repairs import (
+    add_repair_instructions,
+    explain_why_no_repairs_follow,
+    find_interrupted_repair,
+    find_repairable_pull,
+    may_be_callers_pull,
+)
+from bot.features.claims.tools.screening import refuse_if_unreadable
 from bot.frozen import replace
 from bot.messaging.events.feed import Feed
 from bot.messaging.tokens import Grants
@@ -55,286 +65,377 @@ from bot.work.order import ItemFilter
 from bot.work.reasons import Status
 from bot.work.texts import render_reasons
 
-MOST_CLAIMS = 20
-"""That one agent works on at a time, with all its instances; those in review do not count."""
-FILING_LOOKS = 25
-FILING_PAUSE = 0.1
-"""How often, and with how many seconds between, `discovered` looks for the number of its issue."""
-SAME_NAME = (
+MAX_CLAIMS_PER_AGENT = 20
+"""The maximum number of issues that one agent works on at a time, over all its instances.
+
+Claims that are in review do not count.
+"""
+MAX_FILING_POLLS = 25
+"""How often the tool ``discovered`` checks whether its new issue has a number yet."""
+FILING_POLL_INTERVAL_SECONDS = 0.1
+"""The time between two checks of the tool ``discovered`` for the number of its new issue."""
+SAME_NAME_HINT = (
     " That is your name, but the call lacks that claim's token. "
     "Unless another process works under it, go on with the token in `inbox`."
 )
-OTHER_INSTANCE = " That is another instance of yours. A call with the claim's token moves it here."
+OTHER_INSTANCE_HINT = (
+    " That is another instance of yours. A call with the claim's token moves it here."
+)
 
 
 class ClaimTools:
-    def __init__(self, calls: Calls, feed: Feed, sessions: SessionsNear, tokens: Grants) -> None:
+    """The handlers of the tools with which agents find, claim, annotate, release and finish issues."""
+
+    def __init__(
+        self, calls: Calls, feed: Feed, sessions: SessionContextReader, tokens: Grants
+    ) -> None:
         self._calls = ClaimCalls(calls)
-        self.holds = HoldTools(calls, self._refused_holder)
+        self.holds = HoldTools(calls, self._answer_holder_refusal)
         self.backlog = Backlog(calls.replica.freshness)
-        self.folded = self.backlog.folded
-        self.released = self.backlog.released
-        self.ready = partial(ready, self.backlog)
-        self._sessions = sessions
-        self.next = NextIssue(self.backlog, self._take, self.renew, tokens).next
-        self.inbox = partial(inbox, feed, RecentFeedback())
-        self.claim_with_paths = partial(claim_with_paths, calls, self.claim)
-        self.stop_waiting = self.backlog.waiting.close
+        self.on_entry_folded = self.backlog.on_entry_folded
+        self.list_released_issues = self.backlog.list_released_issues
+        self.list_ready_issues = partial(list_ready_issues, self.backlog)
+        self._read_sessions = sessions
+        self.claim_next_issue = NextIssueTool(
+            self.backlog, self._try_claim, self.renew_claims, tokens
+        ).claim_next_issue
+        self.read_inbox = partial(read_inbox, feed, FeedbackCache())
+        self.claim_with_paths = partial(claim_with_paths, calls, self.claim_issue)
+        self.stop_waiting = self.backlog.waiting_calls.close
 
-    async def renew(self, claims: Mapping[IssueId, Claim]) -> None:
-        """Each call is a sign of life. The log gets one a minute at most, more for short claims.
+    async def renew_claims(self, claims: Mapping[IssueId, Claim]) -> None:
+        """Renew an agent's claims, since each of its calls is a sign of life.
 
-        It has no token, so that it does not move back a claim that another instance is just taking over.
+        The log gets at most one renewal a minute for each claim, or more for short claims. A renewal has no
+        token, so that it does not move back a claim that another instance is just taking over.
         """
         now = self._calls.ports.now()
         for item, claim in claims.items():
-            counts = claim.expires_at or (
+            needs_renewal = claim.expires_at or (
                 claim.pull and list_repair_causes(claim.pull, self._calls.replica.state)
             )
-            if counts and now - claim.seen >= min(MINUTE, claim.lasting // 10):
-                await self._calls.decide(WorkCalled(item, Verb.RENEW, claim.holder))
+            if needs_renewal and now - claim.seen >= min(MINUTE, claim.lasting // 10):
+                await self._calls.submit(WorkCalled(item, Verb.RENEW, claim.holder))
 
-    async def context(self, caller: Caller, asked: tools.Context) -> tools.ContextReport:
-        staleness = self.backlog.stale.check_item(caller, caller.item(asked.item))
+    async def get_issue_context(self, caller: Caller, params: tools.Context) -> tools.ContextReport:
+        """Handle the tool ``context``, and add a warning if ecos has not caught up with the issue."""
+        staleness = self.backlog.stale_work.check_item(caller, caller.item(params.item))
         if staleness is None:
-            return await context(self._sessions, caller, asked)
-        size = asked.size - len(json.dumps({"stale": staleness.message}))
-        report = await context(
-            self._sessions, caller, tools.Context(asked.item, size, asked.untrusted)
+            return await build_context_report(self._read_sessions, caller, params)
+        size = params.size - len(json.dumps({"stale": staleness.message}))
+        report = await build_context_report(
+            self._read_sessions, caller, tools.Context(params.item, size, params.untrusted)
         )
         report["stale"] = staleness.message
         return report
 
     async def _refuse_if_stale(self, caller: Caller, item: IssueId) -> Outcome | None:
-        """Wait a moment for ecos to catch up with ``item``. Returns the refusal if it has not."""
-        stale = self.backlog.stale
+        """Wait a moment for ecos to catch up with ``item``. Return a refusal if it has not caught up, or else None."""
+        stale = self.backlog.stale_work
         if (staleness := await stale.wait(partial(stale.check_item, caller, item))) is None:
             return None
         message = f"{staleness.message} Nothing was done: call again later."
         return success(message, caller.status(item)) | {"ok": False, "reason": STALE}
 
-    async def claim(self, caller: Caller, asked: tools.Claim) -> Outcome:
-        item = caller.workable(asked.item)
-        lasting = duration_of(asked.lasting)
-        token = None if asked.token is None else Index(asked.token)
-        if caller.grant.only and (own := token_of(caller, item, None)):  # only its runner renews
+    async def claim_issue(self, caller: Caller, params: tools.Claim) -> Outcome:
+        """Claim the named issue. With a token, renew that claim, or take it back if it has expired."""
+        item = caller.workable(params.item)
+        lasting = parse_claim_duration(params.lasting)
+        token = None if params.token is None else Index(params.token)
+        if caller.grant.only and (
+            own_token := resolve_claim_token(caller, item, None)
+        ):  # only its runner renews
             message = f"You still hold {caller.name(item)}."
-            return success(message, {"token": own, **caller.status(item)})
+            return success(message, {"token": own_token, **caller.status(item)})
         renewal = WorkCalled(item, Verb.RENEW, caller.holder, token, lasting)
-        if token and not lapsed(renewal, caller.state):
-            return await self._answer(caller, renewal, "You still hold {}.")
+        if token and not find_expired_claim(renewal, caller.state):
+            return await self._submit_and_answer(caller, renewal, "You still hold {}.")
         if refused := await self._refuse_if_stale(caller, item):
             return refused
-        with self.backlog.asking(item):
+        with self.backlog.mark_claim_pending(item):
             # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
             row = await caller.titled(item)
-            result = await self._take(caller, item, lasting, token)
+            result = await self._try_claim(caller, item, lasting, token)
         if isinstance(result, WorkRefused):
-            return await self._refused(caller, result)
+            return await self._answer_refusal(caller, result)
         return cast("Outcome", {**row, **result})
 
-    async def _take(
+    async def _try_claim(
         self, caller: Caller, item: IssueId, lasting: Duration | None, token: Index | None = None
     ) -> Outcome | WorkRefused:
+        """Claim ``item``, or the repair of its pull request, if the caller's limits and barriers allow that.
+
+        Returns the answer for the agent, or the refusal of the claim. Raises UserMistake if the agent holds
+        too many claims.
+        """
         require_not_standing_back(caller.state)
-        others = [one for one, claim in caller.claims().items() if claim.expires_at]
-        of_agent = claims_of(caller.holder.agent, caller.state).values()
+        other_held_items = [
+            held_item for held_item, claim in caller.claims().items() if claim.expires_at
+        ]
+        agent_claims = claims_of(caller.holder.agent, caller.state).values()
         if (
             caller.holder != TERMINAL_HOLDER
-            and sum(bool(one.expires_at) for one in of_agent) >= MOST_CLAIMS
+            and sum(bool(claim.expires_at) for claim in agent_claims) >= MAX_CLAIMS_PER_AGENT
         ):
-            where = (
-                "`inbox` lists them" if len(others) >= MOST_CLAIMS else "other instances have some"
+            hint = (
+                "`inbox` lists them"
+                if len(other_held_items) >= MAX_CLAIMS_PER_AGENT
+                else "other instances have some"
             )
-            raise UserMistake(f"you hold {MOST_CLAIMS} claims: release some; {where}")
-        async with self.backlog.screening.turn(caller):
-            if barred := await self.backlog.screening.refusal(caller, item):
-                return barred
-            pull = interrupted_repair(caller, item) if token else repairable(caller, item)
+            raise UserMistake(f"you hold {MAX_CLAIMS_PER_AGENT} claims: release some; {hint}")
+        async with self.backlog.screening.get_claim_lock(caller):
+            if barrier_refusal := await self.backlog.screening.find_claim_refusal(caller, item):
+                return barrier_refusal
+            pull = (
+                find_interrupted_repair(caller, item)
+                if token
+                else find_repairable_pull(caller, item)
+            )
             reasons_to_repair = list_flaw_names(pull, caller.state) if pull else []
             call = WorkCalled(item, Verb.CLAIM, caller.holder, token, lasting, pull=pull)
             question = find_unsettled_question(item, caller.state)
-            cause = await self._decide(caller, call)
+            cause = await self._submit_call(caller, call)
         if isinstance(cause, WorkRefused):
             return cause
-        token = token or self._calls.token(cause, item)
-        also = f" You also hold {', '.join(map(caller.name, others))}." if others else ""
-        if question and question.answer and question.answer.text:
-            also += " A question about it was answered: `context` has both."
-        if notes := NOTES.of(caller.state).get(item):
-            also += f" Notes from earlier work: {len(notes)}; `context` has them."
-        if caller.holder == TERMINAL_HOLDER and (reasons := hindrances(item, caller.work())):
-            also += f" It is not ready: {render_reasons(reasons, caller.name)}."
-        message = f"You hold {caller.name(item)} with token {token}.{also}"
-        outcome = success(message, {"token": token, **caller.status(item)})
-        return with_repair(caller, outcome, pull, reasons_to_repair) if pull else outcome
-
-    async def note(self, caller: Caller, asked: tools.Note) -> Outcome:
-        call = _call(caller, Verb.NOTE, caller.workable(asked.item), asked.token)
-        return await self._answer(caller, call, "Noted at {}.", checked("note", asked.text))
-
-    async def release(self, caller: Caller, asked: tools.Release) -> Outcome:
-        call = _call(caller, Verb.RELEASE, caller.workable(asked.item), asked.token)
-        held = call.item in claims_of(caller.holder.agent, caller.state)
-        call = replace(
-            call, waits=held and bool(caller.work().find_reasons_against_closing(call.item))
+        token = token or self._calls.find_claim_token(cause, item)
+        remarks = (
+            f" You also hold {', '.join(map(caller.name, other_held_items))}."
+            if other_held_items
+            else ""
         )
-        note = asked.note and checked("note", asked.note)
-        outcome = await self._answer(caller, call, "{} is released.", note)
-        if outcome["ok"] and (times := list_excess_release_times(call.item, caller.state)):
+        if question and question.answer and question.answer.text:
+            remarks += " A question about it was answered: `context` has both."
+        if notes := NOTES.of(caller.state).get(item):
+            remarks += f" Notes from earlier work: {len(notes)}; `context` has them."
+        if caller.holder == TERMINAL_HOLDER and (
+            reasons := list_reasons_not_ready(item, caller.work())
+        ):
+            remarks += f" It is not ready: {render_reasons(reasons, caller.name)}."
+        message = f"You hold {caller.name(item)} with token {token}.{remarks}"
+        outcome = success(message, {"token": token, **caller.status(item)})
+        return (
+            add_repair_instructions(caller, outcome, pull, reasons_to_repair) if pull else outcome
+        )
+
+    async def add_note(self, caller: Caller, params: tools.Note) -> Outcome:
+        call = _build_work_call(caller, Verb.NOTE, caller.workable(params.item), params.token)
+        return await self._submit_and_answer(
+            caller, call, "Noted at {}.", checked("note", params.text)
+        )
+
+    async def release_claim(self, caller: Caller, params: tools.Release) -> Outcome:
+        call = _build_work_call(caller, Verb.RELEASE, caller.workable(params.item), params.token)
+        is_held = call.item in claims_of(caller.holder.agent, caller.state)
+        call = replace(
+            call, waits=is_held and bool(caller.work().find_reasons_against_closing(call.item))
+        )
+        note = params.note and checked("note", params.note)
+        outcome = await self._submit_and_answer(caller, call, "{} is released.", note)
+        if outcome["ok"] and (release_times := list_excess_release_times(call.item, caller.state)):
             outcome["message"] += (
-                f" It was given back {len(times)} times, and now waits for a person."
+                f" It was given back {len(release_times)} times, and now waits for a person."
             )
         return outcome
 
-    async def done(self, caller: Caller, asked: tools.Done) -> Outcome:
-        item = caller.workable(asked.item)
-        note = asked.note and checked("note", asked.note)
-        if barred := await unreadable(caller, item):
-            return barred
-        if asked.not_planned:
-            if asked.pull_request or not note:
+    async def finish_issue(self, caller: Caller, params: tools.Done) -> Outcome:
+        """Handle the tool ``done``: close the issue, leave it to its pull request, or propose to drop it."""
+        item = caller.workable(params.item)
+        note = params.note and checked("note", params.note)
+        if barrier_refusal := await refuse_if_unreadable(caller, item):
+            return barrier_refusal
+        if params.not_planned:
+            if params.pull_request or not note:
                 raise UserMistake(
                     "to say that it is not planned, give a note with the reason, and no pull request"
                 )
-            return await self.holds.post(caller, item, asked.token, note, not_planned=True)
-        if not asked.pull_request:
+            return await self.holds.post_question(
+                caller, item, params.token, note, not_planned=True
+            )
+        if not params.pull_request:
             if refused := await self._refuse_if_stale(caller, item):
                 return refused
             require_not_standing_back(caller.state)
-        pull = pull_for(caller, item, asked.pull_request)
-        unposted = why_unposted(caller, note, item.repo) if note else None
-        posted = bool(note) and unposted is None
-        own = pull is not None and await is_callers(caller, item, pull)
+        pull = resolve_pull_for_done(caller, item, params.pull_request)
+        reason_not_to_post = find_reason_not_to_post_note(caller, note, item.repo) if note else None
+        posted = bool(note) and reason_not_to_post is None
+        is_own_pull = pull is not None and await may_be_callers_pull(caller, item, pull)
         call = replace(
-            _call(caller, Verb.DONE, item, asked.token), pull=pull, own_pull=own, posted=posted
+            _build_work_call(caller, Verb.DONE, item, params.token),
+            pull=pull,
+            own_pull=is_own_pull,
+            posted=posted,
         )
-        deciding = find_closing_pull(item, caller.state)
-        waits = pull or deciding
-        message = "{} is left to its pull request." if waits else "{} is closed in a moment."
-        if unposted and not waits:
-            message += f" Your note is stored, but not posted on the issue: {unposted}."
-        outcome = await self._answer(caller, call, message, note)
-        left_to = pull or (deciding.id if deciding and deciding.is_open_pull else None)
-        if outcome["ok"] and left_to:
-            outcome["message"] += outlook_of_repairs(caller, left_to, named=pull is not None)
+        closing_pull = find_closing_pull(item, caller.state)
+        awaited_pull = pull or closing_pull
+        message = "{} is left to its pull request." if awaited_pull else "{} is closed in a moment."
+        if reason_not_to_post and not awaited_pull:
+            message += f" Your note is stored, but not posted on the issue: {reason_not_to_post}."
+        outcome = await self._submit_and_answer(caller, call, message, note)
+        open_pull = pull or (
+            closing_pull.id if closing_pull and closing_pull.is_open_pull else None
+        )
+        if outcome["ok"] and open_pull:
+            outcome["message"] += explain_why_no_repairs_follow(
+                caller, open_pull, was_named=pull is not None
+            )
         return outcome
 
-    async def discovered(self, caller: Caller, asked: tools.Discovered) -> Outcome:
+    async def file_discovered_issue(self, caller: Caller, params: tools.Discovered) -> Outcome:
+        """Handle the tool ``discovered``: file a new issue that is linked to the caller's work, unless it was
+        already filed.
+        """
         require_not_standing_back(caller.state)
-        item = found_at(caller, asked)
-        title = checked("title", " ".join(asked.title.split()))
-        placement = await placement_of(caller, item, asked)
-        body = asked.body.strip()
-        call = replace(_call(caller, Verb.FILE, item, asked.token), placement=placement)
-        if (earlier := find_recognised(call, title, body, caller.state)) is not None:
-            message = f"Already filed as {caller.name(earlier)}.{outlook(caller, item, placement)}"
-            return {"ok": True, "message": message, "item": str(caller.name(earlier))}
-        known = caller.state.items
-        cause = await self._decide(caller, call, body and checked("body", body), title)
+        item = find_origin_item(caller, params)
+        title = checked("title", " ".join(params.title.split()))
+        placement = await build_placement(caller, item, params)
+        body = params.body.strip()
+        call = replace(_build_work_call(caller, Verb.FILE, item, params.token), placement=placement)
+        if (
+            earlier_issue := find_issue_filed_by_same_call(call, title, body, caller.state)
+        ) is not None:
+            message = f"Already filed as {caller.name(earlier_issue)}.{describe_new_issue_effect(caller, item, placement)}"
+            return {"ok": True, "message": message, "item": str(caller.name(earlier_issue))}
+        items_before = caller.state.items
+        cause = await self._submit_call(caller, call, body and checked("body", body), title)
         if isinstance(cause, WorkRefused):
-            return await self._refused(caller, cause)
-        for _ in range(FILING_LOOKS):
-            await asyncio.sleep(FILING_PAUSE)
-            filed = self._calls.filed(cause)
-            if isinstance(filed, str):
+            return await self._answer_refusal(caller, cause)
+        for _ in range(MAX_FILING_POLLS):
+            await asyncio.sleep(FILING_POLL_INTERVAL_SECONDS)
+            filing_result = self._calls.find_filing_result(cause)
+            if isinstance(filing_result, str):
                 return {
                     "ok": False,
                     "reason": "not-filed",
-                    "message": f"Nothing was filed: {filed}",
+                    "message": f"Nothing was filed: {filing_result}",
                 }
-            if filed is not None:
-                new = IssueId(placement.repo if placement else item.repo, filed)
-                await self._calls.linked(new)
-                verb = "Already filed" if new in known else "Filed"
-                message = f"{verb} as {caller.name(new)}.{outlook(caller, item, placement)}"
-                if new not in caller.state.items:
+            if filing_result is not None:
+                new_issue = IssueId(placement.repo if placement else item.repo, filing_result)
+                await self._calls.wait_until_linked(new_issue)
+                verb = "Already filed" if new_issue in items_before else "Filed"
+                message = f"{verb} as {caller.name(new_issue)}.{describe_new_issue_effect(caller, item, placement)}"
+                if new_issue not in caller.state.items:
                     message += " Other tools know it once ecos has read it from GitHub."
-                return {"ok": True, "message": message, "item": str(caller.name(new))}
-        later = "It is filed as soon as GitHub allows; do not send it again."
-        return {"ok": True, "message": later, "item": None}
+                return {"ok": True, "message": message, "item": str(caller.name(new_issue))}
+        pending_message = "It is filed as soon as GitHub allows; do not send it again."
+        return {"ok": True, "message": pending_message, "item": None}
 
-    async def _answer(
+    async def _submit_and_answer(
         self, caller: Caller, call: WorkCalled, message: str, note: str = ""
     ) -> Outcome:
-        done = await self._decide(caller, call, note)
-        if not isinstance(done, WorkRefused):
+        """Submit ``call``, and answer with ``message`` or with the refusal. ``{}`` in the message becomes the
+        item's name.
+        """
+        result = await self._submit_call(caller, call, note)
+        if not isinstance(result, WorkRefused):
             return success(message.format(caller.name(call.item)), caller.status(call.item))
-        return await self._refused_holder(caller, call, done, noted=bool(note))
+        return await self._answer_holder_refusal(caller, call, result, had_note=bool(note))
 
-    async def _refused_holder(
-        self, caller: Caller, call: WorkCalled, refused: WorkRefused, noted: bool
+    async def _answer_holder_refusal(
+        self, caller: Caller, call: WorkCalled, refused: WorkRefused, had_note: bool
     ) -> Outcome:
-        """The refusal of a call that needs the claim, with what is left to do."""
-        result = await self._refused(caller, refused)
-        takeable = result["work_status"] in (Status.READY, Status.IN_REVIEW)
-        if takeable and resumable(call, caller.state):
+        """Return the answer to a refused call that needs the claim, with advice on what the agent can still do."""
+        result = await self._answer_refusal(caller, refused)
+        can_be_claimed = result["work_status"] in (Status.READY, Status.IN_REVIEW)
+        if can_be_claimed and find_resumable_claim(call, caller.state):
             result["message"] += (
                 " It expired: `claim` with your token takes it back. Then call again."
             )
-        if noted and refused.reason in (Reason.NOT_HOLDER, Reason.UNFINISHED):
+        if had_note and refused.reason in (Reason.NOT_HOLDER, Reason.UNFINISHED):
             result["message"] += " Your note was not stored: send it with `note`, without a token."
         return result
 
-    async def _decide(
+    async def _submit_call(
         self, caller: Caller, call: WorkCalled, text: str = "", title: str = ""
     ) -> str | WorkRefused:
-        """What the state refuses already is logged once at most, so that asking again and again fills no disk."""
-        body, head = (self._calls.text(one, call.item) if one else None for one in (text, title))
-        call = replace(call, text=body.id if body else None, title=head.id if head else None)
-        tried = act(call, caller.state, caller.ports.now(), maintainer=call.by == TERMINAL_HOLDER)
-        refused = tried if isinstance(tried, WorkRefused) else forbidden(call, caller.work())
-        texts = tuple(filter(None, (body, head)))
-        if call.verb is Verb.FILE:
-            return await self._calls.file(call, texts, refused)
-        if refused and refused.lost_by(str(call.by)):
-            await self._calls.note_refusal(refused, call.by)
-        return refused or await self._calls.decide(call, *texts)
+        """Submit ``call`` with its texts, and return its cause, which is its key in the log, or else its refusal.
 
-    async def _refused(self, caller: Caller, message: WorkRefused) -> Outcome:
-        lost = message.reason in (Reason.TAKEN, Reason.NOT_HOLDER, Reason.BLOCKED, Reason.NOT_READY)
-        best = self.backlog.best(caller, None, ItemFilter(caller.works)) if lost else None
-        own = ""
-        if lost and message.item in claims_of(caller.holder.agent, caller.state):
-            own = SAME_NAME if message.item in caller.claims() else OTHER_INSTANCE
+        A call that the current state already refuses is logged at most once, so that repeated calls cannot
+        fill the disk.
+        """
+        body_text, title_text = (
+            self._calls.build_text(content, call.item) if content else None
+            for content in (text, title)
+        )
+        call = replace(
+            call,
+            text=body_text.id if body_text else None,
+            title=title_text.id if title_text else None,
+        )
+        predicted = evaluate_work_call(
+            call, caller.state, caller.ports.now(), is_maintainer=call.by == TERMINAL_HOLDER
+        )
+        refused = (
+            predicted
+            if isinstance(predicted, WorkRefused)
+            else find_status_refusal(call, caller.work())
+        )
+        texts = tuple(filter(None, (body_text, title_text)))
+        if call.verb is Verb.FILE:
+            return await self._calls.submit_filing(call, texts, refused)
+        if refused and refused.is_held_by_other_than(str(call.by)):
+            await self._calls.record_refusal(refused, call.by)
+        return refused or await self._calls.submit(call, *texts)
+
+    async def _answer_refusal(self, caller: Caller, message: WorkRefused) -> Outcome:
+        """Return the answer to a refused call. If the agent cannot have that issue, the answer suggests the
+        next best one.
+        """
+        needs_other_work = message.reason in (
+            Reason.TAKEN,
+            Reason.NOT_HOLDER,
+            Reason.BLOCKED,
+            Reason.NOT_READY,
+        )
+        best = (
+            self.backlog.find_best_issue(caller, None, ItemFilter(caller.works))
+            if needs_other_work
+            else None
+        )
+        hint = ""
+        if needs_other_work and message.item in claims_of(caller.holder.agent, caller.state):
+            hint = SAME_NAME_HINT if message.item in caller.claims() else OTHER_INSTANCE_HINT
         return {
             "ok": False,
             "reason": message.reason.value,
-            "message": str(refusal(message, caller.work(), caller.name)) + own,
+            "message": str(render_work_refusal(message, caller.work(), caller.name)) + hint,
             **caller.status(message.item),
-            "next": await described(caller, best) if best else None,
+            "next": await describe_ranked_issue(caller, best) if best else None,
         }
 
 
-def _call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkCalled:
-    return WorkCalled(item, verb, caller.holder, token_of(caller, item, token))
+def _build_work_call(caller: Caller, verb: Verb, item: IssueId, token: int | None) -> WorkCalled:
+    return WorkCalled(item, verb, caller.holder, resolve_claim_token(caller, item, token))
 
 
-def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None:
-    """The pull request that ``words`` name. One that is hidden from the readers of ``item`` cannot hold it."""
+def resolve_pull_for_done(caller: Caller, item: IssueId, reference: str | None) -> IssueId | None:
+    """Return the open pull request that ``reference`` names in a call of ``done``, or None if none is named.
+
+    Raises UserMistake if the pull request does not suit ``item``. For example, one that is hidden from the
+    readers of ``item`` cannot keep it in review.
+    """
     try:
         state = caller.state
-        named = caller.item(words) if words else None
+        named_pull = caller.item(reference) if reference else None
     except UserMistake as mistake:
         raise UserMistake(
             f"{mistake}. If you have just opened it, ecos may not know it yet: call again in a minute"
         ) from None
-    named = named and caller.may_work_on(named)
-    if named is not None and not state.items[named].is_open_pull:
-        raise UserMistake(f"{caller.name(named)} is no open pull request: check the number")
-    if named is not None and state.policy.agent_rules.check_pull_request:
-        closed = [
+    named_pull = named_pull and caller.may_work_on(named_pull)
+    if named_pull is not None and not state.items[named_pull].is_open_pull:
+        raise UserMistake(f"{caller.name(named_pull)} is no open pull request: check the number")
+    if named_pull is not None and state.policy.agent_rules.check_pull_request:
+        other_closed_issues = [
             other
-            for other in list_issues_closed_instead(named, item, state)
+            for other in list_issues_closed_instead(named_pull, item, state)
             if other.repo in caller.sees
         ]
-        if closed:
+        if other_closed_issues:
             raise UserMistake(
-                f"{caller.name(named)} closes {caller.name(closed[0])}, not {caller.name(item)}: "
+                f"{caller.name(named_pull)} closes {caller.name(other_closed_issues[0])}, not {caller.name(item)}: "
                 f"check the number, or add `Closes {caller.name(item)}` to its description"
             )
-    links = (one for one in state.list_links_in_effect(item) if one.relation is Relation.CLOSES)
-    pulls = (named,) if named else (one.source for one in links)
+    links = (link for link in state.list_links_in_effect(item) if link.relation is Relation.CLOSES)
+    pulls = (named_pull,) if named_pull else (link.source for link in links)
     for pull in pulls:
         is_open = (
             pull.repo in caller.sees and pull in state.items and state.items[pull].is_open_pull
@@ -344,4 +445,4 @@ def pull_for(caller: Caller, item: IssueId, words: str | None) -> IssueId | None
                 f"readers of {caller.name(item)} may not see {caller.name(pull)}: "
                 "keep your claim, and call done after the merge"
             )
-    return named
+    return named_pull

@@ -1,6 +1,6 @@
-"""The calls of ``next`` that wait for work. After a change they look again one by one, the oldest first.
+"""Keeps track of the calls of ``next`` that wait for work, and wakes them one by one, the oldest first, after a change.
 
-The first marks the issue that it asks for, so the later ones pass it over and only one claim reaches the log.
+The first call marks the issue that it claims, so the later ones skip it and only one claim reaches the log.
 """
 
 import asyncio
@@ -16,77 +16,86 @@ from bot.record.payload import Decided, Payload, Received
 from bot.system.files import get_open_file_limit
 from bot.system.notifier import Notifier
 
-MOST_WAITING = 1_000
-MOST_OF_AGENT = 50
-PAUSE = 0.05
-"""The fewest seconds between two rounds. After a longer round, the pause is as long as the round."""
-_NO_NEWS = (ClaimRenewed, NoteAdded, OperatorAnswered)
+MAX_WAITING_CALLS = 1_000
+MAX_WAITING_CALLS_PER_AGENT = 50
+MIN_WAKE_INTERVAL_SECONDS = 0.05
+"""The shortest pause between two rounds of waking the calls. After a longer round, the pause is as long as
+the round.
+"""
+_FACTS_THAT_FREE_NO_WORK = (ClaimRenewed, NoteAdded, OperatorAnswered)
 
 
 class WaitingCalls:
-    """``changes`` counts the entries of the log that may have made work available."""
+    """The queue of calls that wait for work. It wakes them in order whenever work may have become available."""
 
     def __init__(self) -> None:
-        self.changes = 0
+        self.change_count = 0
+        """A counter of the log entries and other changes that may have made work available."""
         self.closed = False
-        self._turns: dict[Notifier, None] = {}
-        self._agents = Counter[str]()
-        self._due = Notifier()
-        self._rounds: asyncio.Task[None] | None = None
-        self._most = min(MOST_WAITING, get_open_file_limit() // 4)
+        self._notifiers: dict[Notifier, None] = {}
+        self._calls_per_agent = Counter[str]()
+        self._wake_signal = Notifier()
+        self._wake_task: asyncio.Task[None] | None = None
+        self._max_calls = min(MAX_WAITING_CALLS, get_open_file_limit() // 4)
 
-    def folded(self, payload: Payload | None) -> None:
+    def on_entry_folded(self, payload: Payload | None) -> None:
+        """Wake the waiting calls if this log entry may have made work available."""
         if isinstance(payload, Received | InboxRead):
             return
         if isinstance(payload, Decided) and all(
-            isinstance(fact, _NO_NEWS) for fact in payload.facts
+            isinstance(fact, _FACTS_THAT_FREE_NO_WORK) for fact in payload.facts
         ):
             return
         self.note_change()
 
     def note_change(self) -> None:
-        self.changes += 1
+        self.change_count += 1
         self.wake()
 
     def wake(self) -> None:
-        self._due.notify_all()
+        self._wake_signal.notify_all()
 
     def close(self) -> None:
-        """Ends all waiting, so that the server can stop."""
+        """End the waiting of all calls, so that the server can stop."""
         self.closed = True
-        for turn in self._turns:
-            turn.notify_all()
+        for notifier in self._notifiers:
+            notifier.notify_all()
 
     @contextmanager
-    def joined(self, agent: str) -> Iterator[Notifier]:
-        """Yields what rings when it is the caller's turn to look. Raises Outage if too many wait."""
-        if self._agents[agent] >= MOST_OF_AGENT:
-            raise Outage(f"{MOST_OF_AGENT} calls of {agent} wait already: try again later")
-        if len(self._turns) >= self._most:
-            raise Outage(f"{self._most} calls wait already: try again later")
-        turn = Notifier()
-        self._turns[turn] = None
-        self._agents[agent] += 1
-        rounds = self._rounds = self._rounds or asyncio.create_task(
-            self._run(self._due.notification_count)
+    def join_queue(self, agent: str) -> Iterator[Notifier]:
+        """Register a waiting call, and yield the notifier that rings when it is this call's turn to check for work.
+
+        Raises Outage if too many calls are waiting.
+        """
+        if self._calls_per_agent[agent] >= MAX_WAITING_CALLS_PER_AGENT:
+            raise Outage(
+                f"{MAX_WAITING_CALLS_PER_AGENT} calls of {agent} wait already: try again later"
+            )
+        if len(self._notifiers) >= self._max_calls:
+            raise Outage(f"{self._max_calls} calls wait already: try again later")
+        notifier = Notifier()
+        self._notifiers[notifier] = None
+        self._calls_per_agent[agent] += 1
+        wake_task = self._wake_task = self._wake_task or asyncio.create_task(
+            self._wake_calls_in_order(self._wake_signal.notification_count)
         )
         try:
-            yield turn
+            yield notifier
         finally:
-            del self._turns[turn]
-            self._agents[agent] -= 1
-            if not self._turns:
-                rounds.cancel()
-                self._rounds = None
+            del self._notifiers[notifier]
+            self._calls_per_agent[agent] -= 1
+            if not self._notifiers:
+                wake_task.cancel()
+                self._wake_task = None
 
-    async def _run(self, seen: int) -> None:
+    async def _wake_calls_in_order(self, ring_count: int) -> None:
         clock = asyncio.get_running_loop().time
         while True:
-            await self._due.wait(seen)
-            seen = self._due.notification_count
+            await self._wake_signal.wait(ring_count)
+            ring_count = self._wake_signal.notification_count
             start = clock()
-            for turn in [*self._turns]:
-                turn.notify_all()
+            for notifier in [*self._notifiers]:
+                notifier.notify_all()
                 # Let that call check for work now, and let webhooks be answered in between.
                 await asyncio.sleep(0)
-            await asyncio.sleep(max(PAUSE, clock() - start))
+            await asyncio.sleep(max(MIN_WAKE_INTERVAL_SECONDS, clock() - start))

@@ -1,4 +1,4 @@
-"""Gives an agent the words of ``/ecos repair WORDS`` that it would not find on the pull request."""
+"""Gives an agent the instructions of ``/ecos repair WORDS`` commands that it would not find on the pull request."""
 
 from bot.api.caller import Caller
 from bot.features.claims.repairs.rows import ReviewRow
@@ -7,8 +7,8 @@ from bot.state.feature_tables.repairs import list_open_repair_requests
 from bot.vocabulary import IssueId
 
 
-async def list_wishes(caller: Caller, pull: IssueId) -> list[ReviewRow]:
-    """Return the open requests that were written elsewhere than on ``pull``, the newest first."""
+async def list_repair_instructions(caller: Caller, pull: IssueId) -> list[ReviewRow]:
+    """Return the texts of the open repair requests for ``pull`` that were written elsewhere, the newest first."""
     rows = []
     for request in reversed(list_open_repair_requests(pull, caller.state)):
         if (wish := request.wish) is None:

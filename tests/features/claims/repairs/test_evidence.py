@@ -7,7 +7,7 @@ import pytest
 
 from bot.cli.agents.work import LINES
 from bot.features.claims.tools.arguments import Context, Inbox
-from bot.features.claims.tools.pull_report import INBOX_SIZE
+from bot.features.claims.tools.pull_report import MAX_INBOX_REPORT_CHARS
 from bot.github.port import Answer, NoAnswer
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.direct import Port
@@ -101,7 +101,7 @@ def test_without_its_log_a_job_keeps_the_rest(shift, change_answers, outcome):
 def test_many_long_logs_leave_room_for_every_job(shift):
     shift.do(*(end_job(name=f"build {number}") for number in range(7)))
     inbox = shift.call("ada", Inbox())
-    assert len(json.dumps(inbox["failed_checks"], ensure_ascii=False)) < INBOX_SIZE
+    assert len(json.dumps(inbox["failed_checks"], ensure_ascii=False)) < MAX_INBOX_REPORT_CHARS
     assert [CAUSE in check["text"] for check in inbox["failed_checks"]].count(True) == 5
     assert (len(inbox["failed_checks"]), inbox["left_out"]) == (7, {"job_logs": 2})
 

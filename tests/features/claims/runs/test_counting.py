@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.claims.repairs.counting import MOST_RESETS
+from bot.features.claims.repairs.counting import MAX_COUNT_RESETS
 from bot.features.claims.repairs.facts import ConflictSeen
 from bot.features.claims.tools.arguments import Ask
 from bot.lab.sandbox import acts
@@ -126,7 +126,7 @@ def test_green_checks_reset_the_count_but_not_for_ever(run):
         run.report("success")
         run.report("failure")
 
-    assert run.count_repairs(pass_then_fail, most=20) == MOST_RESETS + MAX_REPAIR_TURNS
+    assert run.count_repairs(pass_then_fail, most=20) == MAX_COUNT_RESETS + MAX_REPAIR_TURNS
 
 
 @pytest.mark.parametrize("place", ["pull request", "issue", "terminal", "review", "answer"])

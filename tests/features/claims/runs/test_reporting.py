@@ -10,8 +10,12 @@ from bot.cli.admin.footprint import Footprint
 from bot.cli.agents.performance import _lines
 from bot.cli.client.ledger import Opened
 from bot.cli.plans.why import _explain_item
-from bot.features.claims.performance.report import RUNNER, Values, report
-from bot.features.claims.performance.samples import Samples
+from bot.features.claims.performance.report import (
+    RUNNER_METRICS,
+    MetricValues,
+    build_performance_report,
+)
+from bot.features.claims.performance.samples import SampleCollector
 from bot.features.claims.runs import arguments as runs
 from bot.github.writes.marker import text_of
 from bot.lab.sandbox import acts
@@ -41,8 +45,10 @@ def work(harness: RunHarness, minutes: int, *jobs: runs.Job, alive: bool = True)
             harness.beat(job, 60 * minute if alive else 0)
 
 
-def figures(harness: RunHarness, since: int = 0) -> Values:
-    found = report(Samples(harness.history.read(), Instant(since)), RUNNER)
+def figures(harness: RunHarness, since: int = 0) -> MetricValues:
+    found = build_performance_report(
+        SampleCollector(harness.history.read(), Instant(since)), RUNNER_METRICS
+    )
     assert found.workers[PROFILE] == found.total
     return found.total
 
@@ -259,8 +265,8 @@ def test_failed_attempts_and_unmerged_issues_add_to_the_cost_of_a_merge() -> Non
 
     total = figures(harness) | {"utilization": None}
     result = {"since": 0, "until": 0, "workers": {}, "teams": {}, "all": total}
-    assert [line.split() for line in _lines(result, RUNNER, 0, claimed=True)][2:4] == [
-        ["Runner", *(figure.name for figure in RUNNER)],
+    assert [line.split() for line in _lines(result, RUNNER_METRICS, 0, claimed=True)][2:4] == [
+        ["Runner", *(figure.name for figure in RUNNER_METRICS)],
         ["in", "all", "3", "2", "50.0%", "-", "$7.00", "3.00", "$7.00"],
     ]
 

@@ -9,7 +9,7 @@ import pytest
 from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as runs
 from bot.features.claims.runs.facts import StartCalled
-from bot.features.claims.runs.joining import map_next_round
+from bot.features.claims.runs.joining import map_issues_waiting_for_next_round
 from bot.features.claims.tools import arguments as tools
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
@@ -138,7 +138,7 @@ def test_an_issue_that_would_close_a_cycle_waits_for_the_next_round(polls):
     for _ in range(3):
         crew.join(crew.job())
     assert "1 waiting for the next round" in crew.next().message
-    assert map_next_round(build_work_for_readers(crew.state, None)) == {
+    assert map_issues_waiting_for_next_round(build_work_for_readers(crew.state, None)) == {
         crew.id(back): crew.id(crew.plan)
     }
     crew.settle()

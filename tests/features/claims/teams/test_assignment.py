@@ -14,9 +14,9 @@ import pytest
 import uvloop
 
 from bot.crews.settings import CrewSettings
-from bot.features.claims.teams.assignment import Problem
-from bot.features.claims.teams.model import Algorithm, Assignment, Reason, Task, Worker
-from bot.features.claims.teams.planner import Planner
+from bot.features.claims.teams.assignment import AssignmentProblem
+from bot.features.claims.teams.model import Algorithm, Assignment, Task, UnassignedReason, Worker
+from bot.features.claims.teams.planner import TeamPlanner
 from bot.features.claims.teams.solver_process import SolverProcess
 from tests.crews.conftest import python as python
 from tests.features.claims.teams.cases import SEEDS, case, fit
@@ -27,10 +27,12 @@ ONE = [Worker("ada")], [Task("t", "P")]
 
 @contextmanager
 def solving(python: Path, deadline: float = 600) -> Iterator[Assign]:
-    planner = Planner(SolverProcess(CrewSettings(python), deadline))
+    planner = TeamPlanner(SolverProcess(CrewSettings(python), deadline))
     with asyncio.Runner(loop_factory=uvloop.new_event_loop) as runner:
         try:
-            yield lambda *given: runner.run(planner.assign(given[0], given[1], Algorithm.HUNGARIAN))
+            yield lambda *given: runner.run(
+                planner.assign_tasks(given[0], given[1], Algorithm.HUNGARIAN)
+            )
         finally:
             runner.run(planner.close())
 
@@ -42,7 +44,7 @@ def hungarian(python: Path) -> Iterator[Assign]:
 
 
 def greedy(workers: list[Worker], tasks: list[Task]) -> Assignment:
-    return Problem(workers, tasks).greedy()
+    return AssignmentProblem(workers, tasks).solve_greedily()
 
 
 def pairs(result: Assignment) -> dict[str, str]:
@@ -114,7 +116,7 @@ def test_each_task_that_is_left_has_its_reason(hungarian: Assign) -> None:
     result = hungarian([Worker("ada", {"a": 0}, 0, frozenset("P"))], tasks)
 
     assert [one.reason for one in result.unassigned] == sorted(task.name for task in tasks)
-    assert {one.reason for one in hungarian([], tasks).unassigned} == {Reason.NO_WORKERS}
+    assert {one.reason for one in hungarian([], tasks).unassigned} == {UnassignedReason.NO_WORKERS}
     assert hungarian([], []) == Assignment((), (), Algorithm.HUNGARIAN)
 
 

@@ -10,7 +10,7 @@ import pytest
 from bot.errors import UserMistake
 from bot.features.claims.teams import formation
 from bot.features.claims.teams.formation import form_team
-from bot.features.claims.teams.model import Mix, Task, Team, Wanted, Weights, Worker
+from bot.features.claims.teams.model import Mix, Task, Team, TeamCriteria, Weights, Worker
 from tests.features.claims.teams.cases import SEEDS, case, fit
 
 LINKS = {("P", "Q"): 1, ("R", "Q"): 2}
@@ -38,7 +38,7 @@ def terms(team: tuple[Worker, ...], tasks: list[Task]) -> tuple[int, float, floa
 
 
 def brute_force(
-    workers: list[Worker], tasks: list[Task], wanted: Wanted
+    workers: list[Worker], tasks: list[Task], wanted: TeamCriteria
 ) -> tuple[tuple[str, ...], tuple[float, ...]]:
     able = [one for one in workers if one.capacity and any(fit(one, task) for task in tasks)]
     found, w = [], wanted.weights
@@ -58,10 +58,14 @@ def test_teams_equal_a_brute_force(seeds: range, monkeypatch: pytest.MonkeyPatch
         dice = Random(seed)
         workers, tasks = case(dice, dice.randint(3, 8), dice.randint(2, 8))
         weights = dice.choice([Weights(), Weights(*(dice.randrange(4) / 4 for _ in range(4)))])
-        wanted = Wanted(dice.choice(list(Mix)), dice.choice([None, dice.randint(1, 4)]), weights)
+        wanted = TeamCriteria(
+            dice.choice(list(Mix)), dice.choice([None, dice.randint(1, 4)]), weights
+        )
         members, figures = brute_force(workers, tasks, wanted)
-        monkeypatch.setattr(formation, "SEARCH", dice.choice([-1, 10**6]))  # -1: a poor first team
-        rough = form_team(workers, tasks, LINKS, wanted, proof=0)
+        monkeypatch.setattr(
+            formation, "LOCAL_SEARCH_BUDGET", dice.choice([-1, 10**6])
+        )  # -1: a poor first team
+        rough = form_team(workers, tasks, LINKS, wanted, exhaustive_budget=0)
         dice.shuffle(workers)
         dice.shuffle(tasks)
 
@@ -70,7 +74,7 @@ def test_teams_equal_a_brute_force(seeds: range, monkeypatch: pytest.MonkeyPatch
         assert (team.members, team.exact, team.bound) == (members, True, team.score), seed
         told = (len(team.covered), team.diversity, team.communication, team.fit, team.score)
         assert told == pytest.approx(figures, abs=1e-8), seed
-        assert rough == form_team(workers, tasks, LINKS, wanted, proof=0), seed
+        assert rough == form_team(workers, tasks, LINKS, wanted, exhaustive_budget=0), seed
         assert rough.bound >= team.score, seed
         assert rough.most_covered >= len(team.covered), seed
         assert rough.fewest <= len(members), seed
@@ -81,17 +85,21 @@ def test_optimal_takes_nobody_who_adds_little_and_skills_are_named() -> None:
     workers = [Worker("ada", {"a": 1}), Worker("bo", {"b": 0.9}), Worker("cy", {"b": 0.8})]
     tasks = [Task(skill, "P", frozenset(skill)) for skill in "abc"]
 
-    one = form_team(workers, tasks, {}, Wanted(size=1))
+    one = form_team(workers, tasks, {}, TeamCriteria(size=1))
 
     assert (one.covered, one.uncovered, one.missing) == (("a",), ("b",), ("c",))
-    assert form_team(workers, tasks, {}, Wanted()).members == ("ada", "bo")
-    assert form_team([], tasks, {}, Wanted()) == Team(missing=("a", "b", "c"))
-    assert form_team(workers, [], {}, Wanted()) == form_team([], [], {}, Wanted()) == Team()
+    assert form_team(workers, tasks, {}, TeamCriteria()).members == ("ada", "bo")
+    assert form_team([], tasks, {}, TeamCriteria()) == Team(missing=("a", "b", "c"))
+    assert (
+        form_team(workers, [], {}, TeamCriteria())
+        == form_team([], [], {}, TeamCriteria())
+        == Team()
+    )
 
 
 @pytest.mark.long
 def test_the_largest_roster_gets_a_team_and_a_bound() -> None:
-    team = form_team(*case(Random(1), 200, 2000), LINKS, Wanted(size=80))
+    team = form_team(*case(Random(1), 200, 2000), LINKS, TeamCriteria(size=80))
 
     assert (len(team.members), team.exact) == (80, False)
     assert team.score <= team.bound
@@ -100,13 +108,13 @@ def test_the_largest_roster_gets_a_team_and_a_bound() -> None:
 @pytest.mark.parametrize(
     ("workers", "wanted", "said"),
     [
-        ([Worker(str(n)) for n in range(201)], Wanted(), "at most 200"),
-        ([Worker("ada")] * 2, Wanted(), "called ada"),
-        ([Worker("ada", {"a": math.nan})], Wanted(), "levels from 0 to 1"),
-        ([], Wanted(size=0), "size of 1 or more"),
-        ([], Wanted(weights=Weights(fit=-1)), "weights from 0"),
+        ([Worker(str(n)) for n in range(201)], TeamCriteria(), "at most 200"),
+        ([Worker("ada")] * 2, TeamCriteria(), "called ada"),
+        ([Worker("ada", {"a": math.nan})], TeamCriteria(), "levels from 0 to 1"),
+        ([], TeamCriteria(size=0), "size of 1 or more"),
+        ([], TeamCriteria(weights=Weights(fit=-1)), "weights from 0"),
     ],
 )
-def test_bad_input_is_refused(workers: list[Worker], wanted: Wanted, said: str) -> None:
+def test_bad_input_is_refused(workers: list[Worker], wanted: TeamCriteria, said: str) -> None:
     with pytest.raises(UserMistake, match=said):
         form_team(workers, [], {}, wanted)

@@ -7,7 +7,7 @@ import pytest
 
 from bot.crews.port import Finished, Job, Step
 from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, ProposedIssue
-from bot.features.claims.barriers import policy_barrier
+from bot.features.claims.barriers import find_policy_barrier
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.split.served import moves
@@ -132,7 +132,7 @@ def test_without_a_model_each_open_line_becomes_one_piece_of_work_with_its_issue
     new = world.id("FLUENCE#21")
     assert {"skill:rust", "agent-ready", "blocked"} == {*world.labels("FLUENCE#21")}
     assert find_current_approval(new, world.state) is not None
-    assert policy_barrier(new, world.state) is None
+    assert find_policy_barrier(new, world.state) is None
     assert build_work_for_readers(world.state, None).get_status(new) is Status.BLOCKED
     assert world.counts() == (5, 2)
     assert "Alerts on slow agents" not in world.shown(HERE)[0]

@@ -1,1 +1,1 @@
-"""The one comment that shows a run on its issue."""
+"""Maintains the single comment on an issue that shows the attempts of its agent run."""

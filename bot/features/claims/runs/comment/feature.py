@@ -1,6 +1,7 @@
-"""When the comment of a run is written, and what it says.
+"""Decides when the comment about an agent run is written, and renders its text.
 
-It is made of names, numbers and fixed words. So it never holds an agent's output, nor a machine's name or a cost.
+The comment consists of names, numbers and fixed words. So it never contains an agent's output, a machine's
+name or a cost.
 """
 
 from collections.abc import Iterator
@@ -31,18 +32,21 @@ from bot.vocabulary import Instant, IssueId, ItemState
 
 TEXTS = Texts(__file__)
 RUN_COMMENT = Aspect("run")
-SHORT = MINUTE
+SHORT_ATTEMPT_DURATION = MINUTE
 """An attempt that ends within this time is shown only with its result, which saves a write."""
 
 
-def comment(item: IssueId, audience: Audience) -> str | None:
+def render_run_comment(item: IssueId, audience: Audience) -> str | None:
+    """Render the comment that lists the attempts at ``item``, or return None if the issue should have no such
+    comment.
+    """
     run = AGENT_RUNS.of(audience.state).get(item)
     if run is None or not run.attempts or not is_adopted(item.repo, audience.state):
         return None
     pull = run.pull if run.pull and run.pull.repo == item.repo else None
     return str(
         TEXTS[audience.language].run(
-            rows=[_row(attempt, audience) for attempt in run.attempts],
+            rows=[_render_attempt_row(attempt, audience) for attempt in run.attempts],
             earlier=run.attempts[0].number - 1,
             running=run.is_running,
             pull=audience.render_item_link(pull) if pull else "",
@@ -51,7 +55,7 @@ def comment(item: IssueId, audience: Audience) -> str | None:
     )
 
 
-def _row(attempt: AgentAttempt, audience: Audience) -> Markdown:
+def _render_attempt_row(attempt: AgentAttempt, audience: Audience) -> Markdown:
     minutes, seconds = divmod(round(attempt.time / 1000), 60)
     return TEXTS[audience.language].attempt(
         number=attempt.number,
@@ -64,53 +68,72 @@ def _row(attempt: AgentAttempt, audience: Audience) -> Markdown:
     )
 
 
-def _due(inbound: Inbound, situation: Situation, changes: DecisionChanges) -> Iterator[Action]:
-    """A sweep leaves the comments of closed issues as they are, unless they must go: there may be thousands."""
+def _list_due_refreshes(
+    inbound: Inbound, situation: Situation, changes: DecisionChanges
+) -> Iterator[Action]:
+    """Yield an action to refresh each run comment that a decision may have made outdated.
+
+    A sweep leaves the comments of closed issues as they are, unless they must be deleted, because there may
+    be thousands.
+    """
     state = changes.after
     runs = AGENT_RUNS.of(state)
     items = {*AGENT_RUNS.find_changed_keys(changes.before, state)}
     for item in changes.again:
-        goes = (item, RUN_COMMENT) in state.own and not is_adopted(item.repo, state)
-        if goes or (item in runs and get_item_state(state, item) is ItemState.OPEN):
+        must_be_deleted = (item, RUN_COMMENT) in state.own and not is_adopted(item.repo, state)
+        if must_be_deleted or (item in runs and get_item_state(state, item) is ItemState.OPEN):
             items.add(item)
     yield from (Refresh(item, RUN_COMMENT) for item in sorted(items) if item in state.items)
 
 
-def _worded(task: Task, action: Refresh, audience: Audience) -> Task:
-    own = audience.state.own.get((action.item, RUN_COMMENT))
-    return replace(task, text=comment(action.item, audience), comment=own.comment if own else None)
+def _attach_comment_text(task: Task, action: Refresh, audience: Audience) -> Task:
+    """Return ``task`` with the text that the run comment should have, and with the id of the existing comment."""
+    own_comment = audience.state.own.get((action.item, RUN_COMMENT))
+    return replace(
+        task,
+        text=render_run_comment(action.item, audience),
+        comment=own_comment.comment if own_comment else None,
+    )
 
 
-def _rested(action: Refresh, context: Context) -> Instant:
-    """Waits while the next change may be near, so that both are written together."""
+def _compute_earliest_write_time(action: Refresh, context: Context) -> Instant:
+    """Return the earliest time at which the run comment may be written.
+
+    The write is delayed while another change may come soon, so that both changes are written together.
+    """
     state = context.state
     gap = context.limits.roll_up_gap
     run = AGENT_RUNS.of(state).get(action.item)
-    own = state.own.get((action.item, RUN_COMMENT))
-    waits: list[tuple[Instant, int]] = [(own.at, gap)] if own else []
+    own_comment = state.own.get((action.item, RUN_COMMENT))
+    waits: list[tuple[Instant, int]] = [(own_comment.at, gap)] if own_comment else []
     if run and run.attempts and is_adopted(action.item.repo, state):
-        last = run.attempts[-1]
-        if last.ended is None:
-            waits.append((last.began, SHORT))
-        elif last.ending is not AttemptEnding.PULL_REQUEST and run.need is None:
-            waits.append((last.ended, gap))
+        last_attempt = run.attempts[-1]
+        if last_attempt.ended is None:
+            waits.append((last_attempt.began, SHORT_ATTEMPT_DURATION))
+        elif last_attempt.ending is not AttemptEnding.PULL_REQUEST and run.need is None:
+            waits.append((last_attempt.ended, gap))
     return Instant(
         max(
-            (at + wait for at, wait in waits if not is_beyond_clock_skew(at, context.now)),
+            (start + wait for start, wait in waits if not is_beyond_clock_skew(start, context.now)),
             default=0,
         )
     )
 
 
-def _unchanged(task: Task, state: State) -> Performed | None:
-    own = state.own.get((task.action.item, RUN_COMMENT))
-    text = None if task.text is None else digest(task.text)
-    if task.tries.uncertain or text != (own.text if own else None):
+def _skip_if_unchanged(task: Task, state: State) -> Performed | None:
+    """Return a receipt that needs no request if the comment already has the right text, or None if it must be
+    written.
+    """
+    own_comment = state.own.get((task.action.item, RUN_COMMENT))
+    text_digest = None if task.text is None else digest(task.text)
+    if task.tries.uncertain or text_digest != (own_comment.text if own_comment else None):
         return None
-    return Performed(status=0, comment=task.comment, text=text, as_of=task.as_of, already=True)
+    return Performed(
+        status=0, comment=task.comment, text=text_digest, as_of=task.as_of, already=True
+    )
 
 
-RUN_COMMENTS = Feature(
+RUN_COMMENT_FEATURE = Feature(
     write_kinds=(
         WriteKind(
             action=Refresh,
@@ -123,14 +146,14 @@ RUN_COMMENTS = Feature(
             describe=lambda action, log: (
                 f"update the comment on the run of {log.format_item(action.item)}"
             ),
-            worded=_worded,
-            shown=lambda action, audience: comment(action.item, audience),
-            rested=_rested,
-            idle=_unchanged,
+            worded=_attach_comment_text,
+            shown=lambda action, audience: render_run_comment(action.item, audience),
+            rested=_compute_earliest_write_time,
+            idle=_skip_if_unchanged,
         ),
     ),
     maintained_aspects=(
         MaintainedAspect(RUN_COMMENT, lambda done: done.comment is not None, comment=True),
     ),
-    final_rules=(_due,),
+    final_rules=(_list_due_refreshes,),
 )

@@ -1,1 +1,1 @@
-"""The handlers of the operations for runners. They choose and describe; the log decides."""
+"""Handles the API operations that runners call. The handlers choose and describe work, but the log decides."""

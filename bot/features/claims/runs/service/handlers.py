@@ -1,4 +1,4 @@
-"""The handlers of the operations for runners."""
+"""Handles the API operations that runners call, such as asking for work, heartbeats and ending an attempt."""
 
 from collections import deque
 from contextlib import suppress
@@ -13,18 +13,25 @@ from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import AgentChanged
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs import rules
-from bot.features.claims.runs.arguments import NEEDS
-from bot.features.claims.runs.branches import is_runners
+from bot.features.claims.runs.arguments import HOLD_REASON_TEXTS
+from bot.features.claims.runs.branches import is_runner_branch
 from bot.features.claims.runs.facts import BaseCalled, BeatCalled, EndCalled, LimitsCalled
 from bot.features.claims.runs.joining import find_closed_pull
-from bot.features.claims.runs.limits import budget_of
+from bot.features.claims.runs.limits import build_budget
 from bot.features.claims.runs.service import listing, requesting
-from bot.features.claims.runs.service.merge_hold import WAITS_TO_MERGE, would_push_to_held_pull
-from bot.features.claims.runs.service.pulls import branch_of
-from bot.features.claims.runs.service.reports import Report, Reports
+from bot.features.claims.runs.service.merge_hold import (
+    WAITS_TO_MERGE_MESSAGE,
+    would_push_to_held_pull,
+)
+from bot.features.claims.runs.service.pulls import fetch_pull_branch
+from bot.features.claims.runs.service.reports import Report, ReportStore
 from bot.features.claims.runs.service.siblings import list_siblings
-from bot.features.claims.runs.service.starting import Starter, question_for
-from bot.features.claims.runs.service.units import cost_of, left, settings_of
+from bot.features.claims.runs.service.starting import AttemptStarter, build_question_texts
+from bot.features.claims.runs.service.units import (
+    compute_remaining,
+    convert_dollars_to_cost,
+    convert_limits_to_settings,
+)
 from bot.features.claims.tools.arguments import Context
 from bot.features.claims.tools.service import ClaimTools
 from bot.frozen import replace
@@ -57,135 +64,177 @@ from bot.vocabulary import Index, IssueId
 from bot.work.reasons import Status
 from bot.work.status import is_workable
 
-COST_STEPS = 20
-"""A beat is logged when the cost has grown by this part of the allowance."""
+COST_STEPS_PER_ALLOWANCE = 20
+"""A heartbeat is written to the log when the cost has grown by more than the allowance divided by this number."""
 
 
 class RunService:
+    """The handlers of the ``runs.*`` operations, with which runners get work and report on their attempts."""
+
     def __init__(self, calls: Calls, tools: ClaimTools, tokens: Grants, group: Group) -> None:
         self._calls = calls
-        self._starter = Starter(calls, tools.backlog, tokens)
-        self._context = tools.context
-        self._stale = tools.backlog.stale
-        self.folded = self._starter.conflicts.folded
-        self.reports = Reports()
-        self._report = group.at_all("runs.report", Report, self.reports.put)
+        self._starter = AttemptStarter(calls, tools.backlog, tokens)
+        self._build_issue_context = tools.get_issue_context
+        self._stale_work = tools.backlog.stale_work
+        self.on_entry_folded = self._starter.conflict_poller.on_entry_folded
+        self.reports = ReportStore()
+        self._broadcast_report = group.at_all("runs.report", Report, self.reports.put)
         self._own_pulls = deque[tuple[IssueId, IssueId]](maxlen=1_000)
 
-    async def enroll(self, caller: Caller, asked: types.Enroll) -> str:
-        """An agent that exists keeps its rights."""
-        if find_agent_by_name(_name(asked.profile), caller.state) is None:
-            await self._calls.decide(AgentChanged(asked.profile, Agent(asked.profile)))
-        return asked.profile
+    async def enroll_profile(self, caller: Caller, params: types.Enroll) -> str:
+        """Register a profile as an agent, and return its name. An agent that already exists keeps its rights."""
+        if find_agent_by_name(_validate_profile_name(params.profile), caller.state) is None:
+            await self._calls.decide(AgentChanged(params.profile, Agent(params.profile)))
+        return params.profile
 
-    async def is_plan(self, caller: Caller, asked: types.IsPlan) -> bool:
-        """A runner asks once, so that a plan whose parts are removed never becomes its work."""
-        item = await self._find_fresh_item(caller, asked.item)
+    async def is_plan(self, caller: Caller, params: types.IsPlan) -> bool:
+        """Return whether the named item is a plan rather than a single issue.
+
+        A runner asks only once, so that a plan whose parts are removed never becomes its work.
+        """
+        item = await self._resolve_item_when_fresh(caller, params.item)
         return requesting.is_plan(item, caller.work())
 
-    async def inspect(self, caller: Caller, asked: types.Inspect) -> types.Inspection:
-        item = await self._find_fresh_item(caller, asked.item)
+    async def inspect_issues(self, caller: Caller, params: types.Inspect) -> types.Inspection:
+        """Describe what the named issue, or each issue of the named plan, lacks before an agent may take it."""
+        item = await self._resolve_item_when_fresh(caller, params.item)
         issues = requesting.list_issues_to_run(item, caller.work())
         candidates = [await requesting.describe_candidate(caller, issue) for issue in issues]
         return types.Inspection(caller.state.policy.agent_rules.label, tuple(candidates))
 
-    async def _find_fresh_item(self, caller: Caller, words: str) -> IssueId:
-        """Find the item once ecos has caught up with it: it may be new. Raises UserMistake or Outage."""
+    async def _resolve_item_when_fresh(self, caller: Caller, reference: str) -> IssueId:
+        """Resolve a reference to an item once ecos has caught up with GitHub, since the item may be new.
 
-        def check() -> Staleness | None:
+        Raises UserMistake or Outage.
+        """
+
+        def check_staleness() -> Staleness | None:
             try:
-                return self._stale.check_plan(caller, caller.item(words))
+                return self._stale_work.check_plan(caller, caller.item(reference))
             except UserMistake:
-                return self._stale.check_plan(caller, None)
+                return self._stale_work.check_plan(caller, None)
 
-        staleness = await self._stale.wait(check, LONG_WAIT)
+        staleness = await self._stale_work.wait(check_staleness, LONG_WAIT)
         if staleness and not staleness.is_lasting:
             raise Outage(f"{staleness.message} Try again in a minute")
-        return caller.item(words)
+        return caller.item(reference)
 
-    async def request(self, caller: Caller, asked: types.Request) -> str:
-        """Only the terminal has this right. Returns the issue's name."""
-        item = caller.item(asked.item)
-        request = RunRequest(DASHBOARD_OPERATOR, asked.profile and _known(caller, asked.profile))
-        await requesting.request_run(self._calls, caller, item, request, asked.approved)
+    async def request_run(self, caller: Caller, params: types.Request) -> str:
+        """Record the operator's request to run an issue, and return the issue's name. Only the terminal may
+        call this.
+        """
+        item = caller.item(params.item)
+        request = RunRequest(
+            DASHBOARD_OPERATOR,
+            params.profile and _require_registered_profile(caller, params.profile),
+        )
+        await requesting.request_run(self._calls, caller, item, request, params.approved)
         return str(caller.name(item))
 
-    async def choose_together(self, caller: Caller, asked: types.Together) -> str:
-        """Only the terminal has this right. Returns the plan's name."""
-        plan = caller.item(asked.plan)
-        await requesting.choose_together(
-            self._calls, caller, plan, DASHBOARD_OPERATOR, asked.together
+    async def set_run_together(self, caller: Caller, params: types.Together) -> str:
+        """Record whether the issues of a plan run together, and return the plan's name. Only the terminal may
+        call this.
+        """
+        plan = caller.item(params.plan)
+        await requesting.set_run_together(
+            self._calls, caller, plan, DASHBOARD_OPERATOR, params.together
         )
         return str(caller.name(plan))
 
-    async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
-        slot = await _agent(caller, asked.profile, f"{asked.runner}-{asked.slot}")
-        return await self._starter.next(slot, asked)
+    async def get_next_job(self, caller: Caller, params: types.Next) -> types.NextResult:
+        """Start or resume an attempt in the caller's slot and return its job, or say why there is no work."""
+        slot = await _build_agent_caller(caller, params.profile, f"{params.runner}-{params.slot}")
+        return await self._starter.wait_for_job(slot, params)
 
-    async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
-        caller = await _suppose_agent(caller, asked.profile)
-        await self._stale.wait(partial(self._starter.find_staleness, caller, asked))
-        found = await self._starter.preview(caller, asked)
+    async def preview_jobs(self, caller: Caller, params: types.Next) -> types.Preview:
+        """Return the jobs that a runner would start, each with the context that its agent would get. Nothing
+        is started.
+        """
+        caller = await _build_agent_caller_for_dry_run(caller, params.profile)
+        await self._stale_work.wait(partial(self._starter.find_staleness, caller, params))
+        preview = await self._starter.preview_jobs(caller, params)
         contexts = [
-            {**await self._context(_child(caller, job), Context(job.item, types.CONTEXT_SIZE))}
-            for job in found.jobs
+            {
+                **await self._build_issue_context(
+                    _build_issue_scoped_caller(caller, job),
+                    Context(job.item, types.MAX_CONTEXT_CHARS),
+                )
+            }
+            for job in preview.jobs
         ]
-        return types.Preview(found.jobs, found.message, tuple(contexts))
+        return types.Preview(preview.jobs, preview.message, tuple(contexts))
 
-    async def listing(self, caller: Caller, asked: types.List) -> types.Listing:
-        return listing.listing(caller, asked, self._starter.declared)
+    async def list_runs(self, caller: Caller, params: types.List) -> types.Listing:
+        return listing.build_listing(caller, params, self._starter.declared_limits)
 
-    async def siblings(self, caller: Caller, asked: types.ListSiblings) -> types.Siblings:
-        return await list_siblings(await _suppose_agent(caller, asked.profile), asked)
+    async def list_sibling_repositories(
+        self, caller: Caller, params: types.ListSiblings
+    ) -> types.Siblings:
+        return await list_siblings(
+            await _build_agent_caller_for_dry_run(caller, params.profile), params
+        )
 
-    async def beat(self, caller: Caller, asked: types.Beat) -> types.BeatResult:
-        caller = await _agent(caller, asked.profile)
-        token = Index(asked.token)
+    async def handle_heartbeat(self, caller: Caller, params: types.Beat) -> types.BeatResult:
+        """Record the heartbeat of an attempt, and tell the runner what time and money are left and whether it
+        must stop.
+        """
+        caller = await _build_agent_caller(caller, params.profile)
+        token = Index(params.token)
         profile = caller.holder.agent
-        time = round(asked.seconds * 1000)
+        time = round(params.seconds * 1000)
         if booking := find_booking(profile, token, caller.state):
-            call = BeatCalled(booking.item, profile, token, time, cost_of(asked.dollars))
-            new = rules.reported(call, booking, caller.state, caller.ports.now())
-            self._report(
+            call = BeatCalled(
+                booking.item, profile, token, time, convert_dollars_to_cost(params.dollars)
+            )
+            new_booking = rules.apply_heartbeat(call, booking, caller.state, caller.ports.now())
+            self._broadcast_report(
                 Report(
                     item=booking.item,
                     token=token,
-                    time=new.time,
-                    cost=new.cost,
-                    output=asked.output,
-                    fingerprints=asked.fingerprints,
+                    time=new_booking.time,
+                    cost=new_booking.cost,
+                    output=params.output,
+                    fingerprints=params.fingerprints,
                 )
             )
-            if _is_news(booking, new) and not _interruption(caller, booking):
+            if _should_log_heartbeat(booking, new_booking) and not _find_interruption(
+                caller, booking
+            ):
                 await self._calls.decide(call)
-            if not asked.text_digest:
+            if not params.text_digest:
                 # An older runner pushes after such a beat even if it is stale, and takes an error for a lost claim.
-                await self._stale.wait(partial(self._stale.check_item, caller, booking.item))
-            overtaken = await self._overtaken(caller, booking)
-            staleness = self._stale.check_item(caller, booking.item)
-            digest = "" if staleness else asked.text_digest
-            changed = await self._starter.issue_changes.find_stop(caller, booking, digest)
+                await self._stale_work.wait(
+                    partial(self._stale_work.check_item, caller, booking.item)
+                )
+            external_stop = await self._find_stop_for_competing_pull(caller, booking)
+            staleness = self._stale_work.check_item(caller, booking.item)
+            digest = "" if staleness else params.text_digest
+            change_stop = await self._starter.issue_changes.find_stop_for_change(
+                caller, booking, digest
+            )
             # The machine may have slept while GitHub was asked.
-            staleness = staleness or self._stale.check_item(caller, booking.item)
+            staleness = staleness or self._stale_work.check_item(caller, booking.item)
             booking = find_booking(profile, token, caller.state)
-        account = budget_of(profile, caller.state, caller.ports.now()).account
+        account = build_budget(profile, caller.state, caller.ports.now()).account
         slots = dict(account.chosen).get("slots")
         if booking is None:
             return types.BeatResult(
                 slots=slots, stop=AttemptEnding.STOPPED, message="the attempt has ended"
             )
-        booking = rules.reported(call, booking, caller.state, caller.ports.now())
-        seconds = left(booking.most_time, booking.time, 1000)
-        dollars = left(booking.most_cost, booking.cost, MICROS_PER_DOLLAR)
-        overtaken = overtaken or _stop_for_merge(caller, booking)
-        stop, message = _interruption(caller, booking) or overtaken or changed or (None, "")
-        if stop is None and 0 in (seconds, dollars):
+        booking = rules.apply_heartbeat(call, booking, caller.state, caller.ports.now())
+        seconds_left = compute_remaining(booking.most_time, booking.time, 1000)
+        dollars_left = compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR)
+        external_stop = external_stop or _find_stop_for_pending_merge(caller, booking)
+        stop, message = (
+            _find_interruption(caller, booking) or external_stop or change_stop or (None, "")
+        )
+        if stop is None and 0 in (seconds_left, dollars_left):
             stop = AttemptEnding.LIMIT
-            message = f"its {'time' if seconds == 0 else 'money'} is used up"
+            message = f"its {'time' if seconds_left == 0 else 'money'} is used up"
         if (
             staleness
             and staleness.is_lasting
-            and asked.text_digest
+            and params.text_digest
             and stop in (None, AttemptEnding.LIMIT)
         ):
             stop = AttemptEnding.PUSH_FAILED
@@ -194,15 +243,17 @@ class RunService:
             slots=slots,
             stop=stop,
             message=message,
-            seconds_left=seconds,
-            dollars_left=dollars,
-            stale=_explain_wait(caller, booking, staleness),
+            seconds_left=seconds_left,
+            dollars_left=dollars_left,
+            stale=_explain_publishing_delay(caller, booking, staleness),
         )
 
-    async def _overtaken(
+    async def _find_stop_for_competing_pull(
         self, caller: Caller, booking: Booking
     ) -> tuple[AttemptEnding, str] | None:
-        """Somebody else has opened a pull request for the issue meanwhile."""
+        """Return an ending and a message if somebody else has meanwhile opened a pull request for the
+        attempt's issue.
+        """
         item = booking.item
         pull = find_closing_pull(booking.item, caller.state)
         if booking.turn or pull is None or (item, pull.id) in self._own_pulls:
@@ -210,50 +261,55 @@ class RunService:
         if caller.work().get_status(item) is not Status.IN_REVIEW:
             return None  # An outsider's pull request that is idle does not count.
         with suppress(Outage):  # The next heartbeat asks again.
-            if pull.id.repo != item.repo or not is_runners(
-                await branch_of(caller, pull.id), item, caller.state
+            if pull.id.repo != item.repo or not is_runner_branch(
+                await fetch_pull_branch(caller, pull.id), item, caller.state
             ):
                 return AttemptEnding.STOPPED, "somebody else's pull request closes the issue"
             self._own_pulls.append((item, pull.id))
         return None
 
-    async def end(self, caller: Caller, asked: types.End) -> types.EndResult:
-        caller = await _agent(caller, asked.profile)
-        ending = asked.ending
-        if (ending is AttemptEnding.PULL_REQUEST) and asked.pull_request is None:
+    async def end_attempt(self, caller: Caller, params: types.End) -> types.EndResult:
+        """Record the end of an attempt, and tell the runner whether the issue is in review, released or left
+        to a person.
+        """
+        caller = await _build_agent_caller(caller, params.profile)
+        ending = params.ending
+        if (ending is AttemptEnding.PULL_REQUEST) and params.pull_request is None:
             raise UserMistake("nothing was done: give the number of the pull request")
         profile = caller.holder.agent
-        if (booking := find_booking(profile, Index(asked.token), caller.state)) is None:
-            await self._charge_late(caller, asked)
+        if (booking := find_booking(profile, Index(params.token), caller.state)) is None:
+            await self._record_late_cost(caller, params)
             return types.EndResult("The attempt had ended already.")
         item = booking.item
         if ending not in (AttemptEnding.PULL_REQUEST, *NOT_STARTED_ENDINGS):
-            stop = _interruption(caller, booking) or await self._overtaken(caller, booking)
+            stop = _find_interruption(caller, booking) or await self._find_stop_for_competing_pull(
+                caller, booking
+            )
             ending = stop[0] if stop else ending
         call = EndCalled(
             item=item,
             profile=profile,
             token=booking.token,
             ending=ending,
-            time=round(asked.seconds * 1000),
-            cost=cost_of(asked.dollars),
-            pull=IssueId(item.repo, asked.pull_request) if asked.pull_request else None,
-            broke_off=asked.broke_off,
-            given_back=_find_attempts(caller, asked.give_back),
+            time=round(params.seconds * 1000),
+            cost=convert_dollars_to_cost(params.dollars),
+            pull=IssueId(item.repo, params.pull_request) if params.pull_request else None,
+            broke_off=params.broke_off,
+            given_back=_find_attempts_by_token(caller, params.give_back),
         )
-        call, delivered_texts = self._add_delivery(caller, call, booking, asked.delivered)
-        self._report(Report(item, call.token, call.time, call.cost, asked.output))
-        need = rules.need_after(
-            rules.charged(call, booking), booking, caller.state, caller.ports.now()
+        call, delivered_texts = self._add_delivery(caller, call, booking, params.delivered)
+        self._broadcast_report(Report(item, call.token, call.time, call.cost, params.output))
+        need = rules.find_need_after_attempt(
+            rules.build_attempt_ended(call, booking), booking, caller.state, caller.ports.now()
         )
-        texts = question_for(self._calls, caller, item, need)
+        texts = build_question_texts(self._calls, caller, item, need)
         await self._calls.decide(
             replace(call, need=need, question=texts[0].id if texts else None),
             *texts,
             *delivered_texts,
         )
         if need and find_intervention_reason(item, caller.state):
-            return types.EndResult(f"It waits for a person: {NEEDS[need]}.", asked=True)
+            return types.EndResult(f"It waits for a person: {HOLD_REASON_TEXTS[need]}.", asked=True)
         return types.EndResult(
             "It is in review." if ending is AttemptEnding.PULL_REQUEST else "It is given back."
         )
@@ -261,7 +317,10 @@ class RunService:
     def _add_delivery(
         self, caller: Caller, call: EndCalled, booking: Booking, delivered: types.Delivered | None
     ) -> tuple[EndCalled, list[Text]]:
-        """Return ``call`` with what was pushed, and the texts to store. They are erased with the issue."""
+        """Return ``call`` extended by what the runner pushed, and the texts that must be stored with it.
+
+        These texts are erased together with the issue.
+        """
         if delivered is None or call.pull is None or call.ending is not AttemptEnding.PULL_REQUEST:
             return call, []
         summary, tests = (
@@ -281,51 +340,71 @@ class RunService:
         texts = [text for text in (summary, tests) if text]
         return replace(call, delivery=delivery, branch=branch), texts
 
-    async def note_base(self, caller: Caller, asked: types.BaseReport) -> bool:
-        """Record how the base of a waiting repository did. Returns whether the repository still waits."""
-        caller = await _agent(caller, asked.profile)
-        repo = await caller.access.repository(caller.grant, asked.repository)
-        failure = AttemptEnding(asked.failure) if asked.failure else None
-        await self._calls.decide(BaseCalled(caller.holder.agent, asked.runner, repo, failure))
-        budget = budget_of(caller.holder.agent, caller.state, caller.ports.now())
-        return budget.find_backoff(asked.runner, repo) is not None
+    async def record_base_result(self, caller: Caller, params: types.BaseReport) -> bool:
+        """Record whether the base branch of a repository in backoff passed, and return whether the backoff
+        still applies.
+        """
+        caller = await _build_agent_caller(caller, params.profile)
+        repo = await caller.access.repository(caller.grant, params.repository)
+        failure = AttemptEnding(params.failure) if params.failure else None
+        await self._calls.decide(BaseCalled(caller.holder.agent, params.runner, repo, failure))
+        budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
+        return budget.find_backoff(params.runner, repo) is not None
 
-    async def _charge_late(self, caller: Caller, asked: types.End) -> None:
-        """A runner that was taken to be gone may come back, as a laptop does after sleep."""
+    async def _record_late_cost(self, caller: Caller, params: types.End) -> None:
+        """Record the cost that a runner reports for an attempt that has already ended.
+
+        A runner that was believed to be gone may come back, as a laptop does after sleep.
+        """
         profile = caller.holder.agent
-        token = Index(asked.token)
+        token = Index(params.token)
         runs = AGENT_RUNS.of(caller.state).items()
         if item := next((item for item, run in runs if find_attempt(run, profile, token)), None):
-            call = EndCalled(item, profile, token, asked.ending, cost=cost_of(asked.dollars))
-            if rules.charged_late(call, caller.state):
+            call = EndCalled(
+                item, profile, token, params.ending, cost=convert_dollars_to_cost(params.dollars)
+            )
+            if rules.decide_late_charge(call, caller.state):
                 await self._calls.decide(call)
 
-    async def set(self, caller: Caller, asked: types.Set) -> types.ProfileRow:
+    async def set_limits(self, caller: Caller, params: types.Set) -> types.ProfileRow:
+        """Change the limits of a profile, or pause or resume it, and return its updated row."""
         by_agent = caller.grant != OPERATOR
-        profile = caller.holder.agent if by_agent else _known(caller, asked.profile)
-        call = LimitsCalled(profile, settings_of(asked.limits), asked.unset, asked.paused, by_agent)
-        if not rules.chosen(call, caller.state, caller.ports.now()):
+        profile = (
+            caller.holder.agent if by_agent else _require_registered_profile(caller, params.profile)
+        )
+        call = LimitsCalled(
+            profile,
+            convert_limits_to_settings(params.limits),
+            params.unset,
+            params.paused,
+            by_agent,
+        )
+        if not rules.decide_limits_change(call, caller.state, caller.ports.now()):
             raise UserMistake(
                 "an agent's token can only lower limits and pause: "
                 "raise a limit or end a person's pause on the machine of ecos"
             )
         await self._calls.decide(call)
-        return listing.profile_row(caller, profile, self._starter.declared.get(profile))
+        return listing.build_profile_row(
+            caller, profile, self._starter.declared_limits.get(profile)
+        )
 
 
-def _find_attempts(caller: Caller, tokens: tuple[int, ...]) -> tuple[tuple[IssueId, Index], ...]:
-    """Find the issue of each of the caller's attempts that has one of ``tokens``."""
+def _find_attempts_by_token(
+    caller: Caller, tokens: tuple[int, ...]
+) -> tuple[tuple[IssueId, Index], ...]:
+    """Return the issue and the token of each of the caller's attempts that has one of ``tokens``."""
     runs = AGENT_RUNS.of(caller.state).items() if tokens else ()
-    found = (
+    attempts = (
         (item, attempt.token)
         for item, run in runs
         for attempt in run.attempts
         if attempt.token in tokens and attempt.profile == caller.holder.agent
     )
-    return tuple(sorted(found))
+    return tuple(sorted(attempts))
 
 
-def _name(profile: str) -> str:
+def _validate_profile_name(profile: str) -> str:
     if not AGENT_NAME_PATTERN.fullmatch(profile):
         raise UserMistake(
             f"{quoted(profile)} is no name for a profile: use a to z, digits and '-', and not terminal or stop"
@@ -333,29 +412,40 @@ def _name(profile: str) -> str:
     return profile
 
 
-def _known(caller: Caller, profile: str) -> str:
+def _require_registered_profile(caller: Caller, profile: str) -> str:
     if find_agent_by_name(profile, caller.state) is None:
         raise UserMistake(f"there is no agent {quoted(profile)}; `ecos run --agent NAME` adds one")
     return profile
 
 
-async def _agent(caller: Caller, profile: str, slot: str = "") -> Caller:
-    """The terminal acts as the profile's agent, so that the rules for agents bind it."""
+async def _build_agent_caller(caller: Caller, profile: str, slot: str = "") -> Caller:
+    """Return a caller with the rights of the profile's agent, in the given slot.
+
+    The terminal also acts as the profile's agent, so that the rules for agents apply to it.
+    """
     is_terminal = caller.grant == OPERATOR
-    name = _known(caller, profile) if is_terminal else caller.grant.name
+    name = _require_registered_profile(caller, profile) if is_terminal else caller.grant.name
     agent = await caller_of(Grant(name, agent=True, instance=slot), caller.access, caller.ports)
     return replace_fields(agent, for_terminal=is_terminal)
 
 
-async def _suppose_agent(caller: Caller, profile: str) -> Caller:
-    """As ``_agent``, for what a dry run asks too. That does not register its profile."""
+async def _build_agent_caller_for_dry_run(caller: Caller, profile: str) -> Caller:
+    """Return a caller like ``_build_agent_caller`` does, but also accept a profile that is not registered.
+
+    This is for the operations that a dry run calls too, since a dry run does not register its profile.
+    """
     if caller.grant == OPERATOR and find_agent_by_name(profile, caller.state) is None:
-        return replace_fields(caller, holder=Holder(_name(profile)), for_terminal=True)
-    return await _agent(caller, profile)
+        return replace_fields(
+            caller, holder=Holder(_validate_profile_name(profile)), for_terminal=True
+        )
+    return await _build_agent_caller(caller, profile)
 
 
-def _child(caller: Caller, job: types.Job) -> Caller:
-    """As with the token for the job's issue. The agent need not be registered yet."""
+def _build_issue_scoped_caller(caller: Caller, job: types.Job) -> Caller:
+    """Return a caller with the rights that the token for the job's issue would give.
+
+    The agent need not be registered yet.
+    """
     item = caller.item(job.item)
     state = caller.state
     sees = frozenset(repo for repo in caller.sees if may_readers_know(state, repo, item.repo))
@@ -363,19 +453,23 @@ def _child(caller: Caller, job: types.Job) -> Caller:
     return replace_fields(caller, grant=grant, sees=sees, works=caller.works & sees)
 
 
-def _is_news(old: Booking, new: Booking) -> bool:
-    """Whether a beat belongs in the log: it renews the claim, or a killed runner would be charged too little."""
-    grown = (new.cost or 0) - (old.cost or 0)
+def _should_log_heartbeat(old: Booking, new: Booking) -> bool:
+    """Return whether a heartbeat must be written to the log.
+
+    It must if it is needed to renew the claim, or if a runner that is killed would otherwise be charged too
+    little.
+    """
+    cost_increase = (new.cost or 0) - (old.cost or 0)
     return (
-        not 0 <= new.seen - old.seen < rules.gap(old)
+        not 0 <= new.seen - old.seen < rules.compute_heartbeat_interval(old)
         or (new.most_time, new.most_cost) != (old.most_time, old.most_cost)
         or (bool(new.time), new.cost is None) != (bool(old.time), old.cost is None)
-        or (new.most_cost is not None and grown * COST_STEPS > new.most_cost)
+        or (new.most_cost is not None and cost_increase * COST_STEPS_PER_ALLOWANCE > new.most_cost)
     )
 
 
-def _interruption(caller: Caller, booking: Booking) -> tuple[AttemptEnding, str] | None:
-    """Why the attempt cannot go on, through no failure of its agent."""
+def _find_interruption(caller: Caller, booking: Booking) -> tuple[AttemptEnding, str] | None:
+    """Return an ending and a message if the attempt cannot go on for a reason that is not its agent's failure."""
     item = booking.item
     state = caller.state
     if is_standing_back(state):
@@ -395,25 +489,32 @@ def _interruption(caller: Caller, booking: Booking) -> tuple[AttemptEnding, str]
     member = JOINT_RUN_MEMBERS.of(state).get(item)
     if member and find_closed_pull(member.plan, item.repo, state):
         return AttemptEnding.STOPPED, "the pull request of its plan was closed"
-    if rules.claim_of(booking, state) is None:
+    if rules.find_booking_claim(booking, state) is None:
         return AttemptEnding.STOPPED, "its claim has ended"
-    if budget_of(caller.holder.agent, state, caller.ports.now()).pause == ProfilePause():
+    if build_budget(caller.holder.agent, state, caller.ports.now()).pause == ProfilePause():
         return AttemptEnding.STOPPED, "the profile is paused"
     return None
 
 
-def _stop_for_merge(caller: Caller, booking: Booking) -> tuple[AttemptEnding, str] | None:
-    """Stop an attempt whose pull request waits to be merged. One in a joint run waits instead."""
+def _find_stop_for_pending_merge(
+    caller: Caller, booking: Booking
+) -> tuple[AttemptEnding, str] | None:
+    """Return an ending and a message if the attempt would push to a pull request that waits to be merged.
+
+    An attempt in a joint run is not stopped: it waits instead.
+    """
     is_joint = booking.item in JOINT_RUN_MEMBERS.of(caller.state)
     if is_joint or not would_push_to_held_pull(booking.item, caller.state, caller.work()):
         return None
-    return AttemptEnding.STOPPED, WAITS_TO_MERGE
+    return AttemptEnding.STOPPED, WAITS_TO_MERGE_MESSAGE
 
 
-def _explain_wait(caller: Caller, booking: Booking, staleness: Staleness | None) -> str:
-    """Say why the attempt must publish nothing for now; empty if it may."""
+def _explain_publishing_delay(caller: Caller, booking: Booking, staleness: Staleness | None) -> str:
+    """Return why the attempt must not publish anything for now, or an empty string if it may publish."""
     if staleness and not staleness.is_lasting:
         return staleness.message
     return (
-        WAITS_TO_MERGE if would_push_to_held_pull(booking.item, caller.state, caller.work()) else ""
+        WAITS_TO_MERGE_MESSAGE
+        if would_push_to_held_pull(booking.item, caller.state, caller.work())
+        else ""
     )

@@ -1,4 +1,4 @@
-"""Whether the issue of an attempt is still the one that its agent was given."""
+"""Detects whether the issue of a running attempt has changed since its agent was given the text."""
 
 import re
 from hashlib import sha256
@@ -18,33 +18,37 @@ from bot.text.hidden import without_hidden
 from bot.text.skills import label_digest
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, ItemState
 
-LONGEST_LAG = Duration(10 * 60_000)
-"""How long an issue waits for ecos to read a change that GitHub has shown."""
-_EDITED = "the issue was edited meanwhile"
-_UNLABELLED = "the issue has lost its label"
+MAX_WAIT_FOR_UNREAD_CHANGE = Duration(10 * 60_000)
+"""The longest time that an issue is held back while ecos has not yet read a change that GitHub has shown."""
+_EDITED_MESSAGE = "the issue was edited meanwhile"
+_LABEL_REMOVED_MESSAGE = "the issue has lost its label"
 _TICKED_BOX = re.compile(r"^([ \t>]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)\[[xX]\]")
 
-Stop = tuple[AttemptEnding, str]
+AttemptStop = tuple[AttemptEnding, str]
+"""The ending with which an attempt is stopped, and the message that explains it."""
 
 
-def digest_text(title: str, body: str) -> str:
-    """Hash what the agent must know of an issue. Ticks, hidden comments and line ends do not count."""
+def hash_issue_text(title: str, body: str) -> str:
+    """Hash the title and body of an issue, ignoring ticks in checkboxes, hidden comments and line endings.
+
+    What remains is what the agent must know of the issue.
+    """
     lines = [_TICKED_BOX.sub(r"\1[ ]", line.rstrip()) for line in without_hidden(body).splitlines()]
     text = "\n".join([title.strip(), *filter(None, lines)])
     return sha256(text.encode("utf-8", "surrogatepass")).hexdigest()
 
 
-def digest_known_text(caller: Caller, item: IssueId) -> str:
-    """Hash the issue as ecos knows it. Returns an empty string if its text is gone."""
+def hash_stored_issue_text(caller: Caller, item: IssueId) -> str:
+    """Hash the text of ``item`` as ecos has stored it. Return an empty string if that text is gone."""
     if (snapshot := caller.state.items.get(item)) is None:
         return ""
     title = caller.words(snapshot.title)
     body = caller.words(snapshot.body) if snapshot.body else ""
-    return "" if title is None or body is None else digest_text(title, body)
+    return "" if title is None or body is None else hash_issue_text(title, body)
 
 
-async def is_vouched(caller: Caller, item: IssueId) -> bool:
-    """Whether a person with rights wrote or approved the text as it is now. Raises Outage."""
+async def is_text_trusted(caller: Caller, item: IssueId) -> bool:
+    """Return whether a person with rights wrote or approved the current text of ``item``. Raises Outage."""
     author = caller.state.items[item].author
     if author.login and not author.bot:
         # This raises during an outage, so that the author is not mistaken for an outsider.
@@ -56,33 +60,41 @@ async def is_vouched(caller: Caller, item: IssueId) -> bool:
 
 
 @dataclass(frozen=True, slots=True)
-class _Lag:
-    """GitHub has shown a change of an issue of which ecos knew ``version``."""
+class _UnreadChange:
+    """A change of an issue that GitHub has shown, but that ecos has not read yet."""
 
     version: object
+    """The version of the issue that ecos knew when GitHub showed the change."""
     until: Instant
+    """The time at which the issue is no longer held back."""
 
 
-class IssueChanges:
-    """Stops attempts whose issue has changed, and keeps the next from starting before ecos has read the change."""
+class IssueChangeDetector:
+    """Stops attempts whose issue has changed, and keeps a new attempt from starting before ecos has read the change."""
 
     def __init__(self) -> None:
-        self._lags: dict[IssueId, _Lag] = {}
+        self._unread_changes: dict[IssueId, _UnreadChange] = {}
 
-    def list_unread(self, caller: Caller) -> list[IssueId]:
-        """List the caller's issues that GitHub shows otherwise than ecos knows them."""
-        self._lags = {
-            item: lag
-            for item, lag in self._lags.items()
-            if caller.ports.now() < lag.until and lag.version == _read_version(caller, item)
+    def list_issues_with_unread_changes(self, caller: Caller) -> list[IssueId]:
+        """Return the caller's issues that have changed on GitHub in a way that ecos has not read yet."""
+        self._unread_changes = {
+            item: change
+            for item, change in self._unread_changes.items()
+            if caller.ports.now() < change.until
+            and change.version == _get_stored_version(caller, item)
         }
-        return sorted(item for item in self._lags if item.repo in caller.works)
+        return sorted(item for item in self._unread_changes if item.repo in caller.works)
 
-    async def find_stop(self, caller: Caller, booking: Booking, given: str) -> Stop | None:
-        """Find a change that stops the attempt. ``given``: the digest of its agent's text, once the work is finished.
+    async def find_stop_for_change(
+        self, caller: Caller, booking: Booking, agent_text_digest: str
+    ) -> AttemptStop | None:
+        """Return an ending and a message if a change of the issue must stop the attempt, or None.
 
-        An agent goes on after an edit with rights. Most report their cost only at the end, so that stopping them
-        would use up the issue's money.
+        ``agent_text_digest`` is the digest of the text that the agent was given. It is empty until the work
+        is finished.
+
+        A working agent goes on after an edit by somebody with rights. Most agents report their cost only at
+        the end, so stopping them would use up the issue's money.
         """
         item = booking.item
         state = caller.state
@@ -91,52 +103,78 @@ class IssueChanges:
         if lacks_required_label(item, state) and not is_run_requested(
             item, caller.holder.agent, state
         ):
-            return AttemptEnding.STOPPED, _UNLABELLED
+            return AttemptEnding.STOPPED, _LABEL_REMOVED_MESSAGE
         try:
-            if item in EDITS.of(state) and not await is_vouched(caller, item):
+            if item in EDITS.of(state) and not await is_text_trusted(caller, item):
                 advice = "`/ecos approve-text` vouches for the new text"
-                return AttemptEnding.STOPPED, f"{_EDITED}: {advice}"
-            change = await self._find_change(caller, item, given) if given else None
+                return AttemptEnding.STOPPED, f"{_EDITED_MESSAGE}: {advice}"
+            change = (
+                await self._find_change(caller, item, agent_text_digest)
+                if agent_text_digest
+                else None
+            )
         except Outage as outage:
             return (
-                (AttemptEnding.PUSH_FAILED, f"cannot check the issue: {outage}") if given else None
+                (AttemptEnding.PUSH_FAILED, f"cannot check the issue: {outage}")
+                if agent_text_digest
+                else None
             )
         return (AttemptEnding.STOPPED, change) if change else None
 
-    async def _find_change(self, caller: Caller, item: IssueId, given: str) -> str | None:
-        """Ask GitHub too, since a poll or a webhook may still be on its way. Raises Outage."""
-        if digest_known_text(caller, item) not in ("", given):
-            return _EDITED
-        version = _read_version(caller, item)
+    async def _find_change(
+        self, caller: Caller, item: IssueId, agent_text_digest: str
+    ) -> str | None:
+        """Describe how the issue has changed since its agent was given the text, or return None if it has not.
+
+        This asks GitHub too, since a poll or a webhook may still be on its way. Raises Outage.
+        """
+        if hash_stored_issue_text(caller, item) not in ("", agent_text_digest):
+            return _EDITED_MESSAGE
+        version = _get_stored_version(caller, item)
         # An issue that ecos knows without the label runs because the operator asked for it.
         label = (
             None
             if lacks_required_label(item, caller.state)
             else caller.state.policy.agent_rules.label
         )
-        change = _describe_change(await _fetch_issue(caller, item), label, given)
+        change = _describe_change(await _fetch_issue(caller, item), label, agent_text_digest)
         # If ecos knows that the issue is closed, it has nothing more to read.
         if change and has_state(item, ItemState.OPEN, caller.state):
-            self._lags[item] = _Lag(version, Instant(caller.ports.now() + LONGEST_LAG))
+            self._unread_changes[item] = _UnreadChange(
+                version, Instant(caller.ports.now() + MAX_WAIT_FOR_UNREAD_CHANGE)
+            )
         return change
 
 
-def _read_version(caller: Caller, item: IssueId) -> object:
+def _get_stored_version(caller: Caller, item: IssueId) -> object:
+    """Return a value that changes whenever ecos reads a change of the issue or of its labels."""
     return caller.state.items.get(item), get_stored_marks(item, caller.state).marks
 
 
 async def _fetch_issue(caller: Caller, item: IssueId) -> ItemRead | None:
-    """Raises Outage."""
-    home = caller.state.repositories.get(item.repo)
-    if home is None or home.installation is None:
+    """Fetch the issue from GitHub, or return None if ecos cannot read it there. Raises Outage."""
+    repository = caller.state.repositories.get(item.repo)
+    if repository is None or repository.installation is None:
         return None
-    call = reader.item_call(home.installation, IssueRef(home.snapshot.name, item.number))
+    call = reader.item_call(
+        repository.installation, IssueRef(repository.snapshot.name, item.number)
+    )
     return reader.read_item(await caller.access.github.send(call))
 
 
-def _describe_change(issue: ItemRead | None, label: str | None, given: str) -> str | None:
+def _describe_change(
+    issue: ItemRead | None, required_label: str | None, agent_text_digest: str
+) -> str | None:
+    """Say whether the fetched issue is closed, has lost its label or was edited. Return None if it is unchanged."""
     if issue is None or issue.state is not ItemState.OPEN:
         return "the issue is closed or gone"
-    if label and label_digest(label) not in (*issue.marks.labels, *issue.marks.skills):
-        return _UNLABELLED
-    return None if digest_text(issue.title, issue.body or "") == given else _EDITED
+    if required_label and label_digest(required_label) not in (
+        *issue.marks.labels,
+        *issue.marks.skills,
+    ):
+        return _LABEL_REMOVED_MESSAGE
+    return (
+        None
+        if hash_issue_text(issue.title, issue.body or "") == agent_text_digest
+        else _EDITED_MESSAGE
+    )

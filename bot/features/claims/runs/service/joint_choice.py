@@ -1,11 +1,11 @@
-"""What joint runs add to the choice of an issue, and to its job."""
+"""Supplies what joint runs add to the selection of a runner's next issue, and to the description of its job."""
 
 from functools import cached_property
 
 from bot.api.caller import Caller
 from bot.features.claims.runs import arguments as types
-from bot.features.claims.runs.branches import name_joint_branch
-from bot.features.claims.runs.joining import Wait, find_wait
+from bot.features.claims.runs.branches import build_joint_branch_name
+from bot.features.claims.runs.joining import Wait, find_joint_wait_reason
 from bot.features.claims.runs.joint_facts import TogetherChosen
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR
 from bot.state.feature_tables.joint_runs import JOINT_RUN_MEMBERS, find_joined_pull
@@ -22,58 +22,58 @@ from bot.work.reasons import Status
 from bot.work.status import Work
 
 
-class JointChoice:
-    """The joint runs in one state."""
+class JointRunLookup:
+    """Answers, for one state, which joint run an issue belongs to and whether it can begin there."""
 
     def __init__(self, work: Work) -> None:
         self._work = work
 
     @cached_property
-    def _plans(self) -> dict[IssueId, IssueId]:
+    def _plan_by_issue(self) -> dict[IssueId, IssueId]:
         return map_issues_to_joint_plans(self._work)
 
     def find_plan(self, issue: IssueId) -> IssueId | None:
-        """Find the plan in whose run ``issue`` is worked on: the one that it has joined, or would join."""
+        """Return the plan whose joint run ``issue`` has joined or would join, or None if the issue runs alone."""
         state = self._work.state
         if find_joined_pull(issue, state):
             return JOINT_RUN_MEMBERS.of(state)[issue].plan
-        return self._plans.get(issue)
+        return self._plan_by_issue.get(issue)
 
     @cached_property
-    def startable_issues(self) -> list[IssueId]:
-        """The blocked issues that may begin, since their blockers have joined their run."""
+    def startable_blocked_issues(self) -> list[IssueId]:
+        """The blocked issues that may begin anyway, since their blockers have joined the same joint run."""
         work = self._work
         return [
             issue
-            for issue, plan in self._plans.items()
+            for issue, plan in self._plan_by_issue.items()
             if work.sees(issue.repo) and work.get_status(issue) is Status.BLOCKED
             if can_begin_in_joint_run(issue, plan, work)
         ]
 
-    def find_wait(self, issue: IssueId) -> Wait | None:
-        """Find why ``issue`` does not begin in its run, although nothing blocks it there."""
-        if (plan := self._plans.get(issue)) is None:
+    def find_wait_reason(self, issue: IssueId) -> Wait | None:
+        """Return why ``issue`` cannot begin in its joint run although no blocker holds it back there, or None."""
+        if (plan := self._plan_by_issue.get(issue)) is None:
             return None
-        return find_wait(
+        return find_joint_wait_reason(
             issue, plan, list_unmerged_prerequisites(issue, self._work), self._work.state
         )
 
 
-def suppose_choice(caller: Caller, asked: types.Next) -> State:
-    """Return a copy of the state for a preview, with the choice that the real run would store."""
+def build_preview_state(caller: Caller, params: types.Next) -> State:
+    """Return a copy of the state for a preview, with the ``--together`` choice that a real run would store."""
     state = caller.state.create_branch()
-    if asked.plan and asked.together is not None:
-        chosen = TogetherChosen(caller.item(asked.plan), DASHBOARD_OPERATOR, asked.together)
-        apply_fact(state, chosen, state.applied, caller.ports.now())
+    if params.plan and params.together is not None:
+        fact = TogetherChosen(caller.item(params.plan), DASHBOARD_OPERATOR, params.together)
+        apply_fact(state, fact, state.applied, caller.ports.now())
     return state
 
 
-def describe_joint(caller: Caller, issue: IssueId, plan: IssueId) -> types.Joint:
-    """Describe the run of ``plan`` with what the readers of ``issue`` may know."""
-    branch = name_joint_branch(plan)
-    known = caller.state.items.get(plan)
+def describe_joint_run(caller: Caller, issue: IssueId, plan: IssueId) -> types.Joint:
+    """Describe the joint run of ``plan`` for a job, with only what the readers of ``issue`` may know."""
+    branch = build_joint_branch_name(plan)
+    plan_snapshot = caller.state.items.get(plan)
     is_shown = plan.repo in caller.sees and may_readers_know(caller.state, plan.repo, issue.repo)
-    if known is None or not is_shown:
+    if plan_snapshot is None or not is_shown:
         return types.Joint(branch=branch)
-    title = caller.words(known.title) or ""
+    title = caller.words(plan_snapshot.title) or ""
     return types.Joint(branch=branch, plan=str(caller.name(plan)), title=title)

@@ -1,4 +1,4 @@
-"""Keeps runners from a pull request that a person has asked to merge."""
+"""Keeps runners from pushing to a pull request that a person has asked to merge."""
 
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.joint_runs import list_pull_members
@@ -8,18 +8,21 @@ from bot.vocabulary import IssueId
 from bot.work.plan import find_contained_work
 from bot.work.status import Work
 
-WAITS_TO_MERGE = "its pull request waits to be merged as it is"
+WAITS_TO_MERGE_MESSAGE = "its pull request waits to be merged as it is"
 
 
 def would_push_to_held_pull(item: IssueId, state: State, work: Work) -> bool:
-    """Tell whether work on ``item`` would go to such a pull request: its own, or that of its joint run.
+    """Return whether work on ``item`` would be pushed to a pull request that a person has asked to merge.
 
-    ``work`` may be that of a board, whose state lacks later requests.
+    That is the issue's own pull request, or that of its joint run. ``state`` is passed separately because
+    ``work`` may come from a cached board, whose state lacks later merge requests.
     """
-    held = [pull for pull in list_pulls_awaiting_merge(state) if pull.repo == item.repo]
-    if not held:
+    held_pulls = [pull for pull in list_pulls_awaiting_merge(state) if pull.repo == item.repo]
+    if not held_pulls:
         return False
     if any(is_awaiting_merge(pull, state) for pull in find_closing_items(item, state)):
         return True
-    plans = {member.plan for pull in held for member in list_pull_members(pull, state).values()}
+    plans = {
+        member.plan for pull in held_pulls for member in list_pull_members(pull, state).values()
+    }
     return any(item in find_contained_work(plan, work) for plan in plans)

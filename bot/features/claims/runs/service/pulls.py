@@ -1,4 +1,4 @@
-"""What only GitHub knows of the pull requests of runs: their branches, and whether they have conflicts."""
+"""Asks GitHub for what only it knows about the pull requests of agent runs: their branches and merge conflicts."""
 
 import asyncio
 from contextlib import suppress
@@ -7,7 +7,7 @@ from bot.api.caller import Caller
 from bot.api.calls import Calls
 from bot.errors import Outage
 from bot.features.claims.repairs.facts import ConflictSeen
-from bot.features.claims.runs.branches import branch_in, shown
+from bot.features.claims.runs.branches import fetch_pull_from_github, get_head_branch_name
 from bot.record.fact import ItemObserved
 from bot.record.payload import Decided, Payload
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -19,26 +19,27 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.vocabulary import Duration, Instant, IssueId, ItemState, RepoId
 
-FIRST_LOOK = Duration(2_000)
-LAST_LOOK = Duration(600_000)
-"""The wait before GitHub is asked again. It doubles while GitHub has no answer yet, and is the longest once it has."""
-AWAITED_LOOKS = 4
-"""For so many looks, ``--once`` waits for the answer."""
+MIN_CONFLICT_POLL_INTERVAL = Duration(2_000)
+"""The first wait before GitHub is asked again about conflicts. The wait doubles while GitHub has no answer yet."""
+MAX_CONFLICT_POLL_INTERVAL = Duration(600_000)
+"""The longest wait before GitHub is asked again about conflicts. It also applies once GitHub has answered."""
+MAX_AWAITED_CONFLICT_POLLS = 4
+"""The number of polls for which a runner with ``--once`` waits for GitHub's answer about conflicts."""
 
 
-async def branch_of(caller: Caller, pull: IssueId, *, must_be_open: bool = False) -> str:
+async def fetch_pull_branch(caller: Caller, pull: IssueId, *, must_be_open: bool = False) -> str:
     """Ask GitHub for the branch of ``pull``. Raises Outage."""
-    found = await shown(caller.access.github.send, pull, caller.state)
-    if must_be_open and found and found.state == "closed":  # The next poll will tell.
+    github_pull = await fetch_pull_from_github(caller.access.github.send, pull, caller.state)
+    if must_be_open and github_pull and github_pull.state == "closed":  # The next poll will tell.
         raise Outage(f"{caller.name(pull)} was just merged or closed")
-    branch = branch_in(found, pull)
+    branch = get_head_branch_name(github_pull, pull)
     if branch is None:
         raise Outage(f"GitHub does not show {caller.name(pull)} at present")
     return branch
 
 
-def _is_watched(caller: Caller, pull: IssueId) -> bool:
-    """Whether it is from one of the caller's runs, and needs no repair yet."""
+def _needs_conflict_polling(caller: Caller, pull: IssueId) -> bool:
+    """Return whether ``pull`` comes from one of the caller's agent runs and does not need a repair yet."""
     state = caller.state
     if get_repair_state(pull, state).maker != caller.holder.agent or pull.repo not in caller.works:
         return False
@@ -47,55 +48,81 @@ def _is_watched(caller: Caller, pull: IssueId) -> bool:
     ) in AGENT_RUNS.of(state)
 
 
-class Conflicts:
-    """No webhook reports a conflict. So GitHub is asked after each push and each merge in the repository."""
+class ConflictPoller:
+    """Polls GitHub for merge conflicts in the pull requests of agent runs.
+
+    No webhook reports a conflict. So GitHub is asked after each push, and after each merge in the repository.
+    """
 
     def __init__(self, calls: Calls) -> None:
         self._calls = calls
-        self._merges: dict[RepoId, int] = {}
-        self._looks: dict[IssueId, tuple[object, Instant, int]] = {}
-        """By pull request: what the last look was for, when the next is due, and how many had no answer."""
+        self._merge_counts: dict[RepoId, int] = {}
+        self._polls: dict[IssueId, tuple[object, Instant, int]] = {}
+        """For each pull request: the version last polled, when the next poll is due, and how many polls got
+        no answer.
+        """
 
-    def folded(self, payload: Payload | None) -> None:
+    def on_entry_folded(self, payload: Payload | None) -> None:
+        """Count the merges in a log entry, since a merge can cause conflicts in the repository's other pull
+        requests.
+        """
         if not isinstance(payload, Decided):
             return
         for fact in payload.facts:
             if isinstance(fact, ItemObserved) and fact.item.state is ItemState.MERGED:
-                self._merges[fact.item.id.repo] = self._merges.get(fact.item.id.repo, 0) + 1
+                self._merge_counts[fact.item.id.repo] = (
+                    self._merge_counts.get(fact.item.id.repo, 0) + 1
+                )
 
-    def next_look(self, caller: Caller) -> Instant | None:
-        """When an answer that GitHub is still working out is asked for again."""
-        looks = (look for pull, look in self._looks.items() if _is_watched(caller, pull))
-        return min((at for _, at, unsure in looks if 0 < unsure <= AWAITED_LOOKS), default=None)
+    def find_next_poll_time(self, caller: Caller) -> Instant | None:
+        """Return when GitHub is next asked about a pull request whose mergeability it is still computing, or None."""
+        polls = (
+            poll for pull, poll in self._polls.items() if _needs_conflict_polling(caller, pull)
+        )
+        return min(
+            (
+                due_at
+                for _, due_at, unanswered_count in polls
+                if 0 < unanswered_count <= MAX_AWAITED_CONFLICT_POLLS
+            ),
+            default=None,
+        )
 
-    async def look(self, caller: Caller) -> None:
-        """Logs the new conflicts of the caller's pull requests."""
+    async def poll_due_pulls(self, caller: Caller) -> None:
+        """Ask GitHub about each of the caller's pull requests that is due for a poll, and log any new conflicts."""
         state = caller.state
         now = caller.ports.now()
-        due = []
-        self._looks = {
-            pull: look
-            for pull, look in self._looks.items()
+        requests = []
+        self._polls = {
+            pull: poll
+            for pull, poll in self._polls.items()
             if pull in REPAIRS.of(state) and not list_repair_causes(pull, state)
         }
         for pull in REPAIRS.of(state):
-            if not _is_watched(caller, pull):
+            if not _needs_conflict_polling(caller, pull):
                 continue
-            version = state.heads.get(pull), self._merges.get(pull.repo)
-            known, at, unsure = self._looks.get(pull, (None, now, 0))
-            if known != version or at <= now:
-                unsure = unsure if known == version else 0
-                wait = min(FIRST_LOOK << min(unsure, 10), LAST_LOOK)
-                self._looks[pull] = version, Instant(now + wait), unsure + 1
-                due.append(self._ask(caller, pull, version))
-        await asyncio.gather(*due)
+            version = state.heads.get(pull), self._merge_counts.get(pull.repo)
+            polled_version, due_at, unanswered_count = self._polls.get(pull, (None, now, 0))
+            if polled_version != version or due_at <= now:
+                unanswered_count = unanswered_count if polled_version == version else 0
+                wait = min(
+                    MIN_CONFLICT_POLL_INTERVAL << min(unanswered_count, 10),
+                    MAX_CONFLICT_POLL_INTERVAL,
+                )
+                self._polls[pull] = version, Instant(now + wait), unanswered_count + 1
+                requests.append(self._poll_pull(caller, pull, version))
+        await asyncio.gather(*requests)
 
-    async def _ask(self, caller: Caller, pull: IssueId, version: object) -> None:
-        found = await shown(caller.access.github.send, pull, caller.state)
-        if found is None or found.mergeable is None or found.head is None:
+    async def _poll_pull(self, caller: Caller, pull: IssueId, version: object) -> None:
+        github_pull = await fetch_pull_from_github(caller.access.github.send, pull, caller.state)
+        if github_pull is None or github_pull.mergeable is None or github_pull.head is None:
             return
         with suppress(Outage):  # A later poll asks again.
-            if not found.mergeable:
-                await self._calls.decide(ConflictSeen(pull, found.head.sha))
-            if self._looks.get(pull, (None,))[0] == version:
-                self._looks[pull] = version, Instant(caller.ports.now() + LAST_LOOK), 0
+            if not github_pull.mergeable:
+                await self._calls.decide(ConflictSeen(pull, github_pull.head.sha))
+            if self._polls.get(pull, (None,))[0] == version:
+                self._polls[pull] = (
+                    version,
+                    Instant(caller.ports.now() + MAX_CONFLICT_POLL_INTERVAL),
+                    0,
+                )

@@ -1,16 +1,22 @@
-"""What runners said last about each issue. It has the output of agents, so it stays in memory, never in the log."""
+"""Keeps the latest progress report that a runner sent for each issue.
+
+Reports contain the output of agents, so they stay in memory and never enter the log.
+"""
 
 from bot.frozen import dataclass
 from bot.text.fingerprints import Fingerprint
 from bot.vocabulary import IssueId
 
-KEPT = 1_000
-"""Issues."""
+MAX_STORED_REPORTS = 1_000
+"""The number of issues whose latest report is kept."""
 
 
 @dataclass(frozen=True, slots=True)
 class Report:
-    """Of the attempt with ``token``. ``time`` and ``cost`` are as in its ``Booking``, but newer."""
+    """A runner's latest progress report on the attempt with ``token``, including its agent's output.
+
+    ``time`` and ``cost`` mean the same as in the attempt's ``Booking``, but are more recent.
+    """
 
     item: IssueId
     token: int
@@ -20,22 +26,23 @@ class Report:
     fingerprints: tuple[Fingerprint, ...] = ()
 
 
-class Reports:
-    """``changes`` grows whenever a report differs from the one before."""
+class ReportStore:
+    """Holds the latest report for each issue in memory, and drops the oldest report when it is full."""
 
     def __init__(self) -> None:
-        self._newest: dict[IssueId, Report] = {}
-        self.changes = 0
+        self._latest_by_issue: dict[IssueId, Report] = {}
+        self.change_count = 0
+        """A counter that grows whenever a report differs from the previous one for its issue."""
 
     def get(self, item: IssueId) -> Report | None:
-        return self._newest.get(item)
+        return self._latest_by_issue.get(item)
 
     def get_fingerprints(self, item: IssueId) -> tuple[Fingerprint, ...]:
         report = self.get(item)
         return report.fingerprints if report else ()
 
     def put(self, report: Report) -> None:
-        self.changes += self._newest.pop(report.item, None) != report
-        self._newest[report.item] = report
-        if len(self._newest) > KEPT:
-            del self._newest[next(iter(self._newest))]
+        self.change_count += self._latest_by_issue.pop(report.item, None) != report
+        self._latest_by_issue[report.item] = report
+        if len(self._latest_by_issue) > MAX_STORED_REPORTS:
+            del self._latest_by_issue[next(iter(self._latest_by_issue))]

@@ -1,4 +1,7 @@
-"""What the operator sees before asking to run an issue or a plan, and that request. Terminal and dashboard share it."""
+"""Shows the operator what an issue or a plan lacks before it can run, and records the request to run it.
+
+The terminal and the dashboard share this code.
+"""
 
 from bot.api.caller import Caller
 from bot.api.calls import Calls
@@ -6,7 +9,7 @@ from bot.errors import UserMistake
 from bot.features.claims.runs import arguments as types
 from bot.features.claims.runs.joint_facts import TogetherCalled
 from bot.features.claims.runs.requests import RunCalled, ShownText
-from bot.features.claims.runs.service.issue_text import digest_known_text, is_vouched
+from bot.features.claims.runs.service.issue_text import hash_stored_issue_text, is_text_trusted
 from bot.record.snapshots import Actor
 from bot.state.feature_tables.run_requests import RunRequest, lacks_required_label
 from bot.vocabulary import IssueId
@@ -20,7 +23,7 @@ class TextNotApproved(UserMistake):
 
 
 class RunsWithOtherPlan(UserMistake):
-    """An issue can be in only one joint run."""
+    """An issue already belongs to the joint run of another plan. An issue can be in only one joint run."""
 
 
 def is_plan(item: IssueId, work: Work) -> bool:
@@ -28,7 +31,7 @@ def is_plan(item: IssueId, work: Work) -> bool:
 
 
 def list_issues_to_run(item: IssueId, work: Work) -> list[IssueId]:
-    """List the open issues of a plan that have no parts themselves, or else just ``item``."""
+    """Return the open issues of the plan ``item`` that have no open parts, or just ``item`` if it is not a plan."""
     items = find_contained_work(item, work) if is_plan(item, work) else (item,)
     return [
         issue
@@ -40,15 +43,15 @@ def list_issues_to_run(item: IssueId, work: Work) -> list[IssueId]:
 
 
 async def describe_candidate(caller: Caller, item: IssueId) -> types.Candidate:
-    """Say what ``item`` lacks before an agent may take it. Raises Outage."""
-    has_voucher = await is_vouched(caller, item)
+    """Describe ``item`` with the label or approval that it lacks before an agent may take it. Raises Outage."""
+    is_trusted = await is_text_trusted(caller, item)
     # No await follows, so the text and its digest belong to the same version of the issue.
     issue = caller.state.items.get(item)
     if issue is None:
         raise UserMistake(f"{caller.name(item)} is gone")
-    text_digest = digest_known_text(caller, item)
+    text_digest = hash_stored_issue_text(caller, item)
     unapproved = None
-    if not has_voucher:
+    if not is_trusted:
         body = caller.words(issue.body) or ""
         unapproved = types.UnapprovedText(issue.author.login, body, text_digest)
     return types.Candidate(
@@ -61,30 +64,30 @@ async def describe_candidate(caller: Caller, item: IssueId) -> types.Candidate:
 
 
 async def request_run(
-    calls: Calls, caller: Caller, item: IssueId, request: RunRequest, approved: str = ""
+    calls: Calls, caller: Caller, item: IssueId, request: RunRequest, approved_digest: str = ""
 ) -> None:
-    """Record the request. ``approved``: the digest of the text that the operator has read.
+    """Record the operator's request that an agent works on ``item``.
 
-    Raises UserMistake or Outage.
+    ``approved_digest`` is the digest of the text that the operator has read. Raises UserMistake or Outage.
     """
-    no_work = UserMistake(f"{caller.name(item)} is closed, or is no work for an agent")
-    not_approved = TextNotApproved(
+    no_work_error = UserMistake(f"{caller.name(item)} is closed, or is no work for an agent")
+    not_approved_error = TextNotApproved(
         f"the text of {caller.name(item)} is not approved as it is now: read it again"
     )
     if not is_workable(item, caller.state):
-        raise no_work
-    shown = None
+        raise no_work_error
+    shown_text = None
     if unapproved := (await describe_candidate(caller, item)).unapproved:
-        if not approved or approved != unapproved.digest:
-            raise not_approved
+        if not approved_digest or approved_digest != unapproved.digest:
+            raise not_approved_error
         issue = caller.state.items[item]
-        shown = ShownText(issue.title, issue.body)
-    _, refusals = await calls.decide(RunCalled(item, request, shown))
+        shown_text = ShownText(issue.title, issue.body)
+    _, refusals = await calls.decide(RunCalled(item, request, shown_text))
     if refusals:
-        raise not_approved if is_workable(item, caller.state) else no_work
+        raise not_approved_error if is_workable(item, caller.state) else no_work_error
 
 
-def check_together(caller: Caller, plan: IssueId) -> None:
+def validate_joint_run(caller: Caller, plan: IssueId) -> None:
     """Raise UserMistake unless the issues of ``plan`` can run together."""
     work = caller.work()
     name = caller.name(plan)
@@ -92,17 +95,17 @@ def check_together(caller: Caller, plan: IssueId) -> None:
         raise UserMistake(f"{name} is no open plan: only the issues of a plan can run together")
     plans = map_issues_to_joint_plans(work)
     for issue in list_issues_to_run(plan, work):
-        if (other := plans.get(issue, plan)) != plan:
+        if (other_plan := plans.get(issue, plan)) != plan:
             raise RunsWithOtherPlan(
-                f"{caller.name(issue)} already runs together with {caller.name(other)}: "
-                f"end that first, with `ecos run {caller.name(other)} --no-together`"
+                f"{caller.name(issue)} already runs together with {caller.name(other_plan)}: "
+                f"end that first, with `ecos run {caller.name(other_plan)} --no-together`"
             )
 
 
-async def choose_together(
+async def set_run_together(
     calls: Calls, caller: Caller, plan: IssueId, by: Actor, together: bool
 ) -> None:
     """Record whether the issues of ``plan`` run together. Raises UserMistake or Outage."""
     if together:
-        check_together(caller, plan)
+        validate_joint_run(caller, plan)
     await calls.decide(TogetherCalled(plan, by, together))

@@ -1,4 +1,4 @@
-"""``runs.next`` and ``runs.preview``: starts an attempt in a slot, gives a running one back, or waits for work."""
+"""Implements ``runs.next`` and ``runs.preview``: starts an attempt in a slot, resumes a running one, or waits."""
 
 import asyncio
 from collections import Counter
@@ -11,24 +11,33 @@ from bot.api.calls import Calls
 from bot.api.staleness import STALE
 from bot.errors import Outage, UserMistake
 from bot.features.claims.inbounds import Verb, WorkCalled
-from bot.features.claims.rules import forbidden
+from bot.features.claims.rules import find_status_refusal
 from bot.features.claims.runs import arguments as types
-from bot.features.claims.runs.branches import is_runners
+from bot.features.claims.runs.branches import is_runner_branch
 from bot.features.claims.runs.facts import BeatCalled, StartCalled
-from bot.features.claims.runs.limits import budget_of, is_requested_despite_base
-from bot.features.claims.runs.rules import claim_of, prepare_run, started, time_until_lost
-from bot.features.claims.runs.service.choice import Choice
-from bot.features.claims.runs.service.issue_text import IssueChanges, digest_known_text, is_vouched
-from bot.features.claims.runs.service.joint_choice import describe_joint, suppose_choice
-from bot.features.claims.runs.service.pulls import Conflicts, branch_of
-from bot.features.claims.runs.service.requesting import check_together
-from bot.features.claims.runs.service.units import left, settings_of
-from bot.features.claims.runs.texts import question
-from bot.features.claims.runs.watcher import vanished
+from bot.features.claims.runs.limits import build_budget, is_requested_despite_failing_base
+from bot.features.claims.runs.rules import (
+    decide_attempt_start,
+    estimate_time_of_lost_attempt,
+    find_booking_claim,
+    prepare_run,
+)
+from bot.features.claims.runs.service.choice import IssueSelector
+from bot.features.claims.runs.service.issue_text import (
+    IssueChangeDetector,
+    hash_stored_issue_text,
+    is_text_trusted,
+)
+from bot.features.claims.runs.service.joint_choice import build_preview_state, describe_joint_run
+from bot.features.claims.runs.service.pulls import ConflictPoller, fetch_pull_branch
+from bot.features.claims.runs.service.requesting import validate_joint_run
+from bot.features.claims.runs.service.units import compute_remaining, convert_limits_to_settings
+from bot.features.claims.runs.texts import render_question
+from bot.features.claims.runs.watcher import build_vanished_end_call
 from bot.features.claims.tools.backlog import Backlog
-from bot.features.claims.tools.next_issue import RECHECK
-from bot.features.claims.tools.repairs import repairable
-from bot.features.claims.tools.waiting import PAUSE
+from bot.features.claims.tools.next_issue import RECHECK_INTERVAL_SECONDS
+from bot.features.claims.tools.repairs import find_repairable_pull
+from bot.features.claims.tools.waiting import MIN_WAKE_INTERVAL_SECONDS
 from bot.frozen import replace
 from bot.messaging.tokens import Grants, digest_of, new_token
 from bot.orchestrator.runtime.freshness import Staleness
@@ -53,185 +62,257 @@ from bot.state.visibility import may_readers_know
 from bot.vocabulary import Duration, Index, Instant, IssueId, Language
 from bot.work.joint import can_begin_in_joint_run, list_unmerged_prerequisites
 
-MOST_DEPENDENCIES = 20
-UNSHOWN_PAUSE = Duration(30_000)
-"""A repair is passed over for so long after GitHub did not show its pull request."""
+MAX_DEPENDENCIES_PER_JOB = 20
+REPAIR_RETRY_DELAY = Duration(30_000)
+"""How long a repair is skipped after GitHub did not return its pull request."""
 
 
-def language_at(caller: Caller, item: IssueId) -> Language:
+def get_item_language(caller: Caller, item: IssueId) -> Language:
+    """Return the language that is configured for the repository of ``item``."""
     return resolve_settings(caller.state, caller.state.repositories[item.repo].snapshot).language
 
 
-def question_for(
+def build_question_texts(
     calls: Calls, caller: Caller, item: IssueId, need: InterventionReason | None
 ) -> tuple[Text, ...]:
-    return (calls.text(question(need, language_at(caller, item)), item),) if need else ()
+    """Return the question to a person about ``need`` as a tuple of one text to store, or of none without a need."""
+    return (
+        (calls.text(render_question(need, get_item_language(caller, item)), item),) if need else ()
+    )
 
 
-class Starter:
-    """Its callers are slots: instances of the profile's agent."""
+class AttemptStarter:
+    """Finds work for the slots of runners, and starts or resumes their attempts.
+
+    Each caller is a slot, which is an instance of the profile's agent.
+    """
 
     def __init__(self, calls: Calls, backlog: Backlog, tokens: Grants) -> None:
         self._calls = calls
         self._backlog = backlog
         self._tokens = tokens
-        self.conflicts = Conflicts(calls)
-        self.issue_changes = IssueChanges()
-        self._starting = Counter[str]()
-        self.declared: dict[str, LimitSettings] = {}
-        """By profile: the limits of the runner that asked last. The log has only those of the last start."""
-        self._unshown: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
-        """By profile and issue: until when its repair is passed over, and why."""
+        self.conflict_poller = ConflictPoller(calls)
+        self.issue_changes = IssueChangeDetector()
+        self._starts_in_progress = Counter[str]()
+        self.declared_limits: dict[str, LimitSettings] = {}
+        """For each profile, the limits of the runner that asked for work last. The log has only those of the
+        last start.
+        """
+        self._postponed_repairs: dict[tuple[str, IssueId], tuple[Instant, str]] = {}
+        """For each profile and issue, until when the issue's repair is skipped, and why."""
 
-    def _choice(self, caller: Caller, asked: types.Next, *, is_preview: bool = False) -> Choice:
-        return Choice(caller, asked, self._backlog, is_preview=is_preview)
+    def _build_selector(
+        self, caller: Caller, params: types.Next, *, is_preview: bool = False
+    ) -> IssueSelector:
+        return IssueSelector(caller, params, self._backlog, is_preview=is_preview)
 
-    async def _why_nothing(
-        self, caller: Caller, asked: types.Next, *, is_preview: bool = False
+    async def _explain_no_work(
+        self, caller: Caller, params: types.Next, *, is_preview: bool = False
     ) -> tuple[str, str]:
+        """Return a reason code and a message that explain why the slot gets no work."""
         if is_standing_back(caller.state):
             return "stands-back", f"No work is started: {STANDING_BACK_MESSAGE}."
-        choice = self._choice(caller, asked, is_preview=is_preview)
-        why = choice.why_nothing()
-        for repo, author in choice.outsiders.items():
-            await self._backlog.screening.learn_right(caller, author, repo)
-        if choice.outsiders:
-            why = self._choice(caller, asked, is_preview=is_preview).why_nothing()
-        if why[0] == "nothing-ready" and (staleness := self.find_staleness(caller, asked)):
+        selector = self._build_selector(caller, params, is_preview=is_preview)
+        explanation = selector.explain_no_work()
+        for repo, author in selector.presumed_outsiders.items():
+            await self._backlog.screening.cache_author_rights(caller, author, repo)
+        if selector.presumed_outsiders:
+            explanation = self._build_selector(
+                caller, params, is_preview=is_preview
+            ).explain_no_work()
+        if explanation[0] == "nothing-ready" and (staleness := self.find_staleness(caller, params)):
             return STALE, f"Work waits, since {staleness.message}"
-        return why
+        return explanation
 
-    def find_staleness(self, caller: Caller, asked: types.Next) -> Staleness | None:
-        """Find what ecos must read before it knows whether there is work for this request."""
-        named = asked.issue or asked.plan
+    def find_staleness(self, caller: Caller, params: types.Next) -> Staleness | None:
+        """Return what ecos must still read from GitHub before it knows whether there is work for this
+        request, or None.
+        """
+        reference = params.issue or params.plan
         repos = None if caller.works == caller.sees else caller.works
-        return self._backlog.stale.check_plan(caller, caller.item(named) if named else None, repos)
+        return self._backlog.stale_work.check_plan(
+            caller, caller.item(reference) if reference else None, repos
+        )
 
-    async def next(self, caller: Caller, asked: types.Next) -> types.NextResult:
-        """Each look has the caller's present rights."""
-        waiting = self._backlog.waiting
+    async def wait_for_job(self, caller: Caller, params: types.Next) -> types.NextResult:
+        """Resume or start an attempt in the caller's slot, waiting up to ``params.wait`` seconds for work.
+
+        Each check for work uses the rights that the caller has at that time.
+        """
+        waiting_calls = self._backlog.waiting_calls
         clock = asyncio.get_running_loop().time
-        end = clock() + asked.wait
+        deadline = clock() + params.wait
         token = self._tokens.named(caller.grant.name)
-        if asked.limits.slots != 0:
-            self.declared[caller.holder.agent] = settings_of(asked.limits)
-        with waiting.joined(caller.holder.agent) as turn:
-            while not waiting.closed:
-                rung = turn.notification_count
+        if params.limits.slots != 0:
+            self.declared_limits[caller.holder.agent] = convert_limits_to_settings(params.limits)
+        with waiting_calls.join_queue(caller.holder.agent) as notifier:
+            while not waiting_calls.closed:
+                ring_count = notifier.notification_count
                 job = None
-                is_last_look = clock() >= end
+                is_last_check = clock() >= deadline
                 # Read this before checking for work, since ecos may catch up just after that check.
-                staleness = self.find_staleness(caller, asked) if is_last_look else None
-                if not self._must_wait_to_resume(caller, asked):
-                    job = await self._resumed(caller) or await self._start(caller, asked)
-                if job is not None or is_last_look:
-                    return await self._result(caller, asked, job, staleness)
-                look = self._may_start(caller, asked) and self.conflicts.next_look(caller)
-                pause = (look - caller.ports.now()) / 1000 if look else RECHECK
-                await turn.wait(rung, max(PAUSE, min(end - clock(), pause, RECHECK)))
-                renewed = await caller_of(caller.grant, caller.access, caller.ports)
-                caller = replace_fields(renewed, for_terminal=caller.for_terminal)
+                staleness = self.find_staleness(caller, params) if is_last_check else None
+                if not self._must_wait_to_resume(caller, params):
+                    job = await self._resume_attempt(caller) or await self._start_best_issue(
+                        caller, params
+                    )
+                if job is not None or is_last_check:
+                    return await self._build_next_result(caller, params, job, staleness)
+                next_poll_time = self._may_slot_start(
+                    caller, params
+                ) and self.conflict_poller.find_next_poll_time(caller)
+                pause = (
+                    (next_poll_time - caller.ports.now()) / 1000
+                    if next_poll_time
+                    else RECHECK_INTERVAL_SECONDS
+                )
+                await notifier.wait(
+                    ring_count,
+                    max(
+                        MIN_WAKE_INTERVAL_SECONDS,
+                        min(deadline - clock(), pause, RECHECK_INTERVAL_SECONDS),
+                    ),
+                )
+                refreshed_caller = await caller_of(caller.grant, caller.access, caller.ports)
+                caller = replace_fields(refreshed_caller, for_terminal=caller.for_terminal)
                 if token and self._tokens.named(caller.grant.name) is not token:
                     raise UserMistake("the token was revoked while this call waited")
         raise Outage("ecos stops, and nothing was started: call again")
 
-    def _must_wait_to_resume(self, caller: Caller, asked: types.Next) -> bool:
-        """A slot that is leaving gets its attempt at once, to give it back."""
-        booking = self._booking(caller)
-        if booking is None or not self._may_start(caller, asked):
+    def _must_wait_to_resume(self, caller: Caller, params: types.Next) -> bool:
+        """Return whether the slot's running attempt cannot be resumed yet, since ecos is behind on its issue.
+
+        A slot that is shutting down gets its attempt at once, so that it can give the attempt back.
+        """
+        booking = self._find_slot_booking(caller)
+        if booking is None or not self._may_slot_start(caller, params):
             return False
-        return self._backlog.stale.is_stale(booking.item, caller.work())
+        return self._backlog.stale_work.is_stale(booking.item, caller.work())
 
-    def _slots(self, caller: Caller, asked: types.Next) -> int:
-        """A runner that asks for none is leaving."""
-        chosen = dict(get_profile_account(caller.holder.agent, caller.state).chosen)
-        return 0 if asked.limits.slots == 0 else chosen.get("slots", asked.limits.slots or 1)
+    def _count_allowed_slots(self, caller: Caller, params: types.Next) -> int:
+        """Return how many slots the runner may use. A runner that asks for no slots is shutting down, and gets none."""
+        chosen_limits = dict(get_profile_account(caller.holder.agent, caller.state).chosen)
+        return (
+            0 if params.limits.slots == 0 else chosen_limits.get("slots", params.limits.slots or 1)
+        )
 
-    def _may_start(self, caller: Caller, asked: types.Next) -> bool:
-        return asked.slot <= self._slots(caller, asked)
+    def _may_slot_start(self, caller: Caller, params: types.Next) -> bool:
+        """Return whether the number of the asking slot is within the runner's allowed number of slots."""
+        return params.slot <= self._count_allowed_slots(caller, params)
 
-    async def _result(
-        self, caller: Caller, asked: types.Next, job: types.Job | None, staleness: Staleness | None
+    async def _build_next_result(
+        self, caller: Caller, params: types.Next, job: types.Job | None, staleness: Staleness | None
     ) -> types.NextResult:
-        slots = self._slots(caller, asked)
+        """Return the answer to ``runs.next``: the job, or else why there is none and whether more work may come."""
+        slots = self._count_allowed_slots(caller, params)
         profile = caller.holder.agent
         if job is not None:
-            waiting = _list_waiting_repositories(caller, asked.runner)
-            return types.NextResult(slots=slots, job=job, waiting=waiting, takes_can_join=True)
+            waiting_repositories = _list_waiting_repositories(caller, params.runner)
+            return types.NextResult(
+                slots=slots, job=job, waiting=waiting_repositories, takes_can_join=True
+            )
         reason = "no-slot"
         message = f"{profile} has {slots} slots."
-        if self._may_start(caller, asked):
-            reason, message = await self._why_nothing(caller, asked)
-        busy = get_profile_account(profile, caller.state).running or self._starting[profile]
-        looks = reason in ("nothing-ready", STALE) or (
+        if self._may_slot_start(caller, params):
+            reason, message = await self._explain_no_work(caller, params)
+        busy = (
+            get_profile_account(profile, caller.state).running or self._starts_in_progress[profile]
+        )
+        is_looking_for_work = reason in ("nothing-ready", STALE) or (
             reason in ("backoff", "paused")
-            and not self._choice(caller, asked).budget.obstacle(asked.runner)
+            and not self._build_selector(caller, params).budget.find_runner_obstacle(params.runner)
         )
         is_catching_up = staleness is not None and not staleness.is_lasting
-        unsure = looks and (is_catching_up or bool(self.conflicts.next_look(caller)))
-        if looks and (unshown := self._passed_over(caller)):
-            message = f"{message} {min(unshown.values())}, so its repair waits."
-            unsure = True
-        if looks and (unread := self.issue_changes.list_unread(caller)):
-            message = f"{caller.name(unread[0])} has changed on GitHub, and waits until ecos has read that."
-            unsure = True
+        may_find_work_soon = is_looking_for_work and (
+            is_catching_up or bool(self.conflict_poller.find_next_poll_time(caller))
+        )
+        if is_looking_for_work and (postponed_repairs := self._map_postponed_repairs(caller)):
+            message = f"{message} {min(postponed_repairs.values())}, so its repair waits."
+            may_find_work_soon = True
+        if is_looking_for_work and (
+            changed_issues := self.issue_changes.list_issues_with_unread_changes(caller)
+        ):
+            message = f"{caller.name(changed_issues[0])} has changed on GitHub, and waits until ecos has read that."
+            may_find_work_soon = True
         return types.NextResult(
             slots=slots,
             reason=reason,
             message=message,
-            more=bool(busy or unsure),
+            more=bool(busy or may_find_work_soon),
             takes_can_join=True,
-            waiting=_list_waiting_repositories(caller, asked.runner),
+            waiting=_list_waiting_repositories(caller, params.runner),
         )
 
-    def _passed_over(self, caller: Caller) -> dict[IssueId, str]:
+    def _map_postponed_repairs(self, caller: Caller) -> dict[IssueId, str]:
+        """Return the issues whose repair the caller's profile skips for now, each with the reason."""
         now = caller.ports.now()
-        own = caller.holder.agent
-        self._unshown = {key: entry for key, entry in self._unshown.items() if now < entry[0]}
-        return {item: why for (name, item), (_, why) in self._unshown.items() if name == own}
+        profile = caller.holder.agent
+        self._postponed_repairs = {
+            key: entry for key, entry in self._postponed_repairs.items() if now < entry[0]
+        }
+        return {
+            item: reason
+            for (name, item), (_, reason) in self._postponed_repairs.items()
+            if name == profile
+        }
 
-    def _list_postponed(self, caller: Caller) -> set[IssueId]:
-        return {*self._passed_over(caller), *self.issue_changes.list_unread(caller)}
+    def _list_postponed_issues(self, caller: Caller) -> set[IssueId]:
+        """Return the issues to skip for now, since their repair is postponed or ecos has not read their last change."""
+        return {
+            *self._map_postponed_repairs(caller),
+            *self.issue_changes.list_issues_with_unread_changes(caller),
+        }
 
-    async def _offered(
+    async def _prepare_job(
         self, caller: Caller, item: IssueId, pull: IssueId | None
     ) -> types.Job | None:
-        """``None`` for a repair that GitHub does not answer for or has closed, so that other work goes on."""
+        """Describe the job for ``item``, and fetch the branch of ``pull`` if the job is a repair.
+
+        If GitHub does not answer for that pull request or has closed it, the repair is postponed and the
+        result is None, so that other work goes on.
+        """
         try:
-            branch = await branch_of(caller, pull, must_be_open=True) if pull else None
+            branch = await fetch_pull_branch(caller, pull, must_be_open=True) if pull else None
             return await self._describe_job(caller, item, pull, branch)
         except Outage as outage:
             if pull is None:
                 raise
-            until = Instant(caller.ports.now() + UNSHOWN_PAUSE)
-            self._unshown[caller.holder.agent, item] = until, str(outage)
+            until = Instant(caller.ports.now() + REPAIR_RETRY_DELAY)
+            self._postponed_repairs[caller.holder.agent, item] = until, str(outage)
             return None
 
-    def _booking(self, caller: Caller) -> Booking | None:
+    def _find_slot_booking(self, caller: Caller) -> Booking | None:
+        """Return the attempt that is running in the caller's slot, or None."""
         running = get_profile_account(caller.holder.agent, caller.state).running
         return next(
             (booking for booking in running if booking.slot == caller.holder.instance), None
         )
 
-    async def _resumed(self, caller: Caller) -> types.Job | None:
-        """The slot's attempt with a new token. Its runner may know more than the log: the work may be finished.
+    async def _resume_attempt(self, caller: Caller) -> types.Job | None:
+        """Return the job of the slot's running attempt with a new access token, or None if there is none to resume.
 
-        It ends if nobody vouches for its text any more, unless its pull request is open already.
+        The attempt is handed back because its runner may know more than the log: the work may be finished.
+        The attempt is ended instead if nobody vouches for the issue's text any more, unless its pull request
+        is already open.
         """
-        if (booking := self._booking(caller)) is None:
+        if (booking := self._find_slot_booking(caller)) is None:
             return None
         item = booking.item
         profile = caller.holder.agent
         now = caller.ports.now()
         pull = find_closing_pull(item, caller.state)
-        held = claim_of(booking, caller.state) and item.repo in caller.works
-        held = held and not is_standing_back(caller.state)
-        if held and ((pull and not booking.turn) or await self._vouched(caller, item)):
-            branch = await branch_of(caller, pull.id) if pull else None
+        is_held = find_booking_claim(booking, caller.state) and item.repo in caller.works
+        is_held = is_held and not is_standing_back(caller.state)
+        if is_held and ((pull and not booking.turn) or await self._is_text_trusted(caller, item)):
+            branch = await fetch_pull_branch(caller, pull.id) if pull else None
             job = await self._describe_job(caller, item, pull.id if pull else None, branch)
-            if booking.turn or pull is None or is_runners(job.branch or "", item, caller.state):
+            if (
+                booking.turn
+                or pull is None
+                or is_runner_branch(job.branch or "", item, caller.state)
+            ):
                 secret = new_token()
-                time = time_until_lost(booking, now)
+                time = estimate_time_of_lost_attempt(booking, now)
                 await self._calls.decide(
                     BeatCalled(
                         item=item,
@@ -242,85 +323,100 @@ class Starter:
                         digest=digest_of(secret),
                     )
                 )
-                if resumed := self._job(caller, job, secret):
-                    return replace_struct(resumed, resumed=True)
+                if resumed_job := self._complete_job(caller, job, secret):
+                    return replace_struct(resumed_job, resumed=True)
                 return None
-        await self._calls.decide(vanished(profile, booking, now))
+        await self._calls.decide(build_vanished_end_call(profile, booking, now))
         return None
 
-    async def _start(self, caller: Caller, asked: types.Next) -> types.Job | None:
+    async def _start_best_issue(self, caller: Caller, params: types.Next) -> types.Job | None:
+        """Try the available issues, the best first, and return the job of the first attempt that starts, or None."""
         if is_standing_back(caller.state):
             return None
         profile = caller.holder.agent
-        tried = self._list_postponed(caller)
-        if self._may_start(caller, asked):
-            await self.conflicts.look(caller)
-        while self._may_start(caller, asked) and (item := self._choice(caller, asked).best(tried)):
+        tried = self._list_postponed_issues(caller)
+        if self._may_slot_start(caller, params):
+            await self.conflict_poller.poll_due_pulls(caller)
+        while self._may_slot_start(caller, params) and (
+            item := self._build_selector(caller, params).find_best_issue(tried)
+        ):
             tried.add(item)
-            self._starting[profile] += 1
+            self._starts_in_progress[profile] += 1
             try:
-                with self._backlog.asking(item):
-                    if job := await self._try(caller, asked, item):
+                with self._backlog.mark_claim_pending(item):
+                    if job := await self._try_start_attempt(caller, params, item):
                         return job
             finally:
-                self._starting[profile] -= 1
+                self._starts_in_progress[profile] -= 1
         return None
 
-    async def _vouched(self, caller: Caller, item: IssueId) -> bool:
-        """As :func:`is_vouched`. The author's right is remembered, so that lists skip the issue."""
+    async def _is_text_trusted(self, caller: Caller, item: IssueId) -> bool:
+        """Return whether a person with rights wrote or approved the issue's text, as :func:`is_text_trusted` does.
+
+        If not, the author's rights are cached, so that lists of issues skip this issue.
+        """
         author = caller.state.items[item].author
-        if await is_vouched(caller, item):
+        if await is_text_trusted(caller, item):
             return True
-        await self._backlog.screening.learn_right(caller, author, item.repo)
+        await self._backlog.screening.cache_author_rights(caller, author, item.repo)
         return False
 
-    async def _try(self, caller: Caller, asked: types.Next, item: IssueId) -> types.Job | None:
-        """What the state refuses already is not logged."""
-        if not await self._vouched(caller, item):
+    async def _try_start_attempt(
+        self, caller: Caller, params: types.Next, item: IssueId
+    ) -> types.Job | None:
+        """Try to start an attempt at ``item``, and return its job or None.
+
+        A start that the current state already refuses is not written to the log.
+        """
+        if not await self._is_text_trusted(caller, item):
             return None
-        pull = repairable(caller, item)
+        pull = find_repairable_pull(caller, item)
         secret = new_token()
         # Ask GitHub before the claim is made, so that a slow answer does not delay the token.
-        job = await self._offered(caller, item, pull)
-        if job is None or self._backlog.stale.is_stale(item, caller.work()):
+        job = await self._prepare_job(caller, item, pull)
+        if job is None or self._backlog.stale_work.is_stale(item, caller.work()):
             return None
-        call, texts = self._call(caller, asked, item, pull)
-        if (call.joint and not asked.can_join) or not _decide_start(caller, call, caller.state):
+        call, texts = self._build_start_call(caller, params, item, pull)
+        if (call.joint and not params.can_join) or not _simulate_start(caller, call, caller.state):
             return None
-        budget = budget_of(caller.holder.agent, caller.state, caller.ports.now())
-        is_named = call.plan == item or is_requested_despite_base(item, caller.state)
-        if is_named and budget.find_backoff(asked.runner, item.repo):
+        budget = build_budget(caller.holder.agent, caller.state, caller.ports.now())
+        is_named = call.plan == item or is_requested_despite_failing_base(item, caller.state)
+        if is_named and budget.find_backoff(params.runner, item.repo):
             job = replace_struct(job, despite_base=True)
         await self._calls.decide(replace(call, digest=digest_of(secret)), *texts)
-        return self._job(caller, job, secret)
+        return self._complete_job(caller, job, secret)
 
-    def _call(
+    def _build_start_call(
         self,
         caller: Caller,
-        asked: types.Next,
+        params: types.Next,
         item: IssueId,
         pull: IssueId | None,
         *,
         is_preview: bool = False,
     ) -> tuple[StartCalled, tuple[Text, ...]]:
-        choice = self._choice(caller, asked, is_preview=is_preview)
-        lasting = Duration(asked.lasting * 1000)
+        """Return the call that starts an attempt at ``item``, and the text of the question if a person is needed."""
+        selector = self._build_selector(caller, params, is_preview=is_preview)
+        lasting = Duration(params.lasting * 1000)
         run = prepare_run(item, pull, caller.state, caller.ports.now())
-        need = choice.budget.need(run, turn=pull is not None)
-        texts = question_for(self._calls, caller, item, need)
+        need = selector.budget.find_need_for_person(run, is_repair=pull is not None)
+        texts = build_question_texts(self._calls, caller, item, need)
         call = StartCalled(
             item=item,
             by=caller.holder,
-            runner=asked.runner,
-            declared=choice.declared,
+            runner=params.runner,
+            declared=selector.declared_limits,
             lasting=lasting,
             digest="",
             pull=pull,
         )
         call = replace(
-            call, closed=choice.closed, plan=choice.issue or choice.plan, skills=choice.skills
+            call,
+            closed=selector.closed_pull_count,
+            plan=selector.issue or selector.plan,
+            skills=selector.skills,
         )
-        if pull is None and (plan := choice.joint.find_plan(item)):
+        if pull is None and (plan := selector.joint_runs.find_plan(item)):
             call = replace(
                 call, joint=plan, basis=tuple(list_unmerged_prerequisites(item, caller.work()))
             )
@@ -329,24 +425,27 @@ class Starter:
     async def _describe_job(
         self, caller: Caller, item: IssueId, pull: IssueId | None, branch: str | None
     ) -> types.Job:
-        """The job without what the log decides. A waived dependency is left out: it would hold the pull request."""
+        """Describe the job for ``item``, without the fields that the log decides.
+
+        A waived dependency is left out, because it would hold back the pull request.
+        """
         row = await caller.titled(item)
         work = caller.work()
         state = caller.state
         name = str(caller.name(item))
-        unmerged = [
+        unmerged_basis = [
             issue
             for issue in list_unmerged_prerequisites(item, work)
             if issue.repo != item.repo and issue in JOINT_RUN_MEMBERS.of(state)
         ]
-        met = [
+        met_dependencies = [
             dependency.item
             for dependency in work.find_direct_dependencies(item)
             if not dependency.order and work.is_dependency_met(item, dependency)
         ]
-        needed = (
+        dependency_names = (
             str(caller.name(blocker))
-            for blocker in (*unmerged, *met)
+            for blocker in (*unmerged_basis, *met_dependencies)
             if may_readers_know(state, blocker.repo, item.repo)
         )
         return types.Job(
@@ -355,65 +454,73 @@ class Starter:
             number=item.number,
             title=row["title"] or "",
             url=row.get("url", ""),
-            language=language_at(caller, item).value,
+            language=get_item_language(caller, item).value,
             attempt=0,
             pull_request=pull.number if pull else None,
             branch=branch,
-            depends_on=tuple(needed)[:MOST_DEPENDENCIES],
+            depends_on=tuple(dependency_names)[:MAX_DEPENDENCIES_PER_JOB],
         )
 
-    def _job(self, caller: Caller, job: types.Job, secret: str) -> types.Job | None:
-        """``None`` if the log refused the call that had this ``secret``."""
-        booking = self._booking(caller)
+    def _complete_job(self, caller: Caller, job: types.Job, secret: str) -> types.Job | None:
+        """Return ``job`` completed with its access token and its attempt.
+
+        The result is None if the log refused the call that had this ``secret``.
+        """
+        booking = self._find_slot_booking(caller)
         if booking is None or booking.digest != digest_of(secret):
             return None
-        digest = digest_known_text(caller, booking.item)
+        digest = hash_stored_issue_text(caller, booking.item)
         job = replace_struct(job, issue_token=secret, takes_fingerprints=True, text_digest=digest)
         return _add_attempt_to_job(caller, caller.state, job, booking)
 
-    async def preview(self, caller: Caller, asked: types.Next) -> types.Preview:
-        """Each start is decided on a copy of the state, so that the next one sees its use of the limits."""
-        if asked.plan and asked.together:
-            check_together(caller, caller.item(asked.plan))
-        state = suppose_choice(caller, asked)
+    async def preview_jobs(self, caller: Caller, params: types.Next) -> types.Preview:
+        """Return the jobs that the runner would start now, without starting any.
+
+        Each start is decided on a copy of the state, so that the next one sees how much of the limits it
+        uses.
+        """
+        if params.plan and params.together:
+            validate_joint_run(caller, caller.item(params.plan))
+        state = build_preview_state(caller, params)
         now = caller.ports.now()
         jobs = list[types.Job]()
-        tried = self._list_postponed(caller)
-        while len(jobs) < self._slots(caller, asked):
-            item = self._choice(caller, asked, is_preview=True).best(tried)
+        tried = self._list_postponed_issues(caller)
+        while len(jobs) < self._count_allowed_slots(caller, params):
+            item = self._build_selector(caller, params, is_preview=True).find_best_issue(tried)
             if item is None or is_standing_back(state):
                 if jobs:
                     break
-                _, message = await self._why_nothing(caller, asked, is_preview=True)
+                _, message = await self._explain_no_work(caller, params, is_preview=True)
                 return types.Preview((), message)
             tried.add(item)
-            if not await self._vouched(caller, item):
+            if not await self._is_text_trusted(caller, item):
                 continue
             slot = replace_fields(caller, holder=replace(caller.holder, instance=f"({len(jobs)})"))
-            pull = repairable(caller, item)
-            if (offered := await self._offered(caller, item, pull)) is None:
+            pull = find_repairable_pull(caller, item)
+            if (prepared_job := await self._prepare_job(caller, item, pull)) is None:
                 continue
-            call, _ = self._call(slot, asked, item, pull, is_preview=True)
-            facts = _decide_start(caller, call, state) if call.need is None else ()
+            call, _ = self._build_start_call(slot, params, item, pull, is_preview=True)
+            facts = _simulate_start(caller, call, state) if call.need is None else ()
             if facts:
                 for fact in facts:
                     apply_fact(state, fact, Index(state.applied + 1 + len(jobs)), now)
                 booking = get_profile_account(caller.holder.agent, state).running[-1]
-                job = _add_attempt_to_job(caller, state, offered, booking)
+                job = _add_attempt_to_job(caller, state, prepared_job, booking)
                 jobs += [replace_struct(job, token=0)] if job else []
         return types.Preview(tuple(jobs))
 
 
-def _decide_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
-    """Return the facts that the log would add for ``call``: none if it is refused."""
-    claiming = WorkCalled(call.item, Verb.CLAIM, call.by, pull=call.pull)
+def _simulate_start(caller: Caller, call: StartCalled, state: State) -> tuple[Fact, ...]:
+    """Return the facts that the log would add for ``call``, or no facts if it would refuse the call."""
+    claim_call = WorkCalled(call.item, Verb.CLAIM, call.by, pull=call.pull)
     is_unblocked = call.joint and can_begin_in_joint_run(call.item, call.joint, caller.work())
-    if not is_unblocked and forbidden(claiming, caller.work(), is_runner=True):
+    if not is_unblocked and find_status_refusal(claim_call, caller.work(), is_runner=True):
         return ()
-    return started(call, state, caller.ports.now()).facts
+    return decide_attempt_start(call, state, caller.ports.now()).facts
 
 
 def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.WaitingRepository, ...]:
+    """Return the repositories in which ``runner`` starts nothing because their base branch has failed."""
     state = caller.state
     now = caller.ports.now()
     return tuple(
@@ -431,15 +538,16 @@ def _list_waiting_repositories(caller: Caller, runner: str) -> tuple[types.Waiti
 def _add_attempt_to_job(
     caller: Caller, state: State, job: types.Job, booking: Booking
 ) -> types.Job | None:
+    """Return ``job`` with the number, token, use and allowance of its attempt, or None if the agent run is gone."""
     if (run := AGENT_RUNS.of(state).get(booking.item)) is None:
         return None
     attempt = run.attempts[-1]
-    budget = budget_of(attempt.profile, state, booking.seen, booking.declared)
-    after_failure = replace(run, used=run.used + booking.usage)
+    budget = build_budget(attempt.profile, state, booking.seen, booking.declared)
+    run_after_failure = replace(run, used=run.used + booking.usage)
     member = JOINT_RUN_MEMBERS.of(state).get(booking.item)
     return replace_struct(
         job,
-        joint=describe_joint(caller, booking.item, member.plan) if member else None,
+        joint=describe_joint_run(caller, booking.item, member.plan) if member else None,
         takes_delivery=True,
         attempt=attempt.number,
         turn=run.total.turns + 1 if booking.turn else 0,
@@ -448,9 +556,9 @@ def _add_attempt_to_job(
         dollars=None
         if booking.time and booking.cost is None
         else (booking.cost or 0) / MICROS_PER_DOLLAR,
-        seconds_left=left(booking.most_time, booking.time, 1000),
-        dollars_left=left(booking.most_cost, booking.cost, MICROS_PER_DOLLAR),
+        seconds_left=compute_remaining(booking.most_time, booking.time, 1000),
+        dollars_left=compute_remaining(booking.most_cost, booking.cost, MICROS_PER_DOLLAR),
         needs_repair=attempt.repairs,
-        is_last=budget.need(after_failure, turn=booking.turn) is not None,
-        is_last_today=not budget.has_attempts_today,
+        is_last=budget.find_need_for_person(run_after_failure, is_repair=booking.turn) is not None,
+        is_last_today=not budget.has_attempts_left_today,
     )

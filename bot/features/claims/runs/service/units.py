@@ -5,29 +5,35 @@ from typing import Any
 from bot.features.claims.runs.arguments import Limits
 from bot.state.feature_tables.attempts import MICROS_PER_DOLLAR, LimitSettings
 
-_SCALE = {"minutes": 60_000, "dollars": MICROS_PER_DOLLAR}
+_LOG_UNITS_PER_USER_UNIT = {"minutes": 60_000, "dollars": MICROS_PER_DOLLAR}
 
 
-def settings_of(limits: Limits) -> LimitSettings:
+def convert_limits_to_settings(limits: Limits) -> LimitSettings:
+    """Convert the limits that a caller gave in minutes and dollars to the whole numbers that the log stores."""
     values = ((name, getattr(limits, name)) for name in sorted(limits.__struct_fields__))
     return tuple(
-        (name, round(value * _SCALE.get(name.removeprefix("daily_"), 1)))
+        (name, round(value * _LOG_UNITS_PER_USER_UNIT.get(name.removeprefix("daily_"), 1)))
         for name, value in values
         if value is not None
     )
 
 
-def limits_of(settings: dict[str, int]) -> Limits:
+def convert_settings_to_limits(settings: dict[str, int]) -> Limits:
+    """Convert the whole numbers that the log stores to limits in minutes and dollars."""
     values: dict[str, Any] = {
-        name: value / scale if (scale := _SCALE.get(name.removeprefix("daily_"))) else value
+        name: value / scale
+        if (scale := _LOG_UNITS_PER_USER_UNIT.get(name.removeprefix("daily_")))
+        else value
         for name, value in settings.items()
     }
     return Limits(**values)
 
 
-def cost_of(dollars: float | None) -> int | None:
+def convert_dollars_to_cost(dollars: float | None) -> int | None:
+    """Convert dollars to whole millionths of a dollar. None stays None."""
     return None if dollars is None else round(dollars * MICROS_PER_DOLLAR)
 
 
-def left(most: int | None, used: int | None, unit: int) -> float | None:
-    return None if most is None else max(0, most - (used or 0)) / unit
+def compute_remaining(limit: int | None, used: int | None, unit: int) -> float | None:
+    """Return what is left of ``limit`` after ``used``, divided by ``unit``, or None if there is no limit."""
+    return None if limit is None else max(0, limit - (used or 0)) / unit
