@@ -40,7 +40,7 @@ from bot.features.claims.teams.solver_process import SolverProcess
 from bot.features.claims.teams.staffing import Staffing
 from bot.features.claims.tools.registry import AgentRegistry
 from bot.features.claims.tools.service import ClaimTools
-from bot.features.drafts.research.shell import Services
+from bot.features.drafts.research.shell import PaperServices
 from bot.features.sessions.route import SessionEndpoint
 from bot.features.sessions.tools.service import SessionTools
 from bot.features.sessions.tools.view import nearest
@@ -276,7 +276,7 @@ class Bot:
             self._ports = replace(self._ports, attributed=self._attribution.webhook)
         if (research := settings.research) is not None:
             self._ports = replace(
-                self._ports, library=PaperLibrary(Services(research).ask, research)
+                self._ports, library=PaperLibrary(PaperServices(research).query_papers, research)
             )
         self.planner = TeamPlanner(SolverProcess(settings.crews) if settings.crews else None)
         self.replica = Replica(

@@ -21,11 +21,11 @@ from bot.features.claims.runs.service.requesting import (
     request_run,
     set_run_together,
 )
-from bot.features.drafts.handlers import JUDGING
-from bot.features.drafts.plan_files.refusal import FileRefused, Reason
-from bot.features.drafts.plan_files.service.writing import RIGHT, split_file
-from bot.features.drafts.split.lookups import open_lines
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.handlers import APPROVAL_PERMISSION
+from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.drafts.plan_files.service.writing import REQUIRED_PERMISSION, split_file
+from bot.features.drafts.split.lookups import list_lines_without_work
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.say.replies import render_reply
 from bot.record.inbound import CommandSubmitted, FeatureInbound
 from bot.record.message import Message, MistakeKind, MistakeNoted
@@ -180,10 +180,10 @@ async def _answer(viewer: Viewer, request: Request) -> None:
 async def _judge(verb: str, viewer: Viewer, request: Request) -> str:
     """The draft's page is gone afterwards, so it leads to the first page."""
     assert viewer.user is not None
-    item = await _item(viewer, request, JUDGING)
+    item = await _item(viewer, request, APPROVAL_PERMISSION)
     name = DraftId(request.form.get("draft", ""))
     shown = TextId(request.form.get("version", ""))
-    draft = OPEN.of(viewer.audience.state).get(name)
+    draft = OPEN_DRAFTS.of(viewer.audience.state).get(name)
     if draft is None or (draft.item, draft.body) != (item, shown):
         raise UserMistake(_CHANGED)
     if verb == "approve" and (choice := request.form.get("together")):
@@ -204,15 +204,15 @@ async def _split(viewer: Viewer, request: Request) -> Notice | None:
     assert viewer.user is not None
     item = await _item(viewer, request)
     await _submit(viewer, request, CommandSubmitted(item, viewer.user, ("split",)))
-    return None if open_lines(item, viewer.audience) else Notice(_NO_OPEN_LINES)
+    return None if list_lines_without_work(item, viewer.audience) else Notice(_NO_OPEN_LINES)
 
 
 async def _split_file(viewer: Viewer, request: Request) -> str:
     """Lead to the file's master issue, whose page shows the proposal."""
     assert viewer.user is not None
     repo, path = find_file(viewer, request.form)
-    if not (await viewer.role(repo)).is_at_least(RIGHT):
-        raise Forbidden(REFUSALS[Reason.NO_RIGHT])
+    if not (await viewer.role(repo)).is_at_least(REQUIRED_PERMISSION):
+        raise Forbidden(REFUSALS[FileRefusalReason.NO_RIGHT])
     try:
         item = await split_file(request.parts.calls, viewer.user, viewer.role, repo, path)
     except FileRefused as refusal:

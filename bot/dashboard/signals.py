@@ -6,7 +6,7 @@ from bot.dashboard.page import Data, Viewer, iso
 from bot.features.awareness.needs import Entry, describe_entry, find_proposals
 from bot.features.awareness.ranking import format_silence_command, render_signal
 from bot.features.awareness.signal import Signal
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.text.markdown.strip import without_markup
 from bot.vocabulary import DraftId, IssueId
 
@@ -52,7 +52,7 @@ def drafts(master: IssueId, viewer: Viewer) -> list[Data]:
 
 
 def draft_row(name: DraftId, viewer: Viewer) -> Data:
-    draft = OPEN.of(viewer.audience.state)[name]
+    draft = OPEN_DRAFTS.of(viewer.audience.state)[name]
     text = viewer.audience.words(draft.body) if draft.body else None
     item = viewer.item(draft.item)
     return {

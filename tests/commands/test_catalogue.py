@@ -21,7 +21,7 @@ from bot.commands.command import Help
 from bot.commands.parser import parse_commands, parse_terminal_command
 from bot.commands.row import CommandSpec
 from bot.features.drafts.commands import Docs
-from bot.features.drafts.handlers import KEEPING
+from bot.features.drafts.handlers import AUTO_UPDATE_PERMISSION
 from bot.text.relations import grammar
 from bot.vocabulary import Permission
 from tests.commands.commands_page import catalogue_markdown
@@ -85,10 +85,10 @@ def test_a_row_is_found_in_any_case_but_not_by_lookalikes() -> None:
 def test_the_help_says_where_an_option_takes_more_than_its_command() -> None:
     docs = get_command_spec(Docs())
 
-    assert not docs.permission.is_at_least(KEEPING)
+    assert not docs.permission.is_at_least(AUTO_UPDATE_PERMISSION)
     assert (
         docs.render_permission_note()
-        == f"`--auto-update`, `--tick` and `--stop` need {KEEPING.name.lower()} rights"
+        == f"`--auto-update`, `--tick` and `--stop` need {AUTO_UPDATE_PERMISSION.name.lower()} rights"
     )
 
 

@@ -10,7 +10,7 @@ from bot.crews.brief import Brief, Pair
 from bot.crews.findings import Finding, findings
 from bot.crews.port import Finished
 from bot.crews.prompt_data import CLOSING, OPENING, data_block, read_block
-from bot.features.drafts.writers.theory import section
+from bot.features.drafts.writers.theory import render_comparison_section
 from bot.record.draft import DraftEngine
 from bot.text.address import is_hidden
 from bot.text.markdown.reader import read
@@ -62,7 +62,7 @@ def test_what_is_written_links_calls_and_commands_nothing(text: str, language: L
     brief = poisoned(text, language)
     named = {work.item: work.ref for work in brief.work}
 
-    written = section(
+    written = render_comparison_section(
         brief, findings(brief, PAIRS), Finished((), DraftEngine.CREW), named.__getitem__
     )
     rows = [line for line in written.splitlines() if line.startswith("- ")]

@@ -10,7 +10,7 @@ from bot.crews.brief import Pair
 from bot.crews.findings import findings
 from bot.crews.matching import alike
 from bot.crews.port import Finished
-from bot.features.drafts.writers.theory import section
+from bot.features.drafts.writers.theory import render_comparison_section
 from bot.record.draft import CrewFault, DraftEngine, ModelUsage
 from bot.vocabulary import Duration
 from tests.crews.answering import matching, review
@@ -331,4 +331,6 @@ def test_a_lying_crew_gets_a_pair_through_and_no_word(asking: Home, provider: Pr
 
 def written(pairs: tuple[Pair, ...]) -> str:
     named = {work.item: work.ref for work in PLAN.work}
-    return section(PLAN, findings(PLAN, pairs), Finished((), DraftEngine.CREW), named.__getitem__)
+    return render_comparison_section(
+        PLAN, findings(PLAN, pairs), Finished((), DraftEngine.CREW), named.__getitem__
+    )

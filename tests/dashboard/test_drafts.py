@@ -4,7 +4,7 @@ import pytest
 
 from bot.dashboard.pages.drafts import as_html
 from bot.features.drafts.split.facts import SPLITS
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.sessions.yjs.store import Store
 from bot.lab.sandbox import acts
 from bot.record.inbound import CommandSubmitted, OperatorSpoke
@@ -23,7 +23,7 @@ long = pytest.mark.long
 
 class Site(World, AgentHarness):
     def page(self) -> str:
-        (name,) = OPEN.of(self.state)
+        (name,) = OPEN_DRAFTS.of(self.state)
         return f"/drafts/{name}"
 
 
@@ -91,7 +91,7 @@ def test_a_split_needs_write_rights_in_each_of_its_repositories() -> None:
     assert "N3: You may not write in its repository." in rita.post(APPROVE, **form).text
     assert rita.post("/actions/reject", **form).status_code == 303
     site.settle()
-    assert (site.filed(), [*OPEN.of(site.state)]) == ([], [])
+    assert (site.filed(), [*OPEN_DRAFTS.of(site.state)]) == ([], [])
 
 
 def test_a_split_without_boxes_can_only_be_rejected() -> None:

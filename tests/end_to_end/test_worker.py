@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import QueueLimits
@@ -88,7 +88,7 @@ async def test_a_dropped_job_leads_to_a_draft_by_words(tmp_path: Path) -> None:
             assert "only dead jobs" in (await ecos(life.environment, "jobs", "retry", job))[2]
             await ecos(life.environment, "jobs", "drop", job)
             await settled(life, replica)
-            (draft,) = OPEN.of(replica.bot.state).values()
+            (draft,) = OPEN_DRAFTS.of(replica.bot.state).values()
 
     assert (draft.engine, draft.fault) == (DraftEngine.TEMPLATE, CrewFault.BROKEN)
 
@@ -102,11 +102,13 @@ async def test_a_waiting_job_holds_no_budget_and_hands_out_nothing_erased(tmp_pa
             leader = replica.bot.replica.leader
             assert isinstance(leader, Leader)
             workers = leader._feature_workers
-            assert [one._reserved for one in workers if isinstance(one, DraftRunner)] == [{}]
+            assert [one._reserved_budgets for one in workers if isinstance(one, DraftRunner)] == [
+                {}
+            ]
             await ecos(life.environment, "erase", "WAZAA#29", "--yes")
             assert await replica.bot.messaging.dispatchers["crews"].claim(Taker("w"), 0) is None
             await settled(life, replica)
-            assert not OPEN.of(replica.bot.state)
+            assert not OPEN_DRAFTS.of(replica.bot.state)
 
 
 @pytest.mark.long
@@ -124,7 +126,7 @@ async def test_a_crew_goes_to_another_worker_when_its_own_is_killed(tmp_path: Pa
                 await first.ends()
             async with worker(life, replica, "second", "crews"):
                 await settled(life, replica)
-            (draft,) = OPEN.of(replica.bot.state).values()
+            (draft,) = OPEN_DRAFTS.of(replica.bot.state).values()
 
     assert draft.engine is DraftEngine.CREW
     assert any("the model `openai/fake`" in one for one in life.comments())

@@ -18,8 +18,8 @@ from bot.config.saved import read_saved
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured, UserMistake
 from bot.feature_list import register_features
-from bot.features.drafts.research.matcher import nearest
-from bot.features.drafts.research.references import references, unread
+from bot.features.drafts.research.matcher import match_closest_paper
+from bot.features.drafts.research.references import find_references, find_unparsed_entries
 from bot.features.sessions.yjs.authorship import check
 from bot.features.sessions.yjs.binary import Reader
 from bot.features.sessions.yjs.document import Document
@@ -104,11 +104,11 @@ def plans(data: bytes) -> None:
 
 def papers(data: bytes) -> None:
     text = _text(data)
-    for one in references(text):
+    for one in find_references(text):
         assert one.id or one.title
         assert not one.id or Paper(one.id, "").url
-        codec.dump(nearest(one, [Paper("10.5555/1", one.title, one.authors)]))
-    codec.dump(unread(text))
+        codec.dump(match_closest_paper(one, [Paper("10.5555/1", one.title, one.authors)]))
+    codec.dump(find_unparsed_entries(text))
 
 
 def configuration(data: bytes) -> None:

@@ -13,7 +13,7 @@ from structlog.testing import capture_logs
 from bot import __version__
 from bot.cluster.mesh.mesh import Mesh
 from bot.errors import Outage, UserMistake
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.messaging.bus.queue import Job, Queue, QueueLimits
 from bot.messaging.bus.sqlite import SqliteBus
@@ -203,6 +203,6 @@ async def test_followers_read_pages_and_run_crews_and_pass_jobs_on(
             await group.stop("a", kill=True)
             group.deliver_to("b")
             await group.settled()
-            assert [one.engine for one in OPEN.of(group.up["b"].bot.state).values()] == [
+            assert [one.engine for one in OPEN_DRAFTS.of(group.up["b"].bot.state).values()] == [
                 DraftEngine.CREW
             ]

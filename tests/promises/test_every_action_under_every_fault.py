@@ -24,11 +24,11 @@ from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign, Close
 from bot.features.config_files.check import CONFIG_CHECK as CONFIGURATION_CHECK
 from bot.features.config_files.check import ConfigCheckPlan
 from bot.features.drafts.closing import CloseProposal
-from bot.features.drafts.facts import ASPECTS, THEORY
+from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
 from bot.features.drafts.lines.facts import EditLines
 from bot.features.drafts.plan_files.rules import FilePlan
-from bot.features.drafts.section import Plan
-from bot.features.drafts.split.writes import ClosePart, Filed, FilePart
+from bot.features.drafts.section import SectionWritePlan
+from bot.features.drafts.split.writes import ClosePart, FilePart, IssueAsFiled
 from bot.features.folding.write import Minimize
 from bot.features.merging.write import MergePull
 from bot.features.native.facts import Mirror
@@ -234,7 +234,7 @@ def an_undone_part(stage: Stage) -> Task:
     (new,) = (one for one in stage.world.store.issues.values() if one.title == "New")
     action = ClosePart(stage.item, DraftId("1f0c7a2e"), "N1")
     return stage.task(
-        action, plan=Filed(new.at.number, "New", frozenset({"skill:rust"})), text=TEXT
+        action, plan=IssueAsFiled(new.at.number, "New", frozenset({"skill:rust"})), text=TEXT
     )
 
 
@@ -296,7 +296,9 @@ def section(stage: Stage, text: str | None = TEXT, **more: Any) -> Task:
     """The plan has a body, and a person's last word in it."""
     if not body(stage):
         written(stage, PLAN)
-    return stage.task(Refresh(stage.item, THEORY), text=text, plan=Plan(**more))
+    return stage.task(
+        Refresh(stage.item, LINK_THEORY_ASPECT), text=text, plan=SectionWritePlan(**more)
+    )
 
 
 def other_section(stage: Stage, text: str | None = TEXT) -> Task:
@@ -306,7 +308,7 @@ def other_section(stage: Stage, text: str | None = TEXT) -> Task:
 
 def second_section(aspect: Aspect, stage: Stage) -> Task:
     written(stage, sectioned(OLDER))
-    return stage.task(Refresh(stage.item, aspect), text=TEXT, plan=Plan())
+    return stage.task(Refresh(stage.item, aspect), text=TEXT, plan=SectionWritePlan())
 
 
 def edited_section(stage: Stage) -> Task:
@@ -315,7 +317,7 @@ def edited_section(stage: Stage) -> Task:
 
 
 def sectioned(text: str) -> str:
-    return with_section(PLAN, THEORY, text)
+    return with_section(PLAN, LINK_THEORY_ASPECT, text)
 
 
 def body(stage: Stage) -> str | None:
@@ -340,7 +342,7 @@ def restoring(stage: Stage, crossed: bool = False) -> Task:
 
 
 def edited_lines(stage: Stage, found: str = PLAN) -> Task:
-    written(stage, with_section(found, THEORY, TEXT))
+    written(stage, with_section(found, LINK_THEORY_ASPECT, TEXT))
     action = EditLines(stage.item, TextId("old"), TextId("new"), Actor(stage.me, "anna"), START)
     return stage.task(action, text=CROSSED, restored=PLAN.replace("it", "it (#3)"), over=PLAN)
 
@@ -393,7 +395,7 @@ def newest_check(stage: Stage) -> object:
 
 
 LINKS, BLOCKED = (Refresh, ROLL_UP_ASPECT), (Refresh, BLOCKED_LABEL)
-MIRROR, SECTION, RESTORE = (Mirror, None), (Refresh, THEORY), (Restore, None)
+MIRROR, SECTION, RESTORE = (Mirror, None), (Refresh, LINK_THEORY_ASPECT), (Restore, None)
 CASES = {
     "a reply": Case((Reply, None), "POST", a_reply, Stage.comments, [TEXT]),
     "a reaction": Case((React, None), "POST", a_reaction, Stage.reactions, ["eyes"]),
@@ -506,8 +508,8 @@ CASES = {
             body,
             with_section(sectioned(OLDER), aspect, TEXT),
         )
-        for aspect in ASPECTS.values()
-        if aspect != THEORY
+        for aspect in SECTION_ASPECTS.values()
+        if aspect != LINK_THEORY_ASPECT
     },
     "no section": Case(SECTION, "PATCH", lambda s: other_section(s, None), body, PLAN),
     "edited lines": Case(
@@ -515,28 +517,28 @@ CASES = {
         "PATCH",
         edited_lines,
         restored,
-        (with_section(PLAN.replace("it", "it (#3)"), THEORY, TEXT), []),
+        (with_section(PLAN.replace("it", "it (#3)"), LINK_THEORY_ASPECT, TEXT), []),
     ),
     "lines that changed meanwhile": Case(
         (EditLines, None),
         "POST",
         lambda s: edited_lines(s, NEWER_PLAN),
         restored,
-        (with_section(NEWER_PLAN, THEORY, TEXT), [CROSSED]),
+        (with_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED]),
     ),
     "an edit put back": Case(
         RESTORE,
         "PATCH",
         a_lost_edit,
         restored,
-        (with_section(NEWER_PLAN, THEORY, TEXT), []),
+        (with_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), []),
     ),
     "another edit put back": Case(
         RESTORE,
         "PATCH",
         another_lost_edit,
         restored,
-        (with_section(NEWER_PLAN, THEORY, TEXT), [CROSSED]),
+        (with_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED]),
     ),
     "an edit that crossed": Case(
         RESTORE, "POST", an_edit_that_crossed, restored, ("Other words again.", [CROSSED])

@@ -11,7 +11,7 @@ from typing import Any
 
 import pytest
 
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.github.own import journal
 from bot.github.own.seal import seal_in
 from bot.lab.sandbox.wire import Observer
@@ -194,7 +194,7 @@ async def test_a_draft_that_was_under_way_comes_to_its_proposal(
         life.environment["ECOS_DATA_DIR"] = str(tmp_path / "ledger")
         async with lived_in(life) as replica:
             await settled(life, replica)
-            (draft,) = OPEN.of(replica.bot.state).values()
+            (draft,) = OPEN_DRAFTS.of(replica.bot.state).values()
         (proposal,) = life.comments()
 
     assert [step for step, _ in draft.steps][:3] == ["brief", "researcher", "writer"]

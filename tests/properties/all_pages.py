@@ -12,7 +12,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.teams.model import AssignTasks, ProfileChange
 from bot.features.claims.teams.offers import OFFERS
 from bot.features.claims.tools import arguments as tools
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.record.clients import AttemptEnding
@@ -49,7 +49,7 @@ def fill(harness: AgentHarness, text: str) -> str:
 
 def fill_runs(harness: AgentHarness, text: str) -> list[Values]:
     """One run waits for an answer, and one is under way. Returns the examples of their pages, and of the drafts'."""
-    examples: list[Values] = [{"draft": name} for name in OPEN.of(harness.state)]
+    examples: list[Values] = [{"draft": name} for name in OPEN_DRAFTS.of(harness.state)]
     harness.call("terminal", runs.Enroll("coder"))
     for slot in (1, 2):
         plan = harness.open("anna", "WAZAA", "For runners")

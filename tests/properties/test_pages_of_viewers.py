@@ -27,7 +27,7 @@ from bot.dashboard.view import seen_by
 from bot.dashboard.web import Dashboard, all_pages
 from bot.errors import UserMistake
 from bot.features.claims.tools import arguments as tools
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.sessions.tools import arguments as session_tools
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
@@ -231,7 +231,7 @@ class World:
         """About what is hidden, with right versions. The first is about what does not exist."""
         repo, state = self.harness.id(CHORE).repo, self.harness.state
         yield {"item": "gerivdb/Nothing/1", "profile": "nobody", "draft": "0", "version": "0"}
-        drafts = OPEN.of(state).items()
+        drafts = OPEN_DRAFTS.of(state).items()
         for item in sorted(state.items):
             name = state.repositories[item.repo].snapshot.name
             if item.repo != repo and name.name in (self.hidden.repo.name, "Crypt"):

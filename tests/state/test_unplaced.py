@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.drafts.facts import (
-    THEORY,
+    LINK_THEORY_ASPECT,
     DraftApproved,
     DraftAsked,
     Drafted,
@@ -19,7 +19,7 @@ from bot.state.pending import WrittenAspect
 from bot.vocabulary import DraftId, Index, Instant, IssueId, Permission, RepoId, TextId, UserId
 
 PLAN = IssueId(RepoId(1), 29)
-PLACE = (PLAN, THEORY)
+PLACE = (PLAN, LINK_THEORY_ASPECT)
 UNPLACED, THEIRS = SectionEnded(SectionEnd.UNPLACED), SectionEnded(SectionEnd.THEIRS)
 
 

@@ -8,9 +8,9 @@ from bot.features.claims.holds.ending import EndQuestion, QuestionEnded
 from bot.features.claims.runs.comment.feature import RUN_COMMENT
 from bot.features.claims.writes import CLAIM_LABEL_ASPECT, Assign
 from bot.features.drafts.closing import CloseProposal, ProposalClosed
-from bot.features.drafts.facts import ASPECTS
+from bot.features.drafts.facts import SECTION_ASPECTS
 from bot.features.drafts.split.writes import FilePart
-from bot.features.drafts.table import OPEN, SECTIONS, is_theirs
+from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, is_section_edited_by_person
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.writes.new_issue import IssueFiled
 from bot.log.history import Reading
@@ -141,16 +141,16 @@ def _kept(state: State) -> Iterator[Thing]:
             yield Thing("run comment", item)
         elif aspect in (BLOCKED_LABEL, CLAIM_LABEL_ASPECT) and own.text is not None:
             yield Thing("label", item, own.text)
-    for purpose, aspect in ASPECTS.items():
+    for purpose, aspect in SECTION_ASPECTS.items():
         written = (item for (item, one), own in state.own.items() if one == aspect and own.text)
-        for item in {*written, *SECTIONS[purpose].of(state)}:
-            theirs = is_theirs(item, purpose, state)
+        for item in {*written, *SECTION_TABLES[purpose].of(state)}:
+            theirs = is_section_edited_by_person(item, purpose, state)
             yield Thing("section", item, purpose, stays=EDITED if theirs else "")
     for link, record in state.links.items():
         if record.native.is_made_by_ecos:
             kind = "sub-issue" if link.relation is Relation.PART_OF else "dependency"
             yield Thing(kind, link.source, other=link.target)
-    yield from (Thing("draft", draft.item, name) for name, draft in OPEN.of(state).items())
+    yield from (Thing("draft", draft.item, name) for name, draft in OPEN_DRAFTS.of(state).items())
     yield from (Thing("claim", item, str(one.holder)) for item, one in CLAIMS.of(state).items())
     for item, marked in MARKS.of(state).items():
         refused = {one.what for one in state.refused.get(item, ())}

@@ -9,7 +9,7 @@ from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import CrewSettings
 from bot.crews.shell import CrewPool
-from bot.features.drafts.texts import why_failed
+from bot.features.drafts.texts import explain_crew_fault
 from bot.record.draft import CrewFault, DraftPurpose
 from bot.system.event_loop import new_event_loop
 from bot.vocabulary import (
@@ -56,7 +56,7 @@ def asked(settings: CrewSettings, about: str, name: str) -> Finding:
     with asyncio.Runner(loop_factory=new_event_loop) as runner:
         step = runner.run(_first_step(replace(settings, model=model, background=False)))
     if isinstance(step, Finished):
-        why = why_failed(step.fault or CrewFault.UNANSWERED)
+        why = explain_crew_fault(step.fault or CrewFault.UNANSWERED)
         error = str(step.trouble).removeprefix("matching: ")
         return warn(about, f"{name} failed a small question: {why}. The error: {error}")
     took = f"in {step.spent.millis / 1000:.1f} s"

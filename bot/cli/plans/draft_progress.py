@@ -5,7 +5,7 @@ from collections.abc import Mapping
 
 from bot.cli.client.ledger import opened
 from bot.cli.output.formatting import show
-from bot.features.drafts.table import OPEN, Draft
+from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.drafts.texts import describe_activity
 from bot.vocabulary import DraftId, Language
 
@@ -32,7 +32,7 @@ class DraftProgress:
             return
         self._since_look = 0
         with opened(self._environment) as ledger:
-            draft = OPEN.of(ledger.state).get(self._name)
+            draft = OPEN_DRAFTS.of(ledger.state).get(self._name)
         if draft is None or draft == self._seen:
             return
         self._seen = draft

@@ -24,8 +24,8 @@ from bot.errors import Outage, UserMistake
 from bot.features.drafts.inbounds import CrewReported
 from bot.features.drafts.messages import DraftingConfirmed
 from bot.features.drafts.research.bibliography import TEXTS
-from bot.features.drafts.research.references import references, unread
-from bot.features.drafts.texts import has_boxes, why_failed
+from bot.features.drafts.research.references import find_references, find_unparsed_entries
+from bot.features.drafts.texts import explain_crew_fault, has_checkboxes
 from bot.messaging.bus.queue import JobState
 from bot.messaging.jsonrpc import Nothing
 from bot.operations import LIST_JOBS
@@ -113,7 +113,7 @@ def docs(environment: Mapping[str, str], words: Sequence[str], *, if_empty: str 
         reply["message"] = replies.render_reply(messages, ledger.audience())
     if (proposal := section_in(reply["message"], "draft")) is not None:
         reply |= {"text": proposal.content, "message": _outcome(SyncOutcome.PROPOSED, draft)}
-        if words[0] == "split" and not has_boxes(proposal.content):
+        if words[0] == "split" and not has_checkboxes(proposal.content):
             reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
         elif words[0] == "split":
             reply["message"] = f"{HOW_TO_TICK}\n\n{reply['message']}"
@@ -127,7 +127,7 @@ def _failure(report: CrewReported, reply: Reply) -> Iterator[str]:
     if (
         report.body
         and report.fault
-        and (why := why_failed(report.fault)) not in reply.get("text", "")
+        and (why := explain_crew_fault(report.fault)) not in reply.get("text", "")
     ):
         yield f"This draft was made without the model, because {why}."
     if report.trouble and report.fault is CrewFault.ABSENT:
@@ -230,7 +230,7 @@ def _citing(environment: Mapping[str, str]) -> Iterator[str]:
         for item in dict.fromkeys(list_masters_in_order(found.state)):
             known = found.state.items.get(item)
             text = without_sections(found.history.text(known.body)) if known and known.body else ""
-            if references(text) or unread(text):
+            if find_references(text) or find_unparsed_entries(text):
                 yield str(get_issue_ref(found.state, item))
 
 

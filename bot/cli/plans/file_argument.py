@@ -10,7 +10,7 @@ from bot.config.plain_text import NotText, read_text, unquoted
 from bot.errors import Misconfigured, UserMistake
 from bot.features.drafts.plan_files.arguments import FileNamed
 from bot.features.drafts.plan_files.plan_text import build_plan_text
-from bot.features.drafts.plan_files.refusal import FileRefused, Reason
+from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
 
 _ADDRESS = re.compile(
     r"(?P<repository>(?:https?://[^/]+|[\w-]+\.[\w.-]+)/[^/]+/[^/]+)/(?:blob|raw|blame|edit|tree)/"
@@ -53,16 +53,16 @@ def name_file(argument: str, repository: str | None, host: str) -> FileNamed:
 def _read_local(argument: str, repository: str | None, host: str) -> FileNamed:
     if repository is None:
         advice = "add --repository NAME for a file of this machine, or write REPO:PATH"
-        raise FileRefused(argument, Reason.NOT_FOUND, advice)
+        raise FileRefused(argument, FileRefusalReason.NOT_FOUND, advice)
     file = Path(os.path.realpath(os.path.expanduser(argument)))  # noqa: PTH111 these never raise
     try:
         content = read_text(file)
     except OSError as error:
         raise FileRefused(
-            argument, Reason.NOT_FOUND, error.strerror or "it cannot be read"
+            argument, FileRefusalReason.NOT_FOUND, error.strerror or "it cannot be read"
         ) from None
     except NotText as error:
-        raise FileRefused(argument, Reason.NO_TEXT, str(error)) from None
+        raise FileRefused(argument, FileRefusalReason.NO_TEXT, str(error)) from None
     # The folder's name may become the plan's title, so leave out the home folder: its name is the user's login.
     folder = "" if file.parent == Path.home().resolve() else file.parent.name
     plan = build_plan_text(Path(folder, file.name).as_posix(), content)

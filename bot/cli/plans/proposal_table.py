@@ -12,7 +12,7 @@ _GRAPH = re.compile(r"^```mermaid\n.*?^```\n+(?:<sub>[^\n]*</sub>\n+)?", re.MULT
 
 def show_draft(text: str) -> None:
     """Print the text of any draft."""
-    proposal = comment.read(text)
+    proposal = comment.parse_proposal(text)
     graph = _GRAPH.search(text)
     issues = (*proposal.issues, *proposal.unticked_issues)
     if graph is None or not issues:

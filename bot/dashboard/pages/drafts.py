@@ -14,11 +14,11 @@ from bot.dashboard.page import Data, NotFound, Page, Request, Viewer, iso
 from bot.dashboard.starting.offers import offer_together
 from bot.dashboard.threads import in_thread
 from bot.dashboard.translation import message
-from bot.features.drafts.handlers import JUDGING
-from bot.features.drafts.quoting import is_outdated
+from bot.features.drafts.handlers import APPROVAL_PERMISSION
+from bot.features.drafts.quoting import are_quotes_outdated
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.inheritance import inherit_needs
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import can_be_approved
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import DraftId
@@ -31,13 +31,13 @@ async def _draft(viewer: Viewer, request: Request) -> Data:
     """``text`` is for those who may approve it and see all that it cites."""
     audience = viewer.audience
     name = DraftId(request.path["draft"])
-    draft = OPEN.of(audience.state).get(name)
+    draft = OPEN_DRAFTS.of(audience.state).get(name)
     if draft is None or draft.body is None:
         raise NotFound(message("This draft is not open, or you may not see it."))
     shown = (
-        await viewer.may(JUDGING, draft.item.repo)
+        await viewer.may(APPROVAL_PERMISSION, draft.item.repo)
         and all(audience.can_see_item(one.item) for one in (*draft.cites, *draft.stands))
-        and not is_outdated(draft, audience.state, audience.words)
+        and not are_quotes_outdated(draft, audience.state, audience.words)
     )
     item = viewer.item(draft.item)
     text = audience.words(draft.body) if shown else None
@@ -67,15 +67,15 @@ def _shown(text: str, purpose: DraftPurpose, pages: str) -> Data:
             "dependencies": [],
             "ending": "",
         }
-    read = comment.read(text)
+    read = comment.parse_proposal(text)
     introduction = re.split(r"\n- \[|\n### ", text, maxsplit=1)[0]
     needs = inherit_needs({issue.key: issue.needs for issue in read.issues}, read.unticked_needs)
     return {
         "html": as_html(re.sub(r"\A#.*", "", introduction), pages),
         "issues": [asdict(issue) | {"needs": needs[issue.key]} for issue in read.issues],
         "unticked": sorted(read.unticked),
-        "dependencies": [asdict(row) for row in comment.read_dependencies(text) if row.ticked],
-        "ending": as_html(comment.read_ending(text), pages),
+        "dependencies": [asdict(row) for row in comment.parse_dependencies(text) if row.ticked],
+        "ending": as_html(comment.extract_closing_sections(text), pages),
     }
 
 

@@ -26,7 +26,7 @@ from bot.features.awareness.needs import (
 )
 from bot.features.awareness.ranking import list_need_signals, list_signals, select_brief_lines
 from bot.features.awareness.signal import BLOCKING_CONCERNS, Concern, Signal
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.say.plan_order import MergeStep, compute_merge_order, is_pull
 from bot.orchestrator.say.wording import format_day
 from bot.state.feature_tables.attempts import AGENT_RUNS
@@ -157,7 +157,7 @@ def _overview(viewer: Viewer, *, twin: bool) -> Data:
     others = select_brief_lines([signal for signal in found if signal.rule not in GROUPS])
     entries = collect_needs(found, audience)
     lines = select_brief_entries([entry for entry in entries if entry.item] + list_advice(found))
-    threads = {draft.item for draft in OPEN.of(state).values()}
+    threads = {draft.item for draft in OPEN_DRAFTS.of(state).values()}
     rows = [
         summary
         | {"risk": (risk := _risk(one, summary, found)) and risk.value}

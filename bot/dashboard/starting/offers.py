@@ -6,7 +6,7 @@ from bot.api.caller import Caller, caller_of
 from bot.dashboard.page import Data, Parts, Viewer
 from bot.dashboard.signals import drafts
 from bot.features.claims.runs.service.requesting import is_plan, list_issues_to_run
-from bot.features.drafts.table import OPEN, find_progress, open_at
+from bot.features.drafts.table import OPEN_DRAFTS, compute_draft_progress, list_open_drafts
 from bot.messaging.access import Access
 from bot.messaging.tokens import OPERATOR
 from bot.record.draft import DraftPurpose
@@ -55,9 +55,11 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
     """
     state = viewer.audience.state
     may_act = is_workable(item, state) and await viewer.may(Permission.TRIAGE, item.repo)
-    splits = [*open_at(item, state, DraftPurpose.SPLIT)]
+    splits = [*list_open_drafts(item, state, DraftPurpose.SPLIT)]
     shown = [row["draft"] for row in drafts(item, viewer) if row["draft"] in splits]
-    unwritten = [OPEN.of(state)[name] for name in splits if OPEN.of(state)[name].body is None]
+    unwritten = [
+        OPEN_DRAFTS.of(state)[name] for name in splits if OPEN_DRAFTS.of(state)[name].body is None
+    ]
     is_splitting = bool(unwritten)
     return {
         "track": may_act and item not in viewer.audience.work.masters,
@@ -65,6 +67,6 @@ async def offer_buttons(viewer: Viewer, item: IssueId, *, has_work_to_run: bool)
         "run": has_work_to_run and await may_run(viewer, item.repo),
         "together": await offer_together(viewer, item),
         "splitting": is_splitting,
-        "progress": asdict(find_progress(unwritten[0])) if unwritten else None,
+        "progress": asdict(compute_draft_progress(unwritten[0])) if unwritten else None,
         "proposal": f"/drafts/{shown[0]}" if shown else None,
     }

@@ -6,37 +6,43 @@ from urllib.parse import urlencode
 from bot.dashboard.cache import Cache
 from bot.dashboard.page import Data, NotFound, Parts, Viewer
 from bot.dashboard.translation import message
-from bot.features.drafts.plan_files.master_issue import list_master_issues, make_key
-from bot.features.drafts.plan_files.refusal import Reason
-from bot.features.drafts.plan_files.service.writing import RIGHT
+from bot.features.drafts.plan_files.master_issue import list_master_issues, make_file_key
+from bot.features.drafts.plan_files.refusal import FileRefusalReason
+from bot.features.drafts.plan_files.service.writing import REQUIRED_PERMISSION
 from bot.features.plan_finder.report import describe_plan_file, list_plan_files
 from bot.vocabulary import IssueId, RepoId
 
 PAGE = "/plan-files"
 REFUSALS = {
-    Reason.NO_RIGHT: message("To split a file, you need write rights in its repository."),
-    Reason.NOT_FOUND: message("ecos cannot find this file any more. Go back and reload the list."),
-    Reason.TOO_LARGE: message("This file is larger than 1 MB. Divide it into several plans."),
-    Reason.NO_TEXT: message(
+    FileRefusalReason.NO_RIGHT: message(
+        "To split a file, you need write rights in its repository."
+    ),
+    FileRefusalReason.NOT_FOUND: message(
+        "ecos cannot find this file any more. Go back and reload the list."
+    ),
+    FileRefusalReason.TOO_LARGE: message(
+        "This file is larger than 1 MB. Divide it into several plans."
+    ),
+    FileRefusalReason.NO_TEXT: message(
         "This file is no text that ecos can read. Save it as UTF-8, and push it again."
     ),
-    Reason.NO_PLAN: message(
+    FileRefusalReason.NO_PLAN: message(
         "This file does not look like a plan. A plan has a checklist, or a table or numbered steps "
         "under a heading such as “Tasks”. Templates and records of decisions are not plans."
     ),
-    Reason.ISSUE_MOVED: message(
+    FileRefusalReason.ISSUE_MOVED: message(
         "The master issue of this file has moved to another repository. Use `ecos split`."
     ),
-    Reason.ISSUE_CLOSED: message(
+    FileRefusalReason.ISSUE_CLOSED: message(
         "The master issue of this file is closed. Reopen it, or close it as not planned to start anew."
     ),
-    Reason.ISSUE_TOO_LONG: message(
+    FileRefusalReason.ISSUE_TOO_LONG: message(
         "The master issue of this file would get too long. Shorten what was added there."
     ),
-    Reason.CHANGED: message(
+    FileRefusalReason.CHANGED: message(
         "The master issue of this file has just changed. Try again in a minute."
     ),
-    Reason.NOT_WRITTEN: message(
+    FileRefusalReason.NOT_WRITTEN: message(
         "The master issue could not be written. `ecos split` with this file says why."
     ),
 }
@@ -81,7 +87,7 @@ def _index_master_issues(viewer: Viewer) -> Data:
 def _find_master(repo: RepoId, path: str, issues: Mapping[str, IssueId]) -> IssueId | None:
     """Look in the file's repository first. `ecos split --repository` may have chosen another."""
     others = sorted({issue.repo for issue in issues.values()})
-    keys = (make_key(target, repo, path) for target in (repo, *others))
+    keys = (make_file_key(target, repo, path) for target in (repo, *others))
     return next((issues[key] for key in keys if key in issues), None)
 
 
@@ -93,7 +99,7 @@ async def _build_row(viewer: Viewer, repo: RepoId, path: str, master: IssueId | 
     audience = viewer.audience
     name = audience.state.repositories[repo].snapshot.name
     is_here = master is None or master.repo == repo
-    may_split = is_here and await viewer.may(RIGHT, repo)
+    may_split = is_here and await viewer.may(REQUIRED_PERMISSION, repo)
     confirmation = f"{PAGE}?{urlencode({'repository': str(name), 'path': path})}"
     return describe_plan_file(name, path, audience.pages) | {
         "master": viewer.item(master) if master else None,

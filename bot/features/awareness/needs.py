@@ -11,8 +11,8 @@ from bot.features.awareness.ranking import TEXTS, choose_line_positions, list_si
 from bot.features.awareness.reviews import find_pulls_awaiting_review
 from bot.features.awareness.signal import BLOCKING_CONCERNS, Concern, Signal
 from bot.features.claims.runs.limits import build_budget
-from bot.features.drafts.quoting import is_outdated
-from bot.features.drafts.table import OPEN, Draft
+from bot.features.drafts.quoting import are_quotes_outdated
+from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.merging.texts import describe_stage
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience
@@ -164,7 +164,7 @@ def describe_entry(
             address = Markdown(f"{pages}/pull/{number}")
             text = _describe_review(entry.item, address, audience, language)
         elif entry.rule is Wait.PROPOSAL:
-            comment = OPEN.of(state)[DraftId(entry.name)].comment
+            comment = OPEN_DRAFTS.of(state)[DraftId(entry.name)].comment
             address = Markdown(f"{pages}/issues/{number}#issuecomment-{comment}")
             text = texts.proposal(item=item, draft=entry.name, address=address)
         else:
@@ -210,14 +210,16 @@ def find_proposals(
 ) -> Iterator[tuple[DraftId, Draft]]:
     """Find the drafts that are proposed in a thread and cite nothing that is hidden, the oldest first."""
     state = audience.state
-    for name, draft in sorted(OPEN.of(state).items(), key=lambda pair: (pair[1].at, pair[0])):
+    for name, draft in sorted(
+        OPEN_DRAFTS.of(state).items(), key=lambda pair: (pair[1].at, pair[0])
+    ):
         if draft.item not in state.items or (within is not None and draft.item not in within):
             continue
         if (audience.now or state.recorded_at) >= max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
             continue  # it is closed once ecos has caught up
         is_shown = draft.comment and draft.body and audience.words(draft.body)
         is_readable = all(audience.can_see_item(cited.item) for cited in draft.cites)
-        if is_shown and is_readable and not is_outdated(draft, state, audience.words):
+        if is_shown and is_readable and not are_quotes_outdated(draft, state, audience.words):
             yield name, draft
 
 

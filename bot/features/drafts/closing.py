@@ -1,6 +1,7 @@
-"""Closes the proposal of a draft that has ended: the line that asks for approval is replaced, the rest stays.
+"""Marks the proposal comment of a draft that has ended as closed.
 
-The comment is searched for, since a draft can end before the receipt of its proposal is in the log.
+Only the line that asks for approval is replaced, and the rest of the comment stays. The comment is searched
+for in the thread, since a draft can end before the receipt of its proposal is in the log.
 """
 
 import re
@@ -23,6 +24,8 @@ from bot.vocabulary import CommentId, DraftId, Instant, IssueId
 
 @kind("close-proposal")
 class CloseProposal(Action):
+    """The action that marks the proposal comment of ``draft`` in the thread of ``item`` as closed."""
+
     item: IssueId
     draft: DraftId
     purpose: DraftPurpose
@@ -31,75 +34,94 @@ class CloseProposal(Action):
 
 @kind("proposal-closed")
 class ProposalClosed(WriteDetail):
-    """``was``: the digest of the comment's text before, which shows whether a person had edited it."""
+    """The detail of a receipt which records that a proposal comment was marked as closed."""
 
     was: str
+    """The digest of the comment's text before the change, which shows whether a person had edited it."""
 
 
 async def close_proposal(task: Task) -> Result:
-    """A list may not show a new proposal yet, so if there is none, the thread is checked again."""
-    found = await find(task, lambda mark: mark is not None and not marks_kept(mark), None)
-    if not isinstance(found, Found):
-        return failure(task, found)
-    asking = [one.id for one in found.comments if _closed(task, one.body) != one.body]
-    done: Result = Performed(
-        200, already=True, settle_at=Instant(found.at + 2 * task.timeouts.quiet)
+    """Mark each of the draft's proposal comments that still asks for approval as closed.
+
+    GitHub's list of comments may not show a new proposal yet. So if none is found, the thread is checked
+    again later.
+    """
+    search_result = await find(
+        task, lambda marker: marker is not None and not marks_kept(marker), None
     )
-    for comment in reversed(asking):
-        if not isinstance(done := await _close(task, comment), Performed):
+    if not isinstance(search_result, Found):
+        return failure(task, search_result)
+    open_proposal_ids = [
+        comment.id
+        for comment in search_result.comments
+        if _replace_approval_line(task, comment.body) != comment.body
+    ]
+    result: Result = Performed(
+        200, already=True, settle_at=Instant(search_result.at + 2 * task.timeouts.quiet)
+    )
+    for comment in reversed(open_proposal_ids):
+        if not isinstance(result := await _close_comment(task, comment), Performed):
             break
-    return done
+    return result
 
 
 async def settle_proposal(task: Task) -> Settlement:
-    done = await close_proposal(task)
-    return Settled() if isinstance(done, Performed) else done
+    """Check the thread again, and close a proposal that has appeared since the first search."""
+    result = await close_proposal(task)
+    return Settled() if isinstance(result, Performed) else result
 
 
-async def _close(task: Task, comment: CommentId) -> Result:
-    """Reads the comment itself first, since the list may lack a person's latest edit."""
+async def _close_comment(task: Task, comment: CommentId) -> Result:
+    """Replace the line that asks for approval in one comment.
+
+    The comment itself is read first, since the list of comments may lack a person's latest edit.
+    """
     path = comment_path(task, comment)
-    seen = await ask(task, Call(task.installation, "GET", path), read_comment)
-    if isinstance(seen, Success):
-        was = seen.body.body
-        body = _closed(task, seen.body.body)
-        if body == was:
-            return Performed(seen.status, already=True)
-        seen = await ask(task, Call(task.installation, "PATCH", path, body={"body": body}))
-        if isinstance(seen, Success):
-            details = Details(ProposalClosed(digest(text_of(was))))
-            return Performed(seen.status, comment, digest(text_of(body)), details=details)
-    if isinstance(seen, Denied) and seen.status in (404, 410):
-        return Performed(seen.status, already=True)
-    return failure(task, seen)
+    response = await ask(task, Call(task.installation, "GET", path), read_comment)
+    if isinstance(response, Success):
+        old_body = response.body.body
+        new_body = _replace_approval_line(task, response.body.body)
+        if new_body == old_body:
+            return Performed(response.status, already=True)
+        response = await ask(task, Call(task.installation, "PATCH", path, body={"body": new_body}))
+        if isinstance(response, Success):
+            details = Details(ProposalClosed(digest(text_of(old_body))))
+            return Performed(response.status, comment, digest(text_of(new_body)), details=details)
+    if isinstance(response, Denied) and response.status in (404, 410):
+        return Performed(response.status, already=True)
+    return failure(task, response)
 
 
-def _closed(task: Task, body: str) -> str:
+def _replace_approval_line(task: Task, body: str) -> str:
+    """Return ``body`` with the line that asks for approval replaced by the task's closing text."""
     assert isinstance(task.action, CloseProposal), "no other action is written here"
-    return _asking_line(task.action.draft).sub(lambda _: f"<sub>{task.text}</sub>", body)
+    return _compile_approval_line_pattern(task.action.draft).sub(
+        lambda _: f"<sub>{task.text}</sub>", body
+    )
 
 
-def asks_for_approval(draft: DraftId, body: str) -> bool:
-    return _asking_line(draft).search(body) is not None
+def is_asking_for_approval(draft: DraftId, body: str) -> bool:
+    """Return whether a comment's ``body`` still has the line that asks to approve ``draft``."""
+    return _compile_approval_line_pattern(draft).search(body) is not None
 
 
-def says_closed(draft: DraftId, body: str) -> bool:
-    """Whether the line that asked for approval has been replaced."""
+def is_marked_closed(draft: DraftId, body: str) -> bool:
+    """Return whether, in a comment's ``body``, the line that asked to approve ``draft`` has been replaced."""
     names_draft = re.search(rf"(?m)^<sub>.*`{draft}`.*</sub>", body) is not None
-    return names_draft and not asks_for_approval(draft, body)
+    return names_draft and not is_asking_for_approval(draft, body)
 
 
-def _asking_line(draft: DraftId) -> re.Pattern[str]:
+def _compile_approval_line_pattern(draft: DraftId) -> re.Pattern[str]:
     return re.compile(rf"(?m)^<sub>(?=.*`/ecos approve {draft}`).*?</sub>")
 
 
-def _text(action: CloseProposal, audience: Audience) -> str:
+def _render_closing_text(action: CloseProposal, audience: Audience) -> str:
     return TEXTS[audience.language].closed(
         draft=action.draft, purpose=action.purpose.value, approved=action.approved
     )
 
 
-CLOSING = WriteKind(
+CLOSE_PROPOSAL_WRITE = WriteKind(
     action=CloseProposal,
     target=make_item_target("replies"),  # after the proposal itself
     urgency=Urgency.ANSWER,
@@ -109,6 +131,8 @@ CLOSING = WriteKind(
     describe=lambda action, log: (
         f"mark the proposal of draft {action.draft} in {log.format_item(action.item)} as closed"
     ),
-    worded=lambda task, action, audience: replace(task, text=_text(action, audience)),
-    shown=_text,
+    worded=lambda task, action, audience: replace(
+        task, text=_render_closing_text(action, audience)
+    ),
+    shown=_render_closing_text,
 )

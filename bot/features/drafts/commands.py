@@ -1,4 +1,4 @@
-"""The commands about drafts and research, and their syntax."""
+"""Defines the ``/ecos`` commands about drafts and research, and parses and formats their arguments."""
 
 import re
 from datetime import date
@@ -24,14 +24,19 @@ _DOMAIN = re.compile(r"[^\W_][\w -]{1,59}")
 
 @dataclass(frozen=True, slots=True)
 class Research(Command):
-    """Ask for a draft of the bibliography; ``issue`` None: the thread's item. ``domain``: suggest papers about it."""
+    """The command ``/ecos research``, which asks for a draft of an issue's bibliography."""
 
     domain: Remark | None = None
+    """A subject about which papers should be suggested."""
     issue: Mention | None = None
+    """The issue to write the bibliography for, or None for the item of the thread."""
 
 
-def _read(filling: ArgumentParser) -> Research:
-    """`--papers-sync` is all that it does, so that may be left out."""
+def _parse_research(filling: ArgumentParser) -> Research:
+    """Parse the arguments of ``/ecos research``.
+
+    The option `--papers-sync` may be left out, since that is all that the command does.
+    """
     domain = None
     while filling.at < len(filling.words):
         word = filling.words[filling.at]
@@ -44,16 +49,16 @@ def _read(filling: ArgumentParser) -> Research:
             case "issue":
                 filling.parse_named_argument(ArgumentSlot.ISSUE, word)
             case "domain" if domain is None:
-                domain = _domain(filling, word)
+                domain = _parse_domain(filling, word)
             case name if word.option and name != "domain":
-                near = suggest_similar_word(name, ("papers-sync", "domain", "issue"))
-                raise filling.build_error(MistakeKind.UNKNOWN_OPTION, word, near)
+                suggestion = suggest_similar_word(name, ("papers-sync", "domain", "issue"))
+                raise filling.build_error(MistakeKind.UNKNOWN_OPTION, word, suggestion)
             case _:
                 raise filling.build_error(MistakeKind.TOO_MANY_ARGUMENTS, word)
     return Research(domain, filling.filled.issue)
 
 
-def _domain(filling: ArgumentParser, option: Word) -> Remark:
+def _parse_domain(filling: ArgumentParser, option: Word) -> Remark:
     word = next(iter(filling.words[filling.at :]), None)
     if word is None or word.option:
         raise filling.build_error(MistakeKind.MISSING_ARGUMENT, option, "--domain <a-few-words>")
@@ -63,21 +68,21 @@ def _domain(filling: ArgumentParser, option: Word) -> Remark:
     return Remark(word.text.replace(" ", "-"), word.start, word.end)
 
 
-def _words(command: Research) -> CanonicalWords:
+def _format_research_arguments(command: Research) -> CanonicalWords:
     domain = ("--domain", command.domain.words) if command.domain else ()
     issue = ("--issue", format_reference(command.issue)) if command.issue else ()
     return ("--papers-sync", *domain, *issue)
 
 
-RESEARCH = CommandSpec(
+RESEARCH_SPEC = CommandSpec(
     value=Research,
     group=CommandGroup.DRAFTS,
     permission=Permission.TRIAGE,
     acting=True,
     slots=(ArgumentSlot.ISSUE,),
     build=lambda _: Research(),
-    read=_read,
-    words=_words,
+    read=_parse_research,
+    words=_format_research_arguments,
     usage="/ecos research --papers-sync [--domain <a-few-words>] [--issue <item>]",
     examples=(
         "/ecos research --papers-sync --domain multi-agent-systems",
@@ -88,23 +93,27 @@ RESEARCH = CommandSpec(
 
 @dataclass(frozen=True, slots=True)
 class Split(Command):
-    """Ask for a proposal of the issues that a plan lacks; ``issue`` None: the thread's item.
-
-    ``wish``: how the model should revise the open proposal, or make the first.
-    """
+    """The command ``/ecos split``, which asks for a proposal of the issues that a plan lacks."""
 
     issue: Mention | None = None
+    """The plan to split, or None for the item of the thread."""
     wish: Remark | None = None
+    """Instructions on how the model should revise the open proposal, or make the first one."""
 
 
-def _read_split(filling: ArgumentParser) -> Split:
-    """Read the item, which stands first or after a last `--issue`, and the wish."""
+def _parse_split(filling: ArgumentParser) -> Split:
+    """Parse the arguments of ``/ecos split``: an optional item, and the instructions for the model.
+
+    The item stands first, or after an `--issue` at the end.
+    """
     words = filling.words
     if len(words) > 2 and words[-2].option and words[-2].text.lower() == "issue":
         filling.at = len(words) - 1
         filling.parse_named_argument(ArgumentSlot.ISSUE, words[-2])
-        before = filling.line.words[: words[-2].start - filling.line.start].rstrip()
-        filling.line = Remark(before, filling.line.start, filling.line.start + len(before))
+        text_before_option = filling.line.words[: words[-2].start - filling.line.start].rstrip()
+        filling.line = Remark(
+            text_before_option, filling.line.start, filling.line.start + len(text_before_option)
+        )
         filling.words = words[:-2]
         filling.at = 0
     elif words and words[0].text.lower() == "issue":
@@ -120,25 +129,25 @@ def _read_split(filling: ArgumentParser) -> Split:
         kind = MistakeKind.TOO_MANY_ARGUMENTS if filling.at else MistakeKind.BAD_REFERENCE
         raise filling.build_error(kind, words[-1])
     if rest and rest[0].option:
-        near = suggest_similar_word(rest[0].text, ("issue",))
-        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, rest[0], near)
+        suggestion = suggest_similar_word(rest[0].text, ("issue",))
+        raise filling.build_error(MistakeKind.UNKNOWN_OPTION, rest[0], suggestion)
     return Split(filled.issue or filled.target, filling.consume_rest_of_line())
 
 
-def _write_split(command: Split) -> CanonicalWords:
+def _format_split_arguments(command: Split) -> CanonicalWords:
     issue = ("--issue", format_reference(command.issue)) if command.issue else ()
     return (*issue, *format_remark_argument(command.wish))
 
 
-SPLIT = CommandSpec(
+SPLIT_SPEC = CommandSpec(
     value=Split,
     group=CommandGroup.DRAFTS,
     permission=Permission.TRIAGE,
     acting=True,
     slots=(ArgumentSlot.ISSUE,),
     build=lambda _: Split(),
-    read=_read_split,
-    words=_write_split,
+    read=_parse_split,
+    words=_format_split_arguments,
     usage="/ecos split [[--issue] <item>] [<wish>]",
     examples=("/ecos split", "/ecos split --issue WAZAA#29", "/ecos split merge N2 and N3"),
 )
@@ -146,53 +155,56 @@ SPLIT = CommandSpec(
 
 @dataclass(frozen=True, slots=True)
 class Docs(Command):
-    """Ask for a draft of a section of an issue; ``issue`` None: the thread's item.
-
-    ``auto``: once approved, keep it up to date. ``tick``: no draft; tick finished boxes from now on. ``stop``: stop
-    doing so.
-    """
+    """The command ``/ecos docs``, which asks for a draft of a section of an issue."""
 
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
     issue: Mention | None = None
+    """The issue that gets the section, or None for the item of the thread."""
     auto: bool = False
+    """Whether to keep the section up to date once it is approved."""
     stop: bool = False
+    """Whether to stop keeping the section up to date, or to stop ticking checkboxes."""
     since: date | Duration | None = None
     tick: bool = False
+    """Whether to tick the checkboxes of finished work from now on, instead of making a draft."""
 
 
 @dataclass(frozen=True, slots=True)
 class Approve(Command):
-    """Approve a draft, which becomes a section of the issue; ``draft`` None: the newest one in this thread."""
+    """The command ``/ecos approve``, which approves a draft, so that it becomes a section of the issue."""
 
     draft: DraftId | None = None
+    """The draft to approve, or None for the newest one in this thread."""
 
 
 @dataclass(frozen=True, slots=True)
 class Reject(Command):
-    """Reject a draft; ``draft`` None: the newest one in this thread. ``reason`` is for people to read."""
+    """The command ``/ecos reject``, which rejects a draft."""
 
     draft: DraftId | None = None
+    """The draft to reject, or None for the newest one in this thread."""
     reason: Remark | None = None
+    """Why the draft is rejected, for people to read."""
 
 
 @dataclass(frozen=True, slots=True)
 class Drafts(Command):
-    """List the open drafts."""
+    """The command ``/ecos drafts``, which lists the open drafts."""
 
 
-def _docs(filled: Arguments) -> Docs:
-    assert filled.purpose is not None, "PURPOSE is among the needs"
+def _build_docs_command(arguments: Arguments) -> Docs:
+    assert arguments.purpose is not None, "PURPOSE is among the needs"
     return Docs(
-        purpose=filled.purpose,
-        issue=filled.issue,
-        auto=bool(filled.auto),
-        stop=bool(filled.stop),
-        since=filled.since,
-        tick=bool(filled.tick),
+        purpose=arguments.purpose,
+        issue=arguments.issue,
+        auto=bool(arguments.auto),
+        stop=bool(arguments.stop),
+        since=arguments.since,
+        tick=bool(arguments.tick),
     )
 
 
-def _docs_words(command: Docs) -> CanonicalWords:
+def _format_docs_arguments(command: Docs) -> CanonicalWords:
     issue = ("--issue", format_reference(command.issue)) if command.issue else ()
     auto = "--auto-update" if command.auto else None
     stop = "--stop" if command.stop else None
@@ -201,11 +213,11 @@ def _docs_words(command: Docs) -> CanonicalWords:
         if isinstance(command.since, date)
         else format_duration_argument(command.since)[1:]
     )
-    what = "--tick" if command.tick else f"--{command.purpose}"
-    return (what, "--since" if since else None, *since, *issue, auto, stop)
+    mode_option = "--tick" if command.tick else f"--{command.purpose}"
+    return (mode_option, "--since" if since else None, *since, *issue, auto, stop)
 
 
-ROWS = (
+COMMAND_SPECS = (
     CommandSpec(
         value=Docs,
         common=True,
@@ -221,8 +233,8 @@ ROWS = (
             ArgumentSlot.TICK,
         ),
         needs=(ArgumentSlot.PURPOSE,),
-        build=_docs,
-        words=_docs_words,
+        build=_build_docs_command,
+        words=_format_docs_arguments,
         usage="/ecos docs --link-theory|--findings|--updates|--summary|--changelog|--lines|--tick "
         "[--issue <item>] [--since <date>] [--auto-update|--stop]",
         has_more=True,
@@ -239,8 +251,8 @@ ROWS = (
             "/ecos docs --changelog --since 2025-11-05",
         ),
     ),
-    RESEARCH,
-    SPLIT,
+    RESEARCH_SPEC,
+    SPLIT_SPEC,
     CommandSpec(
         value=Approve,
         group=CommandGroup.DRAFTS,

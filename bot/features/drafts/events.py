@@ -1,26 +1,33 @@
-"""The event that a draft was approved."""
+"""Defines the event that ecos publishes when a draft is approved."""
 
 from collections.abc import Iterator
 
 from bot.features.drafts.facts import DraftApproved
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.record.payload import Decided
 from bot.state.events import Change, EventSource, Transition
 
-APPROVED = "draft.approved"
+DRAFT_APPROVED_EVENT = "draft.approved"
 
 
-def _approved(step: Transition) -> Iterator[Change]:
-    if not isinstance(step.payload, Decided):
+def _list_approval_events(transition: Transition) -> Iterator[Change]:
+    """Yield a ``draft.approved`` event for each draft that this log entry approves."""
+    if not isinstance(transition.payload, Decided):
         return
-    for fact in step.payload.facts:
-        if isinstance(fact, DraftApproved) and (draft := OPEN.of(step.before).get(fact.draft)):
-            by = fact.provenance.login if fact.provenance.by else None
+    for fact in transition.payload.facts:
+        if isinstance(fact, DraftApproved) and (
+            draft := OPEN_DRAFTS.of(transition.before).get(fact.draft)
+        ):
+            approver_login = fact.provenance.login if fact.provenance.by else None
             yield Change(
-                APPROVED,
+                DRAFT_APPROVED_EVENT,
                 draft.item,
-                data={"purpose": draft.purpose.value, "by": by, "automatic": draft.anew},
+                data={
+                    "purpose": draft.purpose.value,
+                    "by": approver_login,
+                    "automatic": draft.anew,
+                },
             )
 
 
-EVENTS = (EventSource((APPROVED,), _approved),)
+EVENTS = (EventSource((DRAFT_APPROVED_EVENT,), _list_approval_events),)

@@ -1,4 +1,4 @@
-"""The facts about drafts, and what GitHub showed of a proposal when somebody approved or rejected it."""
+"""Defines the facts about drafts, and the details that record what a proposal showed on GitHub when it was judged."""
 
 from enum import StrEnum
 
@@ -14,58 +14,65 @@ from bot.record.session import SessionId
 from bot.record.text import Span
 from bot.vocabulary import DraftId, Instant, IssueId, TextId
 
-ASPECTS = {purpose: Aspect(purpose.value) for purpose in SECTION_PURPOSES}
-"""The sections in an issue's body that approved drafts become."""
-THEORY = ASPECTS[DraftPurpose.LINK_THEORY]
+SECTION_ASPECTS = {purpose: Aspect(purpose.value) for purpose in SECTION_PURPOSES}
+"""Maps each purpose whose approved draft becomes a section of the issue's body to the aspect that names the section."""
+LINK_THEORY_ASPECT = SECTION_ASPECTS[DraftPurpose.LINK_THEORY]
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Cited:
-    """An item that a draft depends on, with a stamp of its state then: another stamp means that it changed."""
+    """An item that a draft depends on, with a digest of the state that the item had then."""
 
     item: IssueId
     stamp: str
+    """The digest of the item's state. A different stamp later means that the item has changed."""
 
 
 @dataclass(frozen=True, slots=True)
 class Quoted:
-    """A session as a draft read it: the number of ``erasures``, and the ``texts`` of the logged notes shown."""
+    """A session whose notes a draft quotes, as it was when the draft read it."""
 
     session: SessionId
     closed: bool
     erasures: int
+    """The number of erasures that the session had."""
     texts: tuple[TextId, ...] = ()
+    """The texts of the logged notes that the draft shows."""
 
 
 class Status(StrEnum):
-    """The status of a master issue. ``DONE``: it is open, and all of its work is done."""
+    """The status of a master issue."""
 
     OPEN = "open"
     BLOCKED = "blocked"
     DONE = "done"
+    """The master issue is open, and all of its work is done."""
     CLOSED = "closed"
 
 
 @dataclass(frozen=True, slots=True)
 class Mark:
-    """The status of ``item``: a linked ``master`` itself, or finished work of it. ``None`` removes the mark."""
+    """The recorded status of a linked master issue, or of one item of its finished work."""
 
     master: IssueId
     item: IssueId
+    """The item that has the status: ``master`` itself, or finished work of it."""
     status: Status | None
+    """The status of ``item``. None removes the mark."""
 
 
 @kind("masters-noted")
 class MastersNoted(Fact):
-    """``marks`` count as seen by ``item``: from now on, or once ``draft`` is settled."""
+    """Records that ``item`` has seen the statuses of its linked master issues that are in ``marks``."""
 
     item: IssueId
     marks: tuple[Mark, ...]
     draft: DraftId | None = None
+    """If this is set, the marks count as seen only once this draft is settled. Otherwise they count from now on."""
 
 
 class Ending(StrEnum):
-    """Why a draft is not open any more, if it was not approved."""
+    """The reason why a draft ended without being approved."""
 
     REJECTED = "rejected"
     STALE = "stale"
@@ -77,12 +84,7 @@ class Ending(StrEnum):
 
 @kind("draft-asked")
 class DraftAsked(Fact):
-    """``auto``: once approved, the text is kept up to date. ``anew``: this is such an update, for ``provenance``.
-
-    ``unasked``: no command asked for it; ``provenance`` closed a session, or is ecos. ``since``: of a changelog.
-    ``domain``: of a bibliography, in a comment or as typed on the terminal. ``wish``: likewise, of a split.
-    ``revises``: the proposal that the wish is about; it stays open until this draft is proposed.
-    """
+    """Records that a draft was requested for ``item``."""
 
     draft: DraftId
     item: IssueId
@@ -90,29 +92,42 @@ class DraftAsked(Fact):
     provenance: Provenance
     at: Instant
     auto: bool = False
+    """Whether the text is kept up to date once it is approved."""
     anew: bool = False
+    """Whether this draft is such an automatic update, made on behalf of ``provenance``."""
     unasked: bool = False
+    """Whether the draft began without a command. Then ``provenance`` closed a session, or is ecos itself."""
     since: Instant = Instant(0)
+    """The time from which a changelog reports."""
     domain: Span | str = ""
+    """The research domain of a bibliography: a span of a comment, or the words typed on the terminal."""
     wish: Span | str = ""
+    """What the person asks of a split: a span of a comment, or the words typed on the terminal."""
     revises: DraftId | None = None
+    """The proposal that the wish is about. It stays open until this draft is proposed."""
 
 
 @kind("crew-answered")
 class CrewAnswered(Fact):
-    """A step is done and is not repeated. ``spent`` replaces what was ``booked`` for its calls."""
+    """Records that one step in writing a draft is done, so that it is not repeated."""
 
     draft: DraftId
     step: str
     answer: TextId
     spent: ModelUsage = ModelUsage()
+    """What the step's model calls cost. It replaces the amount in ``booked``."""
     stands: tuple[Cited, ...] = ()
+    """The items that the draft is made from, with their stamps. If it is empty, the earlier ones stay."""
     booked: ModelUsage = ModelUsage()
+    """The cost that was booked in advance for the step's model calls."""
 
 
 @kind("drafted")
 class Drafted(Fact):
-    """A draft to be approved; fields as in ``CrewReported``. If ``by`` edited it, only reactions after ``at`` count."""
+    """Records the text of a draft, which can now be approved.
+
+    The fields that ``CrewReported`` has too mean the same as there.
+    """
 
     draft: DraftId
     engine: DraftEngine
@@ -121,13 +136,15 @@ class Drafted(Fact):
     dropped: int = 0
     trouble: str | None = None
     by: Provenance | None = None
+    """The person who made this text by editing the proposal, if anybody did."""
     at: Instant = Instant(0)
+    """The time of that edit. Only reactions after it count."""
     fault: CrewFault | None = None
 
 
 @kind("notes-quoted")
 class NotesQuoted(Fact):
-    """Fields as in ``NotesRead``."""
+    """Records which sessions' notes a draft of findings quotes. The fields mean the same as in ``NotesRead``."""
 
     draft: DraftId
     quotes: tuple[Quoted, ...]
@@ -136,7 +153,7 @@ class NotesQuoted(Fact):
 
 @kind("draft-approved")
 class DraftApproved(Fact):
-    """``body`` is the text that was approved, and no other."""
+    """Records that a draft was approved. The approval holds for the text ``body`` and no other."""
 
     draft: DraftId
     body: TextId
@@ -146,16 +163,17 @@ class DraftApproved(Fact):
 
 @kind("draft-ended")
 class DraftEnded(Fact):
-    """The draft ended without approval. ``provenance`` absent: not by a person."""
+    """Records that a draft ended without approval."""
 
     draft: DraftId
     ending: Ending
     provenance: Provenance | None = None
+    """The person who ended the draft, or None if no person did."""
 
 
 @kind("auto-update-stopped")
 class AutoUpdateStopped(Fact):
-    """The section of ``item`` is not updated any more."""
+    """Records that ecos no longer updates the section of ``item`` automatically."""
 
     item: IssueId
     purpose: DraftPurpose
@@ -164,7 +182,7 @@ class AutoUpdateStopped(Fact):
 
 @kind("section-declined")
 class SectionDeclined(Fact):
-    """A person undid the section of ``item``: it is removed, and not updated any more."""
+    """Records that a person undid the section of ``item``, so ecos removes it and no longer updates it."""
 
     item: IssueId
     provenance: Provenance
@@ -187,38 +205,42 @@ class Redrafted(Detail):
 
 @kind("quotation-erased")
 class QuotationErased(Detail):
-    """A note that ``draft`` shows is erased, or a statement that it quotes is not in the issue any more."""
+    """Says that something which ``draft`` quotes is gone: a note was erased, or a statement has left the issue."""
 
     draft: DraftId
 
 
 @kind("proposal-seen")
 class ProposalSeen(Detail):
-    """What the comment that proposes ``draft`` shows when somebody approves the draft.
-
-    ``text``: the draft's own text, if the comment shows exactly that; absent if it shows other words, or if GitHub
-    could not be asked. ``since``: since when it has been there unchanged, in GitHub's time; ``edited``: since an edit,
-    not since it was written. ``flaw``: why the text cannot be written into the issue.
-    """
+    """What the comment that proposes ``draft`` shows on GitHub at the moment when somebody approves the draft."""
 
     draft: DraftId
     text: TextId | None = None
+    """The draft's own text, if the comment shows exactly that.
+
+    It is None if the comment shows other words, or if GitHub could not be asked.
+    """
     since: Instant = Instant(0)
+    """The time since which the comment has been unchanged, by GitHub's clock."""
     edited: bool = False
+    """Whether ``since`` is the time of an edit rather than the time at which the comment was written."""
     flaw: MistakeKind | None = None
+    """The reason why the text cannot be written into the issue, if there is one."""
 
 
 class SectionEnd(StrEnum):
-    """What happened to a section. ``THEIRS``: a person edited or removed it, so it was left alone. ``UNPLACED``: it did
-    not fit, and a notice is in the thread.
-    """
+    """The outcome of an attempt to write or remove a section in an issue's body."""
 
     WRITTEN = "written"
     GONE = "gone"
     THEIRS = "theirs"
+    """A person edited or removed the section, so ecos left it alone."""
     UNPLACED = "unplaced"
+    """The section did not fit into the body, and a notice in the thread says so."""
 
 
 @kind("section-ended")
 class SectionEnded(WriteDetail):
+    """The detail of a receipt that holds the outcome of writing or removing a section."""
+
     end: SectionEnd

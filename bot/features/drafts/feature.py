@@ -1,41 +1,41 @@
-"""What this feature adds to the tables of the core."""
+"""Declares the commands, rules, folds, writes and workers that the drafts feature adds to the core."""
 
-from bot.features.drafts.closing import CLOSING
-from bot.features.drafts.commands import ROWS
-from bot.features.drafts.due import due, withdrawn
+from bot.features.drafts.closing import CLOSE_PROPOSAL_WRITE
+from bot.features.drafts.commands import COMMAND_SPECS
+from bot.features.drafts.due import close_ended_proposals, refresh_affected_sections
 from bot.features.drafts.events import EVENTS
 from bot.features.drafts.folds import FOLDS, RECEIPTS
-from bot.features.drafts.handlers import MEANINGS, REVERSALS
+from bot.features.drafts.handlers import COMMAND_HANDLERS, REVERSALS
 from bot.features.drafts.needs import NEEDS
 from bot.features.drafts.purposes import PURPOSES
-from bot.features.drafts.rule import draft
-from bot.features.drafts.sentences import SENTENCES
+from bot.features.drafts.rule import decide_draft_inbound
+from bot.features.drafts.sentences import LOG_DESCRIPTIONS
 from bot.features.drafts.story import TRACE
-from bot.features.drafts.table import HANDLED, OPEN, SECTIONS, SEEN
-from bot.features.drafts.texts import WORDINGS, reasons
+from bot.features.drafts.table import HANDLED_SESSIONS, OPEN_DRAFTS, SECTION_TABLES, SEEN_MASTERS
+from bot.features.drafts.texts import MESSAGE_RENDERERS, explain_drafts
 from bot.features.drafts.watchers.master_watcher import MasterWatcher
 from bot.features.drafts.watchers.proposal_watcher import ProposalWatcher
 from bot.features.drafts.watchers.section_updater import SectionUpdater
 from bot.features.drafts.watchers.session_watcher import SessionWatcher
-from bot.features.drafts.write import KEPT, WRITES
+from bot.features.drafts.write import MAINTAINED_ASPECTS, WRITES
 from bot.features.drafts.writers import draft_runner, earlier_answer
 from bot.orchestrator.feature import Feature
 
 DRAFTS = Feature(
-    commands=ROWS,
-    command_handlers=MEANINGS,
+    commands=COMMAND_SPECS,
+    command_handlers=COMMAND_HANDLERS,
     folds=(*FOLDS, draft_runner.FOLD),
-    tables=(OPEN, HANDLED, SEEN, *SECTIONS.values()),
-    message_renderers=WORDINGS,
+    tables=(OPEN_DRAFTS, HANDLED_SESSIONS, SEEN_MASTERS, *SECTION_TABLES.values()),
+    message_renderers=MESSAGE_RENDERERS,
     receipt_handlers=RECEIPTS,
-    write_kinds=(*WRITES, CLOSING),
-    maintained_aspects=KEPT,
-    log_descriptions=(*SENTENCES, *draft_runner.SENTENCES),
-    item_explainers=(reasons,),
+    write_kinds=(*WRITES, CLOSE_PROPOSAL_WRITE),
+    maintained_aspects=MAINTAINED_ASPECTS,
+    log_descriptions=(*LOG_DESCRIPTIONS, *draft_runner.LOG_DESCRIPTIONS),
+    item_explainers=(explain_drafts,),
     undo_handlers=REVERSALS,
     history_tracers=(TRACE,),
-    rules=(draft, draft_runner.book),
-    final_rules=(due, withdrawn),
+    rules=(decide_draft_inbound, draft_runner.decide_cost_booking),
+    final_rules=(refresh_affected_sections, close_ended_proposals),
     decision_inputs=(NEEDS, earlier_answer.NEEDS),
     workers=(
         *dict.fromkeys(row.writer for row in PURPOSES.values()),

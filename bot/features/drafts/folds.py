@@ -1,9 +1,9 @@
-"""How the facts about drafts change the state."""
+"""Applies the facts about drafts to the state."""
 
 from dataclasses import replace
 
 from bot.features.drafts.facts import (
-    ASPECTS,
+    SECTION_ASPECTS,
     AutoUpdateStopped,
     CrewAnswered,
     DraftApproved,
@@ -20,20 +20,20 @@ from bot.features.drafts.facts import (
 )
 from bot.features.drafts.messages import DraftProposed
 from bot.features.drafts.purposes import PURPOSES
-from bot.features.drafts.quoting import place_of, waiting_at
+from bot.features.drafts.quoting import list_sessions_awaiting_draft, make_notes_place
 from bot.features.drafts.table import (
-    HANDLED,
-    OPEN,
-    SECTIONS,
-    SEEN,
+    HANDLED_SESSIONS,
+    OPEN_DRAFTS,
+    SECTION_TABLES,
+    SEEN_MASTERS,
     Draft,
     Handled,
     Section,
     Seen,
-    open_at,
-    seen_at,
+    get_seen_marks,
+    list_open_drafts,
 )
-from bot.features.drafts.writers.masters import applied
+from bot.features.drafts.writers.masters import apply_mark_changes
 from bot.record.action import Aspect, Reply
 from bot.record.draft import DraftPurpose
 from bot.record.link import Origin
@@ -51,9 +51,14 @@ from bot.state.pending import DueErasure, PendingAction
 from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId
 
 
-def _ask(branch: State, fact: DraftAsked, index: Index, now: Instant) -> None:
-    sessions = waiting_at(fact.item, branch) if PURPOSES[fact.purpose].of_sessions else ()
-    asked = Draft(
+def _fold_draft_asked(branch: State, fact: DraftAsked, index: Index, now: Instant) -> None:
+    """Add the requested draft to the open drafts, with the closed sessions that wait for it."""
+    sessions = (
+        list_sessions_awaiting_draft(fact.item, branch)
+        if PURPOSES[fact.purpose].shows_session_notes
+        else ()
+    )
+    draft = Draft(
         item=fact.item,
         purpose=fact.purpose,
         by=fact.provenance,
@@ -67,194 +72,240 @@ def _ask(branch: State, fact: DraftAsked, index: Index, now: Instant) -> None:
         wish=fact.wish,
         revises=fact.revises,
     )
-    OPEN.put(branch, fact.draft, asked, index)
+    OPEN_DRAFTS.put(branch, fact.draft, draft, index)
 
 
-def _step(branch: State, fact: CrewAnswered, index: Index, now: Instant) -> None:
-    known = OPEN.of(branch).get(fact.draft)
-    if known is None:
+def _fold_crew_answered(branch: State, fact: CrewAnswered, index: Index, now: Instant) -> None:
+    """Append a finished step to its draft, and replace the cost that was booked for it with the actual cost."""
+    draft = OPEN_DRAFTS.of(branch).get(fact.draft)
+    if draft is None:
         return
-    stepped = replace(
-        known,
-        steps=(*known.steps, (fact.step, fact.answer)),
-        spent=known.spent.subtract(fact.booked) + fact.spent,
-        stands=fact.stands or known.stands,
+    updated_draft = replace(
+        draft,
+        steps=(*draft.steps, (fact.step, fact.answer)),
+        spent=draft.spent.subtract(fact.booked) + fact.spent,
+        stands=fact.stands or draft.stands,
     )
-    OPEN.put(branch, fact.draft, stepped, index)
+    OPEN_DRAFTS.put(branch, fact.draft, updated_draft, index)
     record_model_usage(branch, fact.spent, fact.booked, now)
 
 
-def _quote(branch: State, fact: NotesQuoted, index: Index, now: Instant) -> None:
-    known = OPEN.of(branch).get(fact.draft)
-    if known is not None:
-        OPEN.put(
-            branch, fact.draft, replace(known, quotes=fact.quotes, extends=fact.extends), index
+def _fold_notes_quoted(branch: State, fact: NotesQuoted, index: Index, now: Instant) -> None:
+    """Store in the open draft which sessions it quotes, and which approved draft it extends."""
+    draft = OPEN_DRAFTS.of(branch).get(fact.draft)
+    if draft is not None:
+        OPEN_DRAFTS.put(
+            branch, fact.draft, replace(draft, quotes=fact.quotes, extends=fact.extends), index
         )
 
 
-def _note(branch: State, fact: MastersNoted, index: Index, now: Instant) -> None:
+def _fold_masters_noted(branch: State, fact: MastersNoted, index: Index, now: Instant) -> None:
+    """Record the master issues' statuses as seen, or store them in the draft that will report them."""
     if fact.draft is None:
-        _see(branch, fact.item, fact.marks, index)
-    elif known := OPEN.of(branch).get(fact.draft):
-        OPEN.put(branch, fact.draft, replace(known, news=fact.marks), index)
+        _record_seen_marks(branch, fact.item, fact.marks, index)
+    elif draft := OPEN_DRAFTS.of(branch).get(fact.draft):
+        OPEN_DRAFTS.put(branch, fact.draft, replace(draft, news=fact.marks), index)
 
 
-def _see(branch: State, item: IssueId, changes: tuple[Mark, ...], index: Index) -> None:
-    if marks := applied(seen_at(item, branch), changes):
-        SEEN.put(branch, item, Seen(marks), index)
+def _record_seen_marks(
+    branch: State, item: IssueId, changes: tuple[Mark, ...], index: Index
+) -> None:
+    """Apply ``changes`` to the statuses of linked master issues that ``item`` has seen."""
+    if marks := apply_mark_changes(get_seen_marks(item, branch), changes):
+        SEEN_MASTERS.put(branch, item, Seen(marks), index)
     else:
-        SEEN.drop(branch, item, index)
+        SEEN_MASTERS.drop(branch, item, index)
 
 
-def _draft(branch: State, fact: Drafted, index: Index, now: Instant) -> None:
-    known = OPEN.of(branch).get(fact.draft)
-    if known is None:
+def _fold_drafted(branch: State, fact: Drafted, index: Index, now: Instant) -> None:
+    """Store the text of an open draft. If a person edited it, also record that person's latest edit."""
+    draft = OPEN_DRAFTS.of(branch).get(fact.draft)
+    if draft is None:
         return
-    edits = known.edits
+    edits = draft.edits
     if fact.by is not None:
         edits = (
-            *(one for one in edits if one.by != fact.by.by),
+            *(edit for edit in edits if edit.by != fact.by.by),
             DescriptionEdit(fact.at, fact.by.by),
         )
-    drafted = replace(
-        known,
+    updated_draft = replace(
+        draft,
         edits=edits,
         engine=fact.engine,
         body=fact.body,
         cites=fact.cites,
         fault=fact.fault,
         edited_at=fact.at,
-        proposed=known.proposed or index,
+        proposed=draft.proposed or index,
     )
-    OPEN.put(branch, fact.draft, drafted, index)
+    OPEN_DRAFTS.put(branch, fact.draft, updated_draft, index)
 
 
-def _approve(branch: State, fact: DraftApproved, index: Index, now: Instant) -> None:
-    """The draft becomes the section of its item, if its purpose has one."""
-    known = OPEN.of(branch).get(fact.draft)
-    if known is None:
+def _fold_draft_approved(branch: State, fact: DraftApproved, index: Index, now: Instant) -> None:
+    """Close the approved draft, and make it the section of its item if its purpose has a section."""
+    draft = OPEN_DRAFTS.of(branch).get(fact.draft)
+    if draft is None:
         return
-    OPEN.drop(branch, fact.draft, index)
-    if known.purpose not in SECTIONS:
+    OPEN_DRAFTS.drop(branch, fact.draft, index)
+    if draft.purpose not in SECTION_TABLES:
         return
-    before = SECTIONS[known.purpose].of(branch).get(known.item)
-    kept = before.auto if before is not None else None
+    old_section = SECTION_TABLES[draft.purpose].of(branch).get(draft.item)
+    old_auto = old_section.auto if old_section is not None else None
     section = Section(
         fact.draft,
         fact.body,
-        names=_named(known),
-        by_hand=not known.anew,
-        stands=known.stands,
-        auto=known.by if known.auto or (known.anew and kept) else kept,
-        asked=None if known.unasked else known.by,
+        names=_list_other_cited_repos(draft),
+        by_hand=not draft.anew,
+        stands=draft.stands,
+        auto=draft.by if draft.auto or (draft.anew and old_auto) else old_auto,
+        asked=None if draft.unasked else draft.by,
         approved=fact.provenance,
-        engine=known.engine,
+        engine=draft.engine,
     )
-    _erase_section(branch, known.item, known.purpose, index)
-    _handle(branch, known, index)
-    SECTIONS[known.purpose].put(branch, known.item, section, index)
+    _schedule_section_erasure(branch, draft.item, draft.purpose, index)
+    _mark_sources_handled(branch, draft, index)
+    SECTION_TABLES[draft.purpose].put(branch, draft.item, section, index)
     if section.by_hand:
-        _forget_written(branch, known.item, ASPECTS[known.purpose])
+        _forget_last_written_text(branch, draft.item, SECTION_ASPECTS[draft.purpose])
 
 
-def _forget_written(branch: State, item: IssueId, aspect: Aspect) -> None:
-    """An approved text may replace whatever is there, so the text that was written last does not count any more."""
-    own = branch.own.get((item, aspect))
-    if own is not None:
+def _forget_last_written_text(branch: State, item: IssueId, aspect: Aspect) -> None:
+    """Forget which text ecos last wrote into a section, since an approved text may replace whatever is there."""
+    last_write = branch.own.get((item, aspect))
+    if last_write is not None:
         # The notice that the section does not fit was about another text. This one may fit.
-        unplaced = SectionEnded(SectionEnd.UNPLACED) in own.details
-        details = own.details.without(SectionEnded) if unplaced else own.details
-        branch.own = branch.own.set((item, aspect), replace(own, text=None, details=details))
+        did_not_fit = SectionEnded(SectionEnd.UNPLACED) in last_write.details
+        details = last_write.details.without(SectionEnded) if did_not_fit else last_write.details
+        branch.own = branch.own.set((item, aspect), replace(last_write, text=None, details=details))
 
 
-def _named(draft: Draft) -> tuple[RepoId, ...]:
-    """The other repositories whose items it cites. Names that a person added by editing are not included."""
+def _list_other_cited_repos(draft: Draft) -> tuple[RepoId, ...]:
+    """List the repositories, other than the draft's own, whose items ``draft`` cites.
+
+    Names that a person added by editing the proposal are not included.
+    """
     return tuple(sorted({cited.item.repo for cited in draft.cites} - {draft.item.repo}))
 
 
-def _end(branch: State, fact: DraftEnded, index: Index, now: Instant) -> None:
-    known = OPEN.of(branch).get(fact.draft)
-    if known is None:
+def _fold_draft_ended(branch: State, fact: DraftEnded, index: Index, now: Instant) -> None:
+    """Remove a draft that ended without approval, and schedule the erasure of its copies of notes."""
+    draft = OPEN_DRAFTS.of(branch).get(fact.draft)
+    if draft is None:
         return
-    OPEN.drop(branch, fact.draft, index)
-    _handle(branch, known, index, again=fact.ending in (Ending.REPLACED, Ending.STALE))
-    if known.quotes:
-        _erase(branch, fact.draft, place_of(fact.draft, known.item), index)
-        if known.comment is not None:  # the webhooks of edits contain the notes too
-            _erase(
+    OPEN_DRAFTS.drop(branch, fact.draft, index)
+    _mark_sources_handled(
+        branch, draft, index, still_pending=fact.ending in (Ending.REPLACED, Ending.STALE)
+    )
+    if draft.quotes:
+        _schedule_notes_erasure(branch, fact.draft, make_notes_place(fact.draft, draft.item), index)
+        if draft.comment is not None:  # the webhooks of edits contain the notes too
+            _schedule_notes_erasure(
                 branch,
                 fact.draft,
-                convert_origin_to_place(Origin(known.item, known.comment)),
+                convert_origin_to_place(Origin(draft.item, draft.comment)),
                 index,
             )
 
 
-def _handle(branch: State, draft: Draft, index: Index, *, again: bool = False) -> None:
-    """Mark the news and closed sessions of ``draft`` as handled, or as waiting ``again``. Forget deleted sessions."""
-    if draft.news and not again:
-        _see(branch, draft.item, draft.news, index)
-    mine = {*draft.sessions, *(one.session for one in draft.quotes if one.closed)}
-    if mine:
-        before = {*(HANDLED.of(branch).get(draft.item) or Handled()).sessions}
-        after = before - mine if again else before | mine
-        kept = sorted(name for name in after if name in SESSIONS.of(branch))
-        HANDLED.put(branch, draft.item, Handled(tuple(kept)), index)
+def _mark_sources_handled(
+    branch: State, draft: Draft, index: Index, *, still_pending: bool = False
+) -> None:
+    """Mark the master issues' news and the closed sessions that ``draft`` covers as handled.
+
+    With ``still_pending``, they wait for another draft instead. Deleted sessions are forgotten.
+    """
+    if draft.news and not still_pending:
+        _record_seen_marks(branch, draft.item, draft.news, index)
+    draft_sessions = {*draft.sessions, *(quote.session for quote in draft.quotes if quote.closed)}
+    if draft_sessions:
+        before = {*(HANDLED_SESSIONS.of(branch).get(draft.item) or Handled()).sessions}
+        after = before - draft_sessions if still_pending else before | draft_sessions
+        existing_sessions = sorted(
+            session_id for session_id in after if session_id in SESSIONS.of(branch)
+        )
+        HANDLED_SESSIONS.put(branch, draft.item, Handled(tuple(existing_sessions)), index)
 
 
-def _erase_section(branch: State, item: IssueId, purpose: DraftPurpose, index: Index) -> None:
-    section = SECTIONS[purpose].of(branch).get(item)
-    if section is not None and PURPOSES[purpose].of_sessions:
-        _erase(branch, section.draft, place_of(section.draft, item), index)
+def _schedule_section_erasure(
+    branch: State, item: IssueId, purpose: DraftPurpose, index: Index
+) -> None:
+    """Schedule the erasure of the stored texts of the section of ``item``, if that section shows notes of sessions."""
+    section = SECTION_TABLES[purpose].of(branch).get(item)
+    if section is not None and PURPOSES[purpose].shows_session_notes:
+        _schedule_notes_erasure(branch, section.draft, make_notes_place(section.draft, item), index)
 
 
-def _erase(branch: State, name: DraftId, place: Place, index: Index) -> None:
+def _schedule_notes_erasure(branch: State, draft_id: DraftId, place: Place, index: Index) -> None:
+    """Schedule the erasure of a draft's copy of notes, which is stored at ``place``."""
     erasure = DueErasure(
-        index, f"crew:{name}:report", "the draft's copy of notes is not needed any more"
+        index, f"crew:{draft_id}:report", "the draft's copy of notes is not needed any more"
     )
     branch.erasing = branch.erasing.set(place, erasure)
 
 
-def _stop(branch: State, fact: AutoUpdateStopped, index: Index, now: Instant) -> None:
-    section = SECTIONS[fact.purpose].of(branch).get(fact.item)
+def _fold_auto_update_stopped(
+    branch: State, fact: AutoUpdateStopped, index: Index, now: Instant
+) -> None:
+    """Turn off the automatic updates of a section, and drop those that are being drafted."""
+    section = SECTION_TABLES[fact.purpose].of(branch).get(fact.item)
     if section is not None:
-        SECTIONS[fact.purpose].put(branch, fact.item, replace(section, auto=None), index)
-    _drop_updates(branch, fact.item, fact.purpose, index)
+        SECTION_TABLES[fact.purpose].put(branch, fact.item, replace(section, auto=None), index)
+    _drop_auto_update_drafts(branch, fact.item, fact.purpose, index)
     graph.bump_item_version(branch, fact.item, index)
 
 
-def _drop_updates(branch: State, item: IssueId, purpose: DraftPurpose, index: Index) -> None:
-    for name in [name for name in open_at(item, branch, purpose) if OPEN.of(branch)[name].anew]:
-        OPEN.drop(branch, name, index)
+def _drop_auto_update_drafts(
+    branch: State, item: IssueId, purpose: DraftPurpose, index: Index
+) -> None:
+    """Remove the open drafts that are automatic updates of the section of ``item``."""
+    for draft_id in [
+        draft_id
+        for draft_id in list_open_drafts(item, branch, purpose)
+        if OPEN_DRAFTS.of(branch)[draft_id].anew
+    ]:
+        OPEN_DRAFTS.drop(branch, draft_id, index)
 
 
-def _decline(branch: State, fact: SectionDeclined, index: Index, now: Instant) -> None:
-    _erase_section(branch, fact.item, fact.purpose, index)
-    SECTIONS[fact.purpose].drop(branch, fact.item, index)
-    _drop_updates(branch, fact.item, fact.purpose, index)
+def _fold_section_declined(
+    branch: State, fact: SectionDeclined, index: Index, now: Instant
+) -> None:
+    """Remove a section that a person undid, along with the automatic updates that are being drafted for it."""
+    _schedule_section_erasure(branch, fact.item, fact.purpose, index)
+    SECTION_TABLES[fact.purpose].drop(branch, fact.item, index)
+    _drop_auto_update_drafts(branch, fact.item, fact.purpose, index)
 
 
 FOLDS = (
-    Fold(DraftAsked, _ask),
-    Fold(CrewAnswered, _step),
-    Fold(NotesQuoted, _quote),
-    Fold(MastersNoted, _note),
-    Fold(Drafted, _draft),
-    Fold(DraftApproved, _approve),
-    Fold(DraftEnded, _end),
-    Fold(AutoUpdateStopped, _stop),
-    Fold(SectionDeclined, _decline),
+    Fold(DraftAsked, _fold_draft_asked),
+    Fold(CrewAnswered, _fold_crew_answered),
+    Fold(NotesQuoted, _fold_notes_quoted),
+    Fold(MastersNoted, _fold_masters_noted),
+    Fold(Drafted, _fold_drafted),
+    Fold(DraftApproved, _fold_draft_approved),
+    Fold(DraftEnded, _fold_draft_ended),
+    Fold(AutoUpdateStopped, _fold_auto_update_stopped),
+    Fold(SectionDeclined, _fold_section_declined),
 )
 
 
-def _posted(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """Note where a proposal was written, so that reactions and edits are found there. No decision depends on it."""
+def _record_proposal_comment(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
+    """Record in which comment a proposal was posted, so that reactions and edits are looked for there.
+
+    No decision depends on this change.
+    """
     if not isinstance(pending.action, Reply) or done.comment is None:
         return
     for message in pending.action.messages:
-        known = OPEN.of(branch).get(message.draft) if isinstance(message, DraftProposed) else None
-        if known is not None and isinstance(message, DraftProposed):
-            shown = replace(known, comment=done.comment, shown_at=now)
-            OPEN.put(branch, message.draft, shown, index=None)
+        draft = (
+            OPEN_DRAFTS.of(branch).get(message.draft)
+            if isinstance(message, DraftProposed)
+            else None
+        )
+        if draft is not None and isinstance(message, DraftProposed):
+            posted_draft = replace(draft, comment=done.comment, shown_at=now)
+            OPEN_DRAFTS.put(branch, message.draft, posted_draft, index=None)
 
 
-RECEIPTS = (ReceiptHandler(Reply, _posted),)
+RECEIPTS = (ReceiptHandler(Reply, _record_proposal_comment),)

@@ -1,6 +1,6 @@
-"""The handlers of the commands about drafts: who may ask, what is open, what is out of date. Pure.
+"""Handles the commands about drafts: it checks who may ask, which drafts are open, and which are out of date. Pure.
 
-A draft depends on its text and on the items that it cites: when these change, it cannot be approved any more.
+A draft depends on its text and on the items that it cites. When these change, it cannot be approved any more.
 """
 
 from collections.abc import Iterator, Sequence
@@ -13,7 +13,7 @@ from bot.commands.command import Remark
 from bot.features.drafts import needs
 from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
 from bot.features.drafts.facts import (
-    ASPECTS,
+    SECTION_ASPECTS,
     AutoUpdateStopped,
     DraftApproved,
     DraftAsked,
@@ -37,7 +37,7 @@ from bot.features.drafts.messages import (
 )
 from bot.features.drafts.purposes import PURPOSES
 from bot.features.drafts.split.texts import SplitNotBegun
-from bot.features.drafts.table import OPEN, SECTIONS, open_at
+from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, list_open_drafts
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
     CommandHandler,
@@ -58,206 +58,259 @@ from bot.state.feature_tables.sessions import list_item_sessions
 from bot.state.model import State
 from bot.vocabulary import DAY, DraftId, Duration, Instant, IssueId, ItemKind, ItemState, Permission
 
-KEEPING = Permission.MAINTAIN
-"""The right to start or stop the updates of a section."""
-JUDGING = Permission.WRITE
-"""The right to approve or reject a draft: the same people may edit the issue's body on GitHub."""
-_COMMANDS = {DraftPurpose.BIBLIOGRAPHY: "research", DraftPurpose.SPLIT: "split"}
+AUTO_UPDATE_PERMISSION = Permission.MAINTAIN
+"""The permission that is needed to start or stop the automatic updates of a section."""
+APPROVAL_PERMISSION = Permission.WRITE
+"""The permission that is needed to approve or reject a draft. The same people may edit the issue's body on GitHub."""
+_COMMAND_NAME_BY_PURPOSE = {DraftPurpose.BIBLIOGRAPHY: "research", DraftPurpose.SPLIT: "split"}
 
 
-def draft_id(cause: str, item: IssueId) -> DraftId:
-    """The id of the draft that ``cause`` asks for at ``item``. It reveals nothing, since causes cannot be guessed."""
+def make_draft_id(cause: str, item: IssueId) -> DraftId:
+    """Derive the id of the draft that ``cause`` requests for ``item``.
+
+    The id reveals nothing, since causes cannot be guessed.
+    """
     return DraftId(sha256(f"{cause}/{item.repo}/{item.number}".encode()).hexdigest()[:8])
 
 
-def _research(command: Research, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    domain = _locate_words(command.domain, speaker)
-    return _docs(Docs(DraftPurpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain=domain)
+def _handle_research(command: Research, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Handle `/ecos research` by requesting a draft of a bibliography."""
+    domain = _locate_remark(command.domain, speaker)
+    return _handle_docs(
+        Docs(DraftPurpose.BIBLIOGRAPHY, command.issue), speaker, situation, domain=domain
+    )
 
 
-def _locate_words(remark: Remark | None, speaker: Speaker) -> Span | str:
-    """Return where the words are in a comment, so that they are erased with it; or those of the terminal."""
+def _locate_remark(remark: Remark | None, speaker: Speaker) -> Span | str:
+    """Return the span of a command's free text in its comment, or the text itself if it was typed on the terminal.
+
+    A span is stored instead of the words, so that they are erased with the comment.
+    """
     if remark is None:
         return ""
     return Span(speaker.text, remark.start, remark.end) if speaker.origin else remark.words
 
 
-def _split(command: Split, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_split(command: Split, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Handle `/ecos split` by requesting a draft of a split. Only an open issue can be split."""
     item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
-    known = situation.known.items[item]
-    if (known.kind, known.state) != (ItemKind.ISSUE, ItemState.OPEN):
+    snapshot = situation.known.items[item]
+    if (snapshot.kind, snapshot.state) != (ItemKind.ISSUE, ItemState.OPEN):
         return CommandAnswer(SplitNotBegun())
-    wish = _locate_words(command.wish, speaker)
-    return _docs(Docs(DraftPurpose.SPLIT, command.issue), speaker, situation, wish=wish)
+    wish = _locate_remark(command.wish, speaker)
+    return _handle_docs(Docs(DraftPurpose.SPLIT, command.issue), speaker, situation, wish=wish)
 
 
-def _docs(
+def _handle_docs(
     command: Docs,
     speaker: Speaker,
     situation: Situation,
     domain: Span | str = "",
     wish: Span | str = "",
 ) -> CommandAnswer:
-    """Ask for a draft, or stop the updates of the section."""
+    """Handle `/ecos docs`: request a draft, stop the updates of a section, or turn the ticking of boxes on or off."""
     item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
-    persistent = command.auto or command.stop or command.tick
-    ticks = command.tick or (command.stop and command.purpose is DraftPurpose.LINES)
-    if persistent and not (ticks or PURPOSES[command.purpose].updated):
+    is_lasting = command.auto or command.stop or command.tick
+    is_about_ticking = command.tick or (command.stop and command.purpose is DraftPurpose.LINES)
+    if is_lasting and not (is_about_ticking or PURPOSES[command.purpose].allows_auto_update):
         return CommandAnswer(AutoUpdateRefused(command.purpose))
-    needed = KEEPING if persistent else Permission.TRIAGE
+    needed_permission = AUTO_UPDATE_PERMISSION if is_lasting else Permission.TRIAGE
     right = get_speaker_right(item.repo, speaker, situation)
-    if not right.is_at_least(needed):
-        needs = needed.name.lower()
-        name = _COMMANDS.get(command.purpose, "docs")
-        return CommandAnswer(MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, name, needs))
+    if not right.is_at_least(needed_permission):
+        permission_name = needed_permission.name.lower()
+        command_name = _COMMAND_NAME_BY_PURPOSE.get(command.purpose, "docs")
+        return CommandAnswer(
+            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, command_name, permission_name)
+        )
     by = Provenance(speaker.provenance.by, speaker.provenance.login, right)
-    if ticks:
-        return lines.switch(item, None if command.stop else by, situation.known)
+    if is_about_ticking:
+        return lines.switch_ticking(item, None if command.stop else by, situation.known)
     if command.stop:
-        section = SECTIONS[command.purpose].of(situation.known).get(item)
-        news = section is not None and section.auto is not None
-        facts = (AutoUpdateStopped(item, command.purpose, by),) if news else ()
-        return CommandAnswer(AutoUpdateEnded(item, news=news), facts)
-    if PURPOSES[command.purpose].of_sessions and not list_item_sessions(item, situation.known):
+        section = SECTION_TABLES[command.purpose].of(situation.known).get(item)
+        had_auto_update = section is not None and section.auto is not None
+        facts = (AutoUpdateStopped(item, command.purpose, by),) if had_auto_update else ()
+        return CommandAnswer(AutoUpdateEnded(item, news=had_auto_update), facts)
+    if PURPOSES[command.purpose].shows_session_notes and not list_item_sessions(
+        item, situation.known
+    ):
         return CommandAnswer(NoFindings())
-    before = [*open_at(item, situation.known, command.purpose)]
+    open_ids = [*list_open_drafts(item, situation.known, command.purpose)]
     if speaker.was_answered:
-        return _end_superseded(before, speaker, situation)
-    drafts = (OPEN.of(situation.known)[one] for one in before)
-    if any(one.body is None and not one.is_update for one in drafts):
+        return _end_superseded_drafts(open_ids, speaker, situation)
+    open_drafts = (OPEN_DRAFTS.of(situation.known)[open_id] for open_id in open_ids)
+    if any(
+        open_draft.body is None and not open_draft.is_master_issue_update
+        for open_draft in open_drafts
+    ):
         return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_UNDERWAY, command="docs"))
-    draft = draft_id(situation.cause, item)
-    if draft in OPEN.of(situation.known):  # the same text asked for another purpose
-        draft = draft_id(f"{situation.cause}/{command.purpose}", item)
+    new_id = make_draft_id(situation.cause, item)
+    if new_id in OPEN_DRAFTS.of(situation.known):  # the same text asked for another purpose
+        new_id = make_draft_id(f"{situation.cause}/{command.purpose}", item)
     if command.purpose is DraftPurpose.BIBLIOGRAPHY:
-        before = []  # Open bibliographies stay until the new one is known to differ.
-    revised = None
-    if wish and before and not is_stale(before[-1], situation):
-        revised = before.pop()
-    ended: list[Fact] = [DraftEnded(one, Ending.REPLACED, by) for one in before]
-    wanted = DraftAsked(
-        draft=draft,
+        open_ids = []  # Open bibliographies stay until the new one is known to differ.
+    revised_id = None
+    if wish and open_ids and not is_draft_stale(open_ids[-1], situation):
+        revised_id = open_ids.pop()
+    ended: list[Fact] = [DraftEnded(open_id, Ending.REPLACED, by) for open_id in open_ids]
+    request = DraftAsked(
+        draft=new_id,
         item=item,
         purpose=command.purpose,
         provenance=by,
         at=speaker.at,
         auto=command.auto,
-        since=_start(command.since, speaker.at),
+        since=_resolve_since_option(command.since, speaker.at),
         domain=domain,
         wish=wish,
-        revises=revised,
+        revises=revised_id,
     )
-    here = speaker.origin is not None and speaker.origin.item == item
-    message = None if here else DraftingConfirmed(item, draft, command.auto)
-    return CommandAnswer(message, (*ended, wanted))
+    is_same_thread = speaker.origin is not None and speaker.origin.item == item
+    message = None if is_same_thread else DraftingConfirmed(item, new_id, command.auto)
+    return CommandAnswer(message, (*ended, request))
 
 
-def _end_superseded(
-    names: Sequence[DraftId], speaker: Speaker, situation: Situation
+def _end_superseded_drafts(
+    draft_ids: Sequence[DraftId], speaker: Speaker, situation: Situation
 ) -> CommandAnswer:
-    """A command that has its answer makes no draft and approves none. It only ends the drafts from before it."""
-    drafts = OPEN.of(situation.known)
-    older = (name for name in names if not speaker.is_late_and_written_before(drafts[name].at))
-    ended = (DraftEnded(name, Ending.REPLACED, speaker.provenance) for name in older)
+    """End those of ``draft_ids`` that are not newer than a command which has been answered already.
+
+    Such a command makes no draft and approves none. It only ends the drafts from before it.
+    """
+    drafts = OPEN_DRAFTS.of(situation.known)
+    older_ids = (
+        draft_id
+        for draft_id in draft_ids
+        if not speaker.is_late_and_written_before(drafts[draft_id].at)
+    )
+    ended = (DraftEnded(draft_id, Ending.REPLACED, speaker.provenance) for draft_id in older_ids)
     return CommandAnswer(None, tuple(ended))
 
 
-def _start(since: date | Duration | None, now: Instant) -> Instant:
-    """The start of that day in UTC; 0 for all time."""
+def _resolve_since_option(since: date | Duration | None, now: Instant) -> Instant:
+    """Return the start of the UTC day that ``since`` names as a date or as a time ago, or 0 for all time."""
     if since is None:
         return Instant(0)
     days = (since - date(1970, 1, 1)).days if isinstance(since, date) else (now - since) // DAY
     return Instant(max(0, days) * DAY)
 
 
-def _approve(command: Approve, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    found = _meant(command.draft, speaker, situation.known)
-    if isinstance(found, MistakeNoted):
-        return CommandAnswer(found)
+def _handle_approve(command: Approve, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Handle `/ecos approve`: approve the draft that is meant, or say why it cannot be approved."""
+    draft_id = _resolve_target_draft(command.draft, speaker, situation.known)
+    if isinstance(draft_id, MistakeNoted):
+        return CommandAnswer(draft_id)
     if speaker.was_answered:
-        return _end_superseded([found], speaker, situation)
-    draft = OPEN.of(situation.known)[found]
+        return _end_superseded_drafts([draft_id], speaker, situation)
+    draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     if speaker.late and speaker.at > max(draft.at, draft.shown_at) + PROPOSAL_EXPIRY:
         return CommandAnswer(NotRun(Hindrance.EXPIRED, "approve"))
     if speaker.shown not in (None, draft.body):
-        return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=found))
-    outcome = verdict(found, speaker.provenance, speaker.at, situation)
+        return CommandAnswer(MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=draft_id))
+    outcome = decide_approval(draft_id, speaker.provenance, speaker.at, situation)
     if isinstance(outcome, Message):
         return CommandAnswer(outcome)
     facts, ending = outcome
-    return CommandAnswer(DraftSettled(draft.item, found, ending, draft.purpose), facts)
+    return CommandAnswer(DraftSettled(draft.item, draft_id, ending, draft.purpose), facts)
 
 
-def _reject(command: Reject, speaker: Speaker, situation: Situation) -> CommandAnswer:
-    found = _meant(command.draft, speaker, situation.known)
-    if isinstance(found, MistakeNoted):
-        return CommandAnswer(found)
-    draft = OPEN.of(situation.known)[found]
+def _handle_reject(command: Reject, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Handle `/ecos reject`: end the draft that is meant, unless it was requested after the command was written."""
+    draft_id = _resolve_target_draft(command.draft, speaker, situation.known)
+    if isinstance(draft_id, MistakeNoted):
+        return CommandAnswer(draft_id)
+    draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     if speaker.is_late_and_written_before(draft.at):
         return CommandAnswer(NotRun(Hindrance.OVERRULED, "reject"))
-    facts = (DraftEnded(found, Ending.REJECTED, speaker.provenance),)
-    return CommandAnswer(DraftSettled(draft.item, found, Ending.REJECTED, draft.purpose), facts)
+    facts = (DraftEnded(draft_id, Ending.REJECTED, speaker.provenance),)
+    return CommandAnswer(DraftSettled(draft.item, draft_id, Ending.REJECTED, draft.purpose), facts)
 
 
-def _list(command: Drafts, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_list_drafts(command: Drafts, speaker: Speaker, situation: Situation) -> CommandAnswer:
+    """Handle `/ecos drafts`: list the drafts of this thread, or all drafts on the terminal."""
     return CommandAnswer(DraftsShown(speaker.origin.item if speaker.origin else None))
 
 
-def verdict(
-    name: DraftId, by: Provenance, at: Instant, situation: Situation
+def decide_approval(
+    draft_id: DraftId, by: Provenance, at: Instant, situation: Situation
 ) -> tuple[tuple[Fact, ...], Ending | None] | Message:
-    """The result of an approval: the draft is approved, or ends as out of date, or stays open with a message."""
-    draft = OPEN.of(situation.known)[name]
+    """Decide what happens when ``by`` approves a draft at the time ``at``.
+
+    If the draft is approved, return the facts and None. If it ends as out of date, return the facts and
+    ``Ending.STALE``. If it stays open, return a message that says why.
+    """
+    draft = OPEN_DRAFTS.of(situation.known)[draft_id]
     assert draft.body is not None, "only what is drafted is judged"
-    if is_stale(name, situation):
-        return (DraftEnded(name, Ending.STALE, by),), Ending.STALE
-    if (unfit := _unshown(name, at, situation)) is not None:
-        return unfit
-    approved = DraftApproved(name, draft.body, by, at)
+    if is_draft_stale(draft_id, situation):
+        return (DraftEnded(draft_id, Ending.STALE, by),), Ending.STALE
+    if (mistake := _check_proposal_showed_draft(draft_id, at, situation)) is not None:
+        return mistake
+    approved = DraftApproved(draft_id, draft.body, by, at)
     effect = PURPOSES[draft.purpose].effect
-    more = effect.approve(approved, situation) if effect else ()
-    return more if isinstance(more, Message) else ((approved, *more), None)
+    effect_result = effect.approve(approved, situation) if effect else ()
+    return (
+        effect_result if isinstance(effect_result, Message) else ((approved, *effect_result), None)
+    )
 
 
-def _unshown(name: DraftId, at: Instant, situation: Situation) -> MistakeNoted | None:
-    """Why an approval ``at`` a time is invalid, if it is: it applies only to what the proposal showed then.
+def _check_proposal_showed_draft(
+    draft_id: DraftId, approved_at: Instant, situation: Situation
+) -> MistakeNoted | None:
+    """Return the mistake that makes an approval invalid, or None if it is valid.
 
-    GitHub's times are whole seconds, so within one second the order is unknown.
+    An approval applies only to what the proposal showed at ``approved_at``. GitHub's times are whole seconds,
+    so within one second the order of an edit and an approval is unknown.
     """
     proposals = situation.observed.details.get_all(ProposalSeen)
-    seen = next((one for one in proposals if one.draft == name), None)
-    if seen is None or seen.text is None or seen.text != OPEN.of(situation.known)[name].body:
+    seen = next((proposal for proposal in proposals if proposal.draft == draft_id), None)
+    if (
+        seen is None
+        or seen.text is None
+        or seen.text != OPEN_DRAFTS.of(situation.known)[draft_id].body
+    ):
         flaw = seen.flaw if seen is not None else None
-        return MistakeNoted(flaw or MistakeKind.DRAFT_NOT_SHOWN, suggestion=name)
-    if at < seen.since or (seen.edited and at == seen.since):
-        return MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=name)
-    return None if seen.flaw is None else MistakeNoted(seen.flaw, suggestion=name)
+        return MistakeNoted(flaw or MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
+    if approved_at < seen.since or (seen.edited and approved_at == seen.since):
+        return MistakeNoted(MistakeKind.DRAFT_EDITED_SINCE, suggestion=draft_id)
+    return None if seen.flaw is None else MistakeNoted(seen.flaw, suggestion=draft_id)
 
 
-def is_stale(name: DraftId, situation: Situation) -> bool:
-    """Whether the draft is out of date."""
-    draft = OPEN.of(situation.known)[name]
-    erased = QuotationErased(name) in situation.observed.details
-    return erased or PURPOSES[draft.purpose].is_stale(draft, situation.known)
+def is_draft_stale(draft_id: DraftId, situation: Situation) -> bool:
+    """Return whether an open draft is out of date, by the test of its purpose or because something it quotes
+    is gone.
+    """
+    draft = OPEN_DRAFTS.of(situation.known)[draft_id]
+    is_quotation_erased = QuotationErased(draft_id) in situation.observed.details
+    return is_quotation_erased or PURPOSES[draft.purpose].is_stale(draft, situation.known)
 
 
-def _meant(name: DraftId | None, speaker: Speaker, known: State) -> DraftId | MistakeNoted:
-    """The draft that is named, or the newest one in this thread."""
-    found = needs.meant_by(name, speaker.origin.item if speaker.origin else None, known)
-    if len(found) != 1:
-        example = found[0] if found else None
+def _resolve_target_draft(
+    draft_id: DraftId | None, speaker: Speaker, state: State
+) -> DraftId | MistakeNoted:
+    """Return the draft that a command names, or else the newest one in its thread.
+
+    Return a mistake if there is not exactly one such draft, or if it is still being written.
+    """
+    candidates = needs.list_candidate_drafts(
+        draft_id, speaker.origin.item if speaker.origin else None, state
+    )
+    if len(candidates) != 1:
+        example = candidates[0] if candidates else None
         return MistakeNoted(MistakeKind.NO_SUCH_DRAFT, command="drafts", suggestion=example)
-    if OPEN.of(known)[found[0]].body is None:
+    if OPEN_DRAFTS.of(state)[candidates[0]].body is None:
         return MistakeNoted(MistakeKind.DRAFT_UNDERWAY)
-    return found[0]
+    return candidates[0]
 
 
-def _describe_docs(command: Docs) -> CommandSubject:
-    """A draft awaits approval anyway. Only what goes on by itself can be overruled."""
+def _describe_docs_subject(command: Docs) -> CommandSubject:
+    """Say what a `/ecos docs` command refers to, so that ecos can tell whether it still applies when it is read late.
+
+    A draft awaits approval anyway. So a later command can overrule only the options whose effect goes on by
+    itself.
+    """
     if not (command.auto or command.tick or command.stop):
         return CommandSubject()
     return CommandSubject(
@@ -265,11 +318,16 @@ def _describe_docs(command: Docs) -> CommandSubject:
     )
 
 
-def _describe_split(command: Split) -> CommandSubject:
+def _describe_split_subject(command: Split) -> CommandSubject:
+    """Say that a `/ecos split` which is read late does not run if its issue was closed or edited since."""
     return CommandSubject((command.issue,), (Hindrance.CLOSED, Hindrance.EDITED))
 
 
-def _describe_approval(command: Approve) -> CommandSubject:
+def _describe_approval_subject(command: Approve) -> CommandSubject:
+    """Say that an approval which is read late does not run if the item was closed or edited, or the draft
+    rejected, since.
+    """
+
     def is_rejection(later: object) -> bool:
         if not isinstance(later, Reject):
             return False
@@ -278,37 +336,66 @@ def _describe_approval(command: Approve) -> CommandSubject:
     return CommandSubject((None,), (Hindrance.CLOSED, Hindrance.EDITED), revoked_by=is_rejection)
 
 
-MEANINGS = (
-    CommandHandler(Docs, _docs, elsewhere=needs.places_of, in_order=True, subject=_describe_docs),
-    CommandHandler(Research, _research, elsewhere=needs.places_of, in_order=True),
+COMMAND_HANDLERS = (
     CommandHandler(
-        Split, _split, elsewhere=needs.places_of, in_order=True, subject=_describe_split
+        Docs,
+        _handle_docs,
+        elsewhere=needs.list_other_target_repos,
+        in_order=True,
+        subject=_describe_docs_subject,
     ),
-    CommandHandler(Approve, _approve, reads=needs.judging, subject=_describe_approval),
-    CommandHandler(Reject, _reject, reads=needs.judging),
-    CommandHandler(Drafts, _list, reads=needs.listing),
+    CommandHandler(
+        Research, _handle_research, elsewhere=needs.list_other_target_repos, in_order=True
+    ),
+    CommandHandler(
+        Split,
+        _handle_split,
+        elsewhere=needs.list_other_target_repos,
+        in_order=True,
+        subject=_describe_split_subject,
+    ),
+    CommandHandler(
+        Approve,
+        _handle_approve,
+        reads=needs.list_keys_for_approval,
+        subject=_describe_approval_subject,
+    ),
+    CommandHandler(Reject, _handle_reject, reads=needs.list_keys_for_approval),
+    CommandHandler(Drafts, _handle_list_drafts, reads=needs.list_keys_for_drafts_command),
 )
 
 
 # `/ecos undo` for a section of an issue's body. A section that somebody edited belongs to that person, and stays.
 
 
-def _written(purpose: DraftPurpose, item: IssueId, known: State) -> Iterator[UndoableAct]:
-    own = known.own.get((item, ASPECTS[purpose]))
-    if item not in SECTIONS[purpose].of(known) or own is None or own.text is None:
+def _list_undoable_section(
+    purpose: DraftPurpose, item: IssueId, state: State
+) -> Iterator[UndoableAct]:
+    """Yield the section of ``item`` as an act that can be undone, if ecos wrote it and no person has edited it."""
+    last_write = state.own.get((item, SECTION_ASPECTS[purpose]))
+    if (
+        item not in SECTION_TABLES[purpose].of(state)
+        or last_write is None
+        or last_write.text is None
+    ):
         return
-    if SectionEnded(SectionEnd.THEIRS) not in own.details:
-        yield UndoableAct(item, PURPOSES[purpose].undo, own.at)
+    if SectionEnded(SectionEnd.THEIRS) not in last_write.details:
+        yield UndoableAct(item, PURPOSES[purpose].undo_name, last_write.at)
 
 
-def _take_back(
+def _undo_section(
     purpose: DraftPurpose, act: UndoableAct, speaker: Speaker, situation: Situation
 ) -> CommandAnswer:
+    """Handle `/ecos undo` for a section by having ecos remove it."""
     declined = SectionDeclined(act.item, speaker.provenance, purpose)
     return CommandAnswer(SectionRemoved(act.item, purpose), (declined,))
 
 
 REVERSALS = tuple(
-    UndoHandler(partial(_written, purpose), partial(_take_back, purpose), needed=JUDGING)
-    for purpose in SECTIONS
+    UndoHandler(
+        partial(_list_undoable_section, purpose),
+        partial(_undo_section, purpose),
+        needed=APPROVAL_PERMISSION,
+    )
+    for purpose in SECTION_TABLES
 )

@@ -1,4 +1,4 @@
-"""The feature's own inbounds: a crew's steps and its report, reactions, and timers."""
+"""Defines the inbounds that the drafts feature creates itself: a crew's steps and its report, reactions, and timers."""
 
 from bot.features.drafts.facts import Cited, Mark, Quoted
 from bot.record.draft import CrewFault, DraftEngine, ModelUsage, PapersChecked
@@ -6,56 +6,59 @@ from bot.record.inbound import Actor, CrewInbound, FeatureInbound
 from bot.record.kind import kind
 from bot.vocabulary import DraftId, Instant, IssueId, TextId
 
-LOOKUPS = "lookups"
-"""The step in which ecos notes what the planner of a split read of files."""
-VERIFIER = "verifier"
-"""The last step of a split, which ecos takes itself."""
-BRIEF = "brief"
-"""The name of the first step."""
+LOOKUPS_STEP = "lookups"
+"""The name of the step in which ecos records which files the planner of a split read."""
+VERIFIER_STEP = "verifier"
+"""The name of the last step of a split, which ecos takes itself."""
+BRIEF_STEP = "brief"
+"""The name of the first step of a draft, which stores the brief for the crew."""
 
 
 @kind("crew-stepped")
 class CrewStepped(CrewInbound):
-    """An agent answered: ``step`` is its name, ``answer`` its words. The first step is the brief itself; ``stands`` has
-    the items in it, with their stamps. ``spent`` replaces what was ``booked`` for the step.
-    """
+    """Reports that an agent of a crew has answered. The first step of a draft is the brief itself."""
 
     draft: DraftId
     item: IssueId
     step: str
+    """The name of the agent that answered, or of a step that ecos took itself."""
     answer: TextId
+    """The text of the answer."""
     spent: ModelUsage = ModelUsage()
+    """What the step cost. It replaces the amount that was ``booked`` for the step."""
     stands: tuple[Cited, ...] = ()
+    """The items in the brief, with their stamps."""
     booked: ModelUsage = ModelUsage()
 
     @property
     def described_items(self) -> tuple[IssueId, ...] | None:
-        return tuple(one.item for one in self.stands if one.stamp) if self.stands else None
+        return tuple(cited.item for cited in self.stands if cited.stamp) if self.stands else None
 
 
 @kind("crew-reported")
 class CrewReported(CrewInbound):
-    """A crew is done. ``body`` is the section as it will be shown; absent: there is no draft.
-
-    ``cites``: the items that it depends on. ``trouble``: why no crew wrote it, or why there is no draft, for the
-    operator; ``fault``: the same for everybody. ``report`` and ``dropped`` are in old logs only: what a crew wrote, and
-    how many of its sentences were left out.
-    """
+    """Reports that a crew is done with a draft, with its text or with the reason why there is none."""
 
     draft: DraftId
     item: IssueId
     engine: DraftEngine
     report: TextId | None
+    """What a crew wrote. Only old logs have this."""
     body: TextId | None
+    """The section as it will be shown, or None if there is no draft."""
     cites: tuple[IssueId, ...] = ()
+    """The items that the draft depends on."""
     dropped: int = 0
+    """How many of the crew's sentences were left out. Only old logs have this."""
     trouble: str | None = None
+    """The reason why no crew wrote the draft, or why there is no draft, in words for the operator."""
     fault: CrewFault | None = None
+    """The same reason as ``trouble``, in a form that everybody may see."""
 
 
 @kind("draft-lapsed")
 class DraftLapsed(FeatureInbound):
-    """A draft was neither approved nor rejected in time."""
+    """Reports that a draft was neither approved nor rejected in time."""
 
     draft: DraftId
     item: IssueId
@@ -63,7 +66,9 @@ class DraftLapsed(FeatureInbound):
 
 @kind("proposal-found-closed")
 class ProposalFoundClosed(FeatureInbound):
-    """The proposal says that its draft has ended, although the log does not, as after a restore."""
+    """Reports that a proposal on GitHub says that its draft has ended, although the log does not, as after a
+    restore.
+    """
 
     draft: DraftId
     item: IssueId
@@ -71,47 +76,50 @@ class ProposalFoundClosed(FeatureInbound):
 
 @kind("section-due")
 class SectionDue(FeatureInbound):
-    """Something that the section of ``item`` depends on has changed."""
+    """Reports that something which the section of ``item`` depends on has changed, so the section needs an update."""
 
     item: IssueId
 
 
 @kind("draft-judged")
 class DraftJudged(FeatureInbound):
-    """Somebody gave the proposal 👍 or 👎, ``at`` GitHub's time. Found by polling: reactions send no webhook."""
+    """Reports that somebody reacted to a proposal with 👍 or 👎. It is found by polling, since reactions send
+    no webhook.
+    """
 
     draft: DraftId
     item: IssueId
     by: Actor
     approves: bool
     at: Instant
+    """The time of the reaction, by GitHub's clock."""
 
 
 @kind("findings-due")
 class FindingsDue(FeatureInbound):
-    """A session of ``item`` is closed, and its findings can be proposed."""
+    """Reports that a session of ``item`` is closed, so its findings can be proposed."""
 
     item: IssueId
 
 
 @kind("notes-read")
 class NotesRead(FeatureInbound):
-    """``body`` is the section of findings as it will be shown; absent: there is nothing new.
-
-    ``extends``: the approved draft whose section it repeats. ``unheard``: how many replicas may have more notes.
-    """
+    """Reports that the notes of an item's sessions were read for a draft of findings."""
 
     draft: DraftId
     item: IssueId
     body: TextId | None
+    """The section of findings as it will be shown, or None if there is nothing new."""
     quotes: tuple[Quoted, ...] = ()
     extends: DraftId | None = None
+    """The approved draft whose section this one repeats."""
     unheard: int = 0
+    """The number of replicas that may have more notes."""
 
 
 @kind("draft-outdated")
 class DraftOutdated(FeatureInbound):
-    """Something that a draft quotes is gone, or has changed."""
+    """Reports that something which a draft quotes is gone, or has changed."""
 
     draft: DraftId
     item: IssueId
@@ -119,20 +127,24 @@ class DraftOutdated(FeatureInbound):
 
 @kind("masters-seen")
 class MastersSeen(FeatureInbound):
-    """Changes at the master issues linked to ``item``. ``news``: they need a draft; ``draft``: their draft."""
+    """Reports changes in the status of the master issues that are linked to ``item``."""
 
     item: IssueId
     marks: tuple[Mark, ...]
     news: bool = False
+    """Whether the changes need a new draft that reports them."""
     draft: DraftId | None = None
+    """The draft that reports the changes, if there is one already."""
 
 
-def report_cause(draft: DraftId) -> str:
+def make_report_cause(draft: DraftId) -> str:
+    """Return the cause under which the final report of ``draft`` is logged."""
     return f"crew:{draft}:report"
 
 
 DraftReport = CrewReported | NotesRead | PapersChecked
-AboutDraft = (
+"""The inbounds with which a writer delivers a finished draft."""
+InboundAboutDraft = (
     CrewStepped
     | CrewReported
     | NotesRead
@@ -142,4 +154,5 @@ AboutDraft = (
     | PapersChecked
     | ProposalFoundClosed
 )
-DraftInbound = AboutDraft | SectionDue | FindingsDue | MastersSeen
+"""The inbounds that concern one existing draft."""
+DraftInbound = InboundAboutDraft | SectionDue | FindingsDue | MastersSeen

@@ -1,4 +1,4 @@
-"""The messages about drafts; ``texts.py`` puts them into words."""
+"""Defines the messages about drafts. ``texts.py`` renders them."""
 
 from typing import ClassVar
 
@@ -11,7 +11,7 @@ from bot.vocabulary import DraftId, IssueId
 
 @kind("drafting-confirmed")
 class DraftingConfirmed(Message):
-    """A draft was asked for; it will be proposed in the thread of ``item``."""
+    """Confirms that a draft was requested, and says that it will be proposed in the thread of ``item``."""
 
     item: IssueId
     draft: DraftId
@@ -20,7 +20,7 @@ class DraftingConfirmed(Message):
 
 @kind("draft-proposed")
 class DraftProposed(Message):
-    """A draft to be approved."""
+    """Shows a draft and asks for its approval."""
 
     waits: ClassVar[bool] = True
 
@@ -29,23 +29,26 @@ class DraftProposed(Message):
 
 @kind("draft-failed")
 class DraftFailed(Message):
-    """``fault``: why there is no draft. ``trouble``: the same in words, in logs of earlier versions."""
+    """Says that a requested draft could not be written."""
 
     failed: ClassVar[bool] = True
 
     draft: DraftId
     trouble: str = ""
+    """The reason in words. Only logs of earlier versions have this."""
     fault: CrewFault | None = None
+    """The reason why there is no draft."""
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
 
 
 @kind("draft-settled")
 class DraftSettled(Message):
-    """``ending`` absent: approved, and its text goes into the body of ``item``."""
+    """Says that a draft was approved, or how else it ended."""
 
     item: IssueId
     draft: DraftId
     ending: Ending | None = None
+    """How the draft ended. None means that it was approved, and that its text goes into the body of ``item``."""
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
 
     @property
@@ -56,14 +59,14 @@ class DraftSettled(Message):
 
 @kind("drafts-shown")
 class DraftsShown(Message):
-    """The open drafts of ``item``, or of all items on the terminal, and the sections that are kept up to date."""
+    """Lists the open drafts of ``item``, or of all items on the terminal, and the sections that are kept up to date."""
 
     item: IssueId | None = None
 
 
 @kind("section-removed")
 class SectionRemoved(Message):
-    """ecos removes its section of ``item``, unless somebody edited it."""
+    """Says that ecos removes its section from ``item``, unless somebody edited it."""
 
     item: IssueId
     purpose: DraftPurpose = DraftPurpose.LINK_THEORY
@@ -71,19 +74,20 @@ class SectionRemoved(Message):
 
 @kind("auto-update-ended")
 class AutoUpdateEnded(Message):
-    """``lost``: the login that asked for the updates and lost the right to. ``edited``: a person edited the section.
-    ``news`` is false if there were no updates.
-    """
+    """Says that the section of ``item`` is no longer updated automatically."""
 
     item: IssueId
     lost: str | None = None
+    """The login of the person who asked for the updates, if they end because that person lost the right to ask."""
     news: bool = True
+    """False if there were no automatic updates to stop."""
     edited: bool = False
+    """Whether the updates end because a person edited the section."""
 
 
 @kind("auto-update-refused")
 class AutoUpdateRefused(Message):
-    """Each change of this section needs approval."""
+    """Says that this kind of section cannot be updated automatically, since each change of it needs approval."""
 
     failed: ClassVar[bool] = True
 
@@ -92,11 +96,14 @@ class AutoUpdateRefused(Message):
 
 @kind("no-bibliography")
 class NoBibliography(Message):
+    """Says why a check of references led to no proposal."""
+
     outcome: SyncOutcome
 
 
 @kind("no-findings")
 class NoFindings(Message):
-    """There is nothing new to propose. ``unheard``: how many replicas may have more notes."""
+    """Says that the sessions have no new findings to propose."""
 
     unheard: int = 0
+    """The number of replicas that may have more notes."""

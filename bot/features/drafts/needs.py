@@ -1,4 +1,4 @@
-"""What a decision about drafts needs: keys of the state, rights, and what the proposals show on GitHub."""
+"""Gathers what a decision about drafts needs: keys of the state, people's rights, and what proposals show on GitHub."""
 
 from collections.abc import Callable, Iterator
 from contextlib import suppress
@@ -6,7 +6,7 @@ from contextlib import suppress
 from bot.errors import Outage
 from bot.features.drafts import proposal_check, stamps
 from bot.features.drafts.commands import Approve, Docs, Drafts, Reject, Research, Split
-from bot.features.drafts.facts import ASPECTS, ProposalSeen, QuotationErased, Redrafted
+from bot.features.drafts.facts import SECTION_ASPECTS, ProposalSeen, QuotationErased, Redrafted
 from bot.features.drafts.inbounds import (
     CrewReported,
     DraftInbound,
@@ -15,9 +15,17 @@ from bot.features.drafts.inbounds import (
     SectionDue,
 )
 from bot.features.drafts.messages import DraftProposed
-from bot.features.drafts.quoting import place_of, quoted_texts
-from bot.features.drafts.section import placed
-from bot.features.drafts.table import OPEN, SECTIONS, THEORIES, Draft, Section, open_at, proposal_in
+from bot.features.drafts.quoting import list_quoted_texts, make_notes_place
+from bot.features.drafts.section import place_section
+from bot.features.drafts.table import (
+    LINK_THEORY_SECTIONS,
+    OPEN_DRAFTS,
+    SECTION_TABLES,
+    Draft,
+    Section,
+    find_draft_in_comment,
+    list_open_drafts,
+)
 from bot.github.comment import Shown, comment_call, read_shown
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.inputs.incoming_text import get_changed_repositories
@@ -36,223 +44,269 @@ from bot.text.section import Unplaceable
 from bot.vocabulary import FOREVER, DraftId, InstallationId, IssueId, RepoId
 
 
-def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
-    """People who approve or reject a draft, edit its proposal, or asked for updates of the section."""
+def _list_people_to_check(inbound: Inbound, state: State) -> Iterator[Actor]:
+    """Yield the people whose rights the decision on ``inbound`` needs.
+
+    They are those who approve or reject a draft, edit its proposal, or asked for automatic updates of the
+    section.
+    """
     match inbound:
         case CommentWritten():
-            by = inbound.source.sender
+            sender = inbound.source.sender
             if (
                 inbound.edited
-                and not by.bot
-                and proposal_in(inbound.item.id, inbound.comment.id, state)
+                and not sender.bot
+                and find_draft_in_comment(inbound.item.id, inbound.comment.id, state)
             ):
-                yield by
+                yield sender
         case DraftJudged():
             yield inbound.by
         case SectionDue(item):
-            section = THEORIES.of(state).get(item)
+            section = LINK_THEORY_SECTIONS.of(state).get(item)
             if section is not None and section.auto is not None:
                 yield Actor(section.auto.by, section.auto.login)
-        case CrewReported(name):
-            draft = OPEN.of(state).get(name)
+        case CrewReported(draft_id):
+            draft = OPEN_DRAFTS.of(state).get(draft_id)
             if draft is not None and draft.anew:
                 yield Actor(draft.by.by, draft.by.login)
         case _:
             return
 
 
-def _keys(inbound: Inbound, state: State) -> Iterator[str]:
+def _list_state_keys(inbound: Inbound, state: State) -> Iterator[str]:
+    """Yield the keys of the state that the rules for drafts read to decide on ``inbound``."""
     if isinstance(inbound, CommentWritten):
         return
     if isinstance(inbound, DraftInbound | ThreadLeft):
-        yield from _keys_about(inbound.item, state)
-    gone = inbound.item if isinstance(inbound, ItemTransferred) else None
-    changed = get_changed_repositories(inbound)
-    if not (changed or gone):
+        yield from _list_keys_for_item_drafts(inbound.item, state)
+    transferred_item = inbound.item if isinstance(inbound, ItemTransferred) else None
+    changed_repos = get_changed_repositories(inbound)
+    if not (changed_repos or transferred_item):
         return
-    for item, section in _sections(state):
-        cited_gone = any(cited.item == gone for cited in section.stands)
-        if cited_gone or changed.intersection((item.repo, *section.names)):
+    for item, section in _list_all_sections(state):
+        cites_transferred_item = any(cited.item == transferred_item for cited in section.stands)
+        if cites_transferred_item or changed_repos.intersection((item.repo, *section.names)):
             yield keys.make_item_key(item)
 
 
-def _sections(state: State) -> Iterator[tuple[IssueId, Section]]:
-    for table in SECTIONS.values():
+def _list_all_sections(state: State) -> Iterator[tuple[IssueId, Section]]:
+    for table in SECTION_TABLES.values():
         yield from table.of(state).items()
 
 
-def _keys_about(item: IssueId, state: State) -> Iterator[str]:
-    """The keys for a decision on the drafts of ``item``: its own, and those of all items that they cite."""
+def _list_keys_for_item_drafts(item: IssueId, state: State) -> Iterator[str]:
+    """Yield the state keys for a decision on the drafts of ``item``: its own, and those of all items that they cite."""
     yield keys.make_item_key(item)
-    for name in open_at(item, state):
-        yield from (keys.make_item_key(cited.item) for cited in OPEN.of(state)[name].cites)
+    for draft_id in list_open_drafts(item, state):
+        yield from (
+            keys.make_item_key(cited.item) for cited in OPEN_DRAFTS.of(state)[draft_id].cites
+        )
 
 
-def judging(command: Approve | Reject, here: IssueId | None, state: State) -> Iterator[str]:
-    """The keys for approving or rejecting a draft."""
-    drafts = OPEN.of(state)
-    known = drafts.get(command.draft) if command.draft is not None else None
-    anywhere = {one.item for one in drafts.values()} if here is None else {here}
-    items = {known.item} if known is not None else anywhere
+def list_keys_for_approval(
+    command: Approve | Reject, thread: IssueId | None, state: State
+) -> Iterator[str]:
+    """Yield the keys of the state that are read to approve or reject a draft."""
+    drafts = OPEN_DRAFTS.of(state)
+    named_draft = drafts.get(command.draft) if command.draft is not None else None
+    candidate_items = {draft.item for draft in drafts.values()} if thread is None else {thread}
+    items = {named_draft.item} if named_draft is not None else candidate_items
     for item in items:
-        yield from _keys_about(item, state)
+        yield from _list_keys_for_item_drafts(item, state)
 
 
-def listing(command: Drafts, here: IssueId | None, state: State) -> Iterator[str]:
-    if here is None:
-        yield from (keys.make_item_key(draft.item) for draft in OPEN.of(state).values())
-        yield from (keys.make_item_key(item) for item, _ in _sections(state))
-
-
-def meant_by(name: DraftId | None, here: IssueId | None, state: State) -> list[DraftId]:
-    """The drafts that ``name`` may mean; without it, the newest of each issue. In a thread, only the thread's own
-    drafts count, since they are approved there.
+def list_keys_for_drafts_command(
+    command: Drafts, thread: IssueId | None, state: State
+) -> Iterator[str]:
+    """Yield the keys of all items with a draft or a section if `drafts` is run on the terminal, and none in a
+    thread.
     """
-    waiting = [*open_at(here, state)] if here else [*OPEN.of(state)]
-    named = [one for one in waiting if name in (None, one)]
-    asked = [one for one in named if not OPEN.of(state)[one].anew] or named
-    drafts = OPEN.of(state)
-    ready = [one for one in asked if drafts[one].body] or asked
-    ready.sort(key=lambda one: drafts[one].proposed)
-    return [*{drafts[one].item: one for one in ready}.values()]
+    if thread is None:
+        yield from (keys.make_item_key(draft.item) for draft in OPEN_DRAFTS.of(state).values())
+        yield from (keys.make_item_key(item) for item, _ in _list_all_sections(state))
 
 
-def places_of(
-    command: Docs | Research | Split, where: RepositorySnapshot | None, state: State
+def list_candidate_drafts(
+    draft_id: DraftId | None, thread: IssueId | None, state: State
+) -> list[DraftId]:
+    """List the open drafts that a command may mean: the one with ``draft_id``, or without it the newest of each issue.
+
+    In a thread, only the thread's own drafts count, since they are approved there. Requested drafts are
+    preferred to automatic updates, and drafts with a text to those that are still being written.
+    """
+    open_ids = [*list_open_drafts(thread, state)] if thread else [*OPEN_DRAFTS.of(state)]
+    matching = [candidate for candidate in open_ids if draft_id in (None, candidate)]
+    requested = [
+        candidate for candidate in matching if not OPEN_DRAFTS.of(state)[candidate].anew
+    ] or matching
+    drafts = OPEN_DRAFTS.of(state)
+    ready = [candidate for candidate in requested if drafts[candidate].body] or requested
+    ready.sort(key=lambda candidate: drafts[candidate].proposed)
+    return [*{drafts[candidate].item: candidate for candidate in ready}.values()]
+
+
+def list_other_target_repos(
+    command: Docs | Research | Split, current_repo: RepositorySnapshot | None, state: State
 ) -> Iterator[RepoId]:
-    """The other repository in which something is to be drafted."""
+    """Yield the repository of the issue that ``command`` names, unless it is the one in which the command was given."""
     if command.issue is not None:
-        ref = name_lookup.resolve_mention(command.issue, where, state)
-        known = state.resolve_repository_name(ref.repo) if ref is not None else None
-        if known is not None and (where is None or known.snapshot.id != where.id):
-            yield known.snapshot.id
+        ref = name_lookup.resolve_mention(command.issue, current_repo, state)
+        repository = state.resolve_repository_name(ref.repo) if ref is not None else None
+        if repository is not None and (
+            current_repo is None or repository.snapshot.id != current_repo.id
+        ):
+            yield repository.snapshot.id
 
 
-async def _ask(
+async def _gather_details(
     asked: GatherRequest, asking: GatherSources
 ) -> tuple[tuple[Detail, ...], tuple[Text, ...]]:
-    """What the proposals of approved drafts show, and a person's new version of a draft."""
+    """Fetch what the proposals of the drafts being approved show, and a person's edited version of a draft.
+
+    Return the details for the decision, and the new texts that they name.
+    """
     if isinstance(asked.inbound, CommentWritten) and not (asked.commands or asked.inbound.edited):
         return (), ()
-    seen: list[Detail] = []
-    for name in approved_in(asked):
-        seen.append(await _proposal(asking, name, asked.state, asked.own))
-        seen += await _erased(asking, name, asked.state)
+    details: list[Detail] = []
+    for draft_id in list_drafts_being_approved(asked):
+        details.append(await _inspect_proposal(asking, draft_id, asked.state, asked.own))
+        details += await _check_quotations(asking, draft_id, asked.state)
     if isinstance(asked.inbound, DraftOutdated):
-        seen += await _erased(asking, asked.inbound.draft, asked.state)
-    match await _redraft(asking, asked.inbound, asked.state, asked.salt):
-        case Text() as made:
-            return (*seen, Redrafted(made.id)), (made,)
-        case ProposalSeen() as flawed:
-            return (*seen, flawed), ()
+        details += await _check_quotations(asking, asked.inbound.draft, asked.state)
+    match await _read_edited_draft(asking, asked.inbound, asked.state, asked.salt):
+        case Text() as edited_text:
+            return (*details, Redrafted(edited_text.id)), (edited_text,)
+        case ProposalSeen() as flawed_proposal:
+            return (*details, flawed_proposal), ()
         case None:
-            return tuple(seen), ()
+            return tuple(details), ()
 
 
-async def _erased(
-    asking: GatherSources, name: DraftId, state: State
+async def _check_quotations(
+    asking: GatherSources, draft_id: DraftId, state: State
 ) -> tuple[QuotationErased, ...]:
-    """Whether a quoted note or statement is gone. Raises Outage while a deleted comment's text is still there."""
-    draft = OPEN.of(state).get(name)
-    if draft is not None and (compared := stamps.texts_to_compare(draft, state)):
-        words = (
-            await asking.read_texts(TextRequest(tuple(filter(None, compared)), (), grammar()))
+    """Return a ``QuotationErased`` if a note or statement that the draft quotes is gone, or else nothing.
+
+    Raises Outage while the text of a deleted comment is still waiting to be erased.
+    """
+    draft = OPEN_DRAFTS.of(state).get(draft_id)
+    if draft is not None and (text_ids := stamps.list_texts_for_quote_check(draft, state)):
+        contents = (
+            await asking.read_texts(TextRequest(tuple(filter(None, text_ids)), (), grammar()))
         ).contents
-        return (QuotationErased(name),) if stamps.misquotes(draft, state, words.get) else ()
-    if draft is None or not (texts := quoted_texts(draft)):
+        return (
+            (QuotationErased(draft_id),)
+            if stamps.has_outdated_quotation(draft, state, contents.get)
+            else ()
+        )
+    if draft is None or not (texts := list_quoted_texts(draft)):
         return ()
-    looked = await asking.read_texts(TextRequest(texts, (), grammar()))
-    if any(text not in looked.contents for text in texts):
-        return (QuotationErased(name),)
+    lookup = await asking.read_texts(TextRequest(texts, (), grammar()))
+    if any(text not in lookup.contents for text in texts):
+        return (QuotationErased(draft_id),)
     if any(place.comment > 0 for place in state.erasing):
         raise Outage("a deleted comment is being erased, and the draft may quote it")
     return ()
 
 
-def approved_in(asked: GatherRequest) -> dict[DraftId, None]:
-    """The drafts that somebody approves."""
-    names: dict[DraftId, None] = {}
+def list_drafts_being_approved(asked: GatherRequest) -> dict[DraftId, None]:
+    """Return the ids of the drafts that the inbound approves by reaction or command, as the keys of a dict."""
+    draft_ids: dict[DraftId, None] = {}
     if isinstance(asked.inbound, DraftJudged) and asked.inbound.approves:
-        names[asked.inbound.draft] = None
-    for command, here in asked.commands:
+        draft_ids[asked.inbound.draft] = None
+    for command, thread in asked.commands:
         if isinstance(command, Approve):
-            found = meant_by(command.draft, here, asked.state)
-            names |= dict.fromkeys(found if len(found) == 1 else ())
-    return names
+            candidates = list_candidate_drafts(command.draft, thread, asked.state)
+            draft_ids |= dict.fromkeys(candidates if len(candidates) == 1 else ())
+    return draft_ids
 
 
-async def _proposal(
-    asking: GatherSources, name: DraftId, state: State, own: InstallationId | None
+async def _inspect_proposal(
+    asking: GatherSources, draft_id: DraftId, state: State, own_installation: InstallationId | None
 ) -> ProposalSeen:
-    """What the proposal of a draft shows. A proposal that is not posted yet can only be approved later."""
-    draft = OPEN.of(state).get(name)
+    """Fetch the comment that proposes a draft, and return what it shows.
+
+    A proposal that is not posted yet can only be approved later.
+    """
+    draft = OPEN_DRAFTS.of(state).get(draft_id)
     if draft is None or draft.body is None:
-        return ProposalSeen(name)
-    if draft.comment is None and _is_coming(name, state):
-        return ProposalSeen(name, draft.body, FOREVER)
+        return ProposalSeen(draft_id)
+    if draft.comment is None and _is_proposal_in_outbox(draft_id, state):
+        return ProposalSeen(draft_id, draft.body, FOREVER)
     item = state.items.get(draft.item)
-    around = item.body if item is not None else None
-    beside = {
-        ASPECTS[purpose]: section.body
-        for purpose, table in SECTIONS.items()
+    issue_body_id = item.body if item is not None else None
+    other_sections = {
+        SECTION_ASPECTS[purpose]: section.body
+        for purpose, table in SECTION_TABLES.items()
         if purpose is not draft.purpose and (section := table.of(state).get(draft.item))
     }
-    texts = tuple(filter(None, (draft.body, around, *beside.values())))
-    words = (await asking.read_texts(TextRequest(texts, (), grammar()))).contents
-    shown = await _shown(asking, draft, state, own)
-    body = words.get(around, "") if around is not None else ""
-    for aspect, text in beside.items():
+    texts = tuple(filter(None, (draft.body, issue_body_id, *other_sections.values())))
+    contents = (await asking.read_texts(TextRequest(texts, (), grammar()))).contents
+    comment = await _fetch_proposal_comment(asking, draft, state, own_installation)
+    body = contents.get(issue_body_id, "") if issue_body_id is not None else ""
+    for aspect, text in other_sections.items():
         with suppress(Unplaceable):  # then that section is not in the body either
-            body = placed(body, aspect, words.get(text))
-    return proposal_check.seen(name, draft, words.get(draft.body), body, shown)
+            body = place_section(body, aspect, contents.get(text))
+    return proposal_check.compare_proposal_with_draft(
+        draft_id, draft, contents.get(draft.body), body, comment
+    )
 
 
-async def _redraft(
+async def _read_edited_draft(
     asking: GatherSources, inbound: Inbound, state: State, salt: Callable[[], bytes]
 ) -> Text | ProposalSeen | None:
-    """A person's version of a draft in the comment that proposes it, or why it is unfit; ``None``: no change."""
+    """Return the new text of a draft whose proposal a person has edited.
+
+    Return a ``ProposalSeen`` with the flaw if that text cannot be used, and None if the draft did not change.
+    """
     if not isinstance(inbound, CommentWritten) or not inbound.edited or inbound.source.sender.bot:
         return None
     item = inbound.item.id
     comment = inbound.comment
-    name = proposal_in(item, comment.id, state)
-    if comment.body is None or name is None:
+    draft_id = find_draft_in_comment(item, comment.id, state)
+    if comment.body is None or draft_id is None:
         return None
-    draft = OPEN.of(state)[name]
-    looked = await asking.read_texts(
+    draft = OPEN_DRAFTS.of(state)[draft_id]
+    lookup = await asking.read_texts(
         TextRequest(tuple(filter(None, (comment.body, draft.body))), (), grammar())
     )
-    words = proposal_check.words_in(looked.contents.get(comment.body))
-    before = looked.contents.get(draft.body) if draft.body is not None else None
-    if words is None or proposal_check.same(words, before):
+    edited_text = proposal_check.extract_draft_text(lookup.contents.get(comment.body))
+    old_text = lookup.contents.get(draft.body) if draft.body is not None else None
+    if edited_text is None or proposal_check.is_same_text(edited_text, old_text):
         return None
-    shown = await _shown(asking, draft, state, inbound.source.installation)
-    if proposal_check.is_past(comment, words, shown):
+    current_comment = await _fetch_proposal_comment(
+        asking, draft, state, inbound.source.installation
+    )
+    if proposal_check.is_edit_superseded(comment, edited_text, current_comment):
         return None
-    flaw = proposal_check.flaw_of(words)
+    flaw = proposal_check.find_text_flaw(edited_text)
     if flaw is not None:
-        return ProposalSeen(name, flaw=flaw)
-    place = place_of(name, item) if draft.quotes else Place(item.repo, item.number)
-    return make_salted_text(words, salt(), place)
+        return ProposalSeen(draft_id, flaw=flaw)
+    place = make_notes_place(draft_id, item) if draft.quotes else Place(item.repo, item.number)
+    return make_salted_text(edited_text, salt(), place)
 
 
-async def _shown(
-    asking: GatherSources, draft: Draft, state: State, own: InstallationId | None
+async def _fetch_proposal_comment(
+    asking: GatherSources, draft: Draft, state: State, own_installation: InstallationId | None
 ) -> Shown | None:
-    """The comment that proposes ``draft``, as it is on GitHub now."""
-    home = state.repositories.get(draft.item.repo)
-    if draft.comment is None or home is None or home.installation is None:
+    """Fetch the comment that proposes ``draft``, as it is on GitHub now."""
+    repository = state.repositories.get(draft.item.repo)
+    if draft.comment is None or repository is None or repository.installation is None:
         return None
-    proposed = Origin(draft.item, draft.comment)
-    call = comment_call(home.installation, home.snapshot.name, proposed)
-    (outcome,) = await ask_github(asking, (call,), own)
+    origin = Origin(draft.item, draft.comment)
+    call = comment_call(repository.installation, repository.snapshot.name, origin)
+    (outcome,) = await ask_github(asking, (call,), own_installation)
     return read_shown(outcome)
 
 
-def _is_coming(name: DraftId, state: State) -> bool:
-    """Whether the draft's proposal is in the outbox: not yet written, or written without a receipt."""
-    owed = (one.action for one in state.outbox.values())
-    return any(DraftProposed(name) in one.messages for one in owed if isinstance(one, Reply))
+def _is_proposal_in_outbox(draft_id: DraftId, state: State) -> bool:
+    """Return whether the draft's proposal is in the outbox: not yet written, or written without a receipt."""
+    pending_actions = (pending.action for pending in state.outbox.values())
+    return any(
+        DraftProposed(draft_id) in action.messages
+        for action in pending_actions
+        if isinstance(action, Reply)
+    )
 
 
-NEEDS = DecisionNeeds(_keys, _people, _ask)
+NEEDS = DecisionNeeds(_list_state_keys, _list_people_to_check, _gather_details)

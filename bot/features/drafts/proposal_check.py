@@ -3,10 +3,10 @@
 import re
 import unicodedata
 
-from bot.features.drafts.facts import ASPECTS, ProposalSeen
-from bot.features.drafts.section import TooLong, placed
+from bot.features.drafts.facts import SECTION_ASPECTS, ProposalSeen
+from bot.features.drafts.section import BodyTooLong, place_section
 from bot.features.drafts.table import Draft, Section
-from bot.features.drafts.texts import DRAFT
+from bot.features.drafts.texts import DRAFT_SECTION
 from bot.github.comment import Shown
 from bot.github.objects import Item
 from bot.github.reader import if_present, item_call
@@ -18,106 +18,135 @@ from bot.text.address import is_hidden
 from bot.text.section import Unplaceable, digest, section_in, without_sections
 from bot.vocabulary import DraftId, IssueId, IssueRef
 
-_OPENING = f"<!-- ecos:section {DRAFT} "
-_SILENT = "<!-- -->"
+_OPENING_MARKER = f"<!-- ecos:section {DRAFT_SECTION} "
+_EMPTY_HTML_COMMENT = "<!-- -->"
 """The empty comment with which ecos keeps GitHub from turning a number into a link."""
-_UNSEEN = re.compile(r"<!|(?<!\\)(?:\\\\)*<\?")
-"""The start of a comment, a declaration or an instruction in HTML. GitHub shows none of them."""
-_DEFINITION = re.compile(
+_INVISIBLE_HTML = re.compile(r"<!|(?<!\\)(?:\\\\)*<\?")
+"""Matches the start of an HTML comment, declaration or processing instruction. GitHub shows none of them."""
+_INVISIBLE_LINK = re.compile(
     r"^[\s>*+-]*(?:[0-9]+[.)]\s*)?\[[^\]\n]+\]:|(?<![\\!])\[\s*\]\(", re.MULTILINE
 )
-"""An invisible definition, which can change where people's links or footnotes lead; or a link without words."""
+"""Matches a link without words, or an invisible definition that can change where people's links or footnotes lead."""
 
 
-def words_in(comment: str | None) -> str | None:
-    """The draft as ``comment`` shows it; ``None`` if its markers or all its words are gone.
+def extract_draft_text(comment: str | None) -> str | None:
+    """Return the draft as the proposal ``comment`` shows it, or None if its markers or all its words are gone.
 
-    It must come first, since text before it could hide it.
+    The draft must come first in the comment, since text before it could hide it.
     """
-    found = section_in(comment, DRAFT)
-    if comment is None or found is None or not found.content.strip():
+    section = section_in(comment, DRAFT_SECTION)
+    if comment is None or section is None or not section.content.strip():
         return None
     rest = without_sections(comment).lstrip()
-    first = comment.lstrip().startswith(_OPENING) and not rest.startswith(_OPENING)
-    return found.content if first else None
+    is_first = comment.lstrip().startswith(_OPENING_MARKER) and not rest.startswith(_OPENING_MARKER)
+    return section.content if is_first else None
 
 
-def same(one: str | None, other: str | None) -> bool:
-    """Whether both are known and have the same words."""
-    return one is not None and other is not None and digest(one) == digest(other)
+def is_same_text(text: str | None, other_text: str | None) -> bool:
+    """Return whether both texts are known and have the same digest."""
+    return text is not None and other_text is not None and digest(text) == digest(other_text)
 
 
-def is_past(written: CommentSnapshot, words: str, shown: Shown | None) -> bool:
-    """Whether the ``words`` that an edit has ``written`` were replaced since. The later edit has its own webhook."""
-    if shown is None:
+def is_edit_superseded(
+    edited_comment: CommentSnapshot, edited_text: str, current_comment: Shown | None
+) -> bool:
+    """Return whether the ``edited_text`` of an edit has been replaced since, or the comment is gone.
+
+    The later edit has its own webhook.
+    """
+    if current_comment is None:
         return True
-    newer = shown.since >= written.updated_at  # else GitHub shows what was there before
-    return newer and not same(words_in(shown.body), words)
+    is_current = (
+        current_comment.since >= edited_comment.updated_at
+    )  # else GitHub shows what was there before
+    return is_current and not is_same_text(extract_draft_text(current_comment.body), edited_text)
 
 
-def flaw_of(words: str) -> MistakeKind | None:
-    """Why a person's ``words`` cannot be a draft: the approver must see everything that will be in the issue."""
-    return MistakeKind.DRAFT_HIDES if _hides(words) else misfit(words)
+def find_text_flaw(text: str) -> MistakeKind | None:
+    """Return the reason why a person's ``text`` cannot be a draft, or None if it can.
+
+    The approver must see everything that will be in the issue, and the text must fit into a body.
+    """
+    return MistakeKind.DRAFT_HIDES if _has_hidden_content(text) else find_placement_flaw(text)
 
 
-def _hides(words: str) -> bool:
-    if _UNSEEN.search(words.replace(_SILENT, "")) or _DEFINITION.search(words):
+def _has_hidden_content(text: str) -> bool:
+    """Return whether ``text`` has HTML, link definitions or characters that GitHub does not show."""
+    if _INVISIBLE_HTML.search(text.replace(_EMPTY_HTML_COMMENT, "")) or _INVISIBLE_LINK.search(
+        text
+    ):
         return True
-    return any(is_hidden(sign) and not _joins(words, at) for at, sign in enumerate(words))
+    return any(
+        is_hidden(character) and not _is_part_of_emoji(text, position)
+        for position, character in enumerate(text)
+    )
 
 
-def _joins(words: str, at: int) -> bool:
-    """Whether the character ``at`` belongs to the emoji before it."""
-    sign = words[at]
-    before = words[at - 1] if at else " "
-    if sign not in "\ufe0f\u200d":
+def _is_part_of_emoji(text: str, position: int) -> bool:
+    """Return whether the character at ``position`` is a joiner or selector that belongs to the emoji before it."""
+    character = text[position]
+    previous = text[position - 1] if position else " "
+    if character not in "\ufe0f\u200d":
         return False
-    symbol = unicodedata.category(before) in ("So", "Sk", "Sm")
-    return symbol or (sign == "\u200d" and before == "\ufe0f")
+    follows_symbol = unicodedata.category(previous) in ("So", "Sk", "Sm")
+    return follows_symbol or (character == "\u200d" and previous == "\ufe0f")
 
 
-def misfit(words: str, people: str = "", section: str = DRAFT) -> MistakeKind | None:
-    """Why ``words`` do not fit into a body with the text ``people``, by default an empty one."""
+def find_placement_flaw(
+    text: str, issue_body: str = "", section: str = DRAFT_SECTION
+) -> MistakeKind | None:
+    """Return the reason why ``text`` does not fit into ``issue_body`` as a section, or None if it fits."""
     try:
-        placed(people, section, words)
-    except TooLong:
+        place_section(issue_body, section, text)
+    except BodyTooLong:
         return MistakeKind.DRAFT_TOO_LONG
     except Unplaceable:
         return MistakeKind.DRAFT_UNPLACEABLE
     return None
 
 
-def seen(
-    name: DraftId, draft: Draft, words: str | None, people: str, shown: Shown | None
+def compare_proposal_with_draft(
+    draft_id: DraftId, draft: Draft, draft_text: str | None, issue_body: str, comment: Shown | None
 ) -> ProposalSeen:
-    """What the proposal of ``name`` shows, compared with the draft's text, which says ``words``."""
-    if shown is None:
-        return ProposalSeen(name)
-    stands = words_in(shown.body)
-    if same(stands, words):
-        assert stands is not None
-        flaw = misfit(stands, people, ASPECTS[draft.purpose]) if draft.purpose in ASPECTS else None
-        return ProposalSeen(name, draft.body, shown.since, shown.edited, flaw)
-    flaw = flaw_of(stands) if stands is not None else None
-    return ProposalSeen(name, None, shown.since, shown.edited, flaw)
+    """Compare the text in the proposal ``comment`` with ``draft_text``, and return the result as a ``ProposalSeen``."""
+    if comment is None:
+        return ProposalSeen(draft_id)
+    shown_text = extract_draft_text(comment.body)
+    if is_same_text(shown_text, draft_text):
+        assert shown_text is not None
+        flaw = (
+            find_placement_flaw(shown_text, issue_body, SECTION_ASPECTS[draft.purpose])
+            if draft.purpose in SECTION_ASPECTS
+            else None
+        )
+        return ProposalSeen(draft_id, draft.body, comment.since, comment.edited, flaw)
+    flaw = find_text_flaw(shown_text) if shown_text is not None else None
+    return ProposalSeen(draft_id, None, comment.since, comment.edited, flaw)
 
 
-async def standing_text(
+async def fetch_current_section_text(
     item: IssueId, purpose: DraftPurpose, section: Section, context: Context
 ) -> str:
-    """The section as the issue shows it, so that people's changes stay; as approved if it is not written yet."""
-    aspect = ASPECTS[purpose]
-    approved = context.words(section.body) or ""
-    own = context.state.own.get((item, aspect))
-    home = context.state.repositories[item.repo]
-    written = own is not None and own.text == digest(approved)
-    if home.installation is None or (approved and not written):
-        return approved
-    call = item_call(home.installation, IssueRef(home.snapshot.name, item.number))
+    """Fetch the section as the issue shows it now, so that people's changes to it stay.
+
+    Return the approved text instead if it is not written yet, or if the text in the issue has a flaw.
+    """
+    aspect = SECTION_ASPECTS[purpose]
+    approved_text = context.words(section.body) or ""
+    last_write = context.state.own.get((item, aspect))
+    repository = context.state.repositories[item.repo]
+    is_written = last_write is not None and last_write.text == digest(approved_text)
+    if repository.installation is None or (approved_text and not is_written):
+        return approved_text
+    call = item_call(repository.installation, IssueRef(repository.snapshot.name, item.number))
     issue = if_present(await context.send(call), Item, "an item")
     if issue is None:
-        return approved
-    standing = section_in(issue.body or "", aspect)
-    if standing is None:
+        return approved_text
+    current_section = section_in(issue.body or "", aspect)
+    if current_section is None:
         return ""
-    return approved if flaw_of(standing.content) else standing.content.strip()
+    return (
+        approved_text
+        if find_text_flaw(current_section.content)
+        else current_section.content.strip()
+    )

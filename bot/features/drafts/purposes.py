@@ -1,7 +1,7 @@
-"""What differs between drafts: one row for each purpose.
+"""Defines what differs between the kinds of drafts, in one row for each purpose.
 
-The purpose's value is the option of `/ecos docs` and the name of its section. Its wording is the entry with this name
-in the macros ``section_name`` and ``stale``.
+A purpose's value is the option of `/ecos docs` and the name of its section. Its wording is the entry with
+this name in the macros ``section_name`` and ``stale``.
 """
 
 from collections.abc import Callable
@@ -25,45 +25,62 @@ from bot.vocabulary import DraftId, IssueId
 
 
 @dataclass(frozen=True, slots=True)
-class Effect:
-    """What approving does, for a purpose without a section.
-
-    ``approve``: the facts that follow ``DraftApproved``, or a message that says why the draft stays open. ``latest``:
-    the draft that was approved last at an item.
-    """
+class ApprovalEffect:
+    """What an approval does, for a purpose whose draft does not become a section."""
 
     approve: Callable[[DraftApproved, Situation], tuple[Fact, ...] | Message]
-    latest: Callable[[IssueId, State], DraftId | None]
+    """Returns the facts that follow ``DraftApproved``, or a message that says why the draft stays open."""
+    find_last_approved: Callable[[IssueId, State], DraftId | None]
+    """Returns the draft that was approved last at an item."""
 
 
 @dataclass(frozen=True, slots=True)
-class PurposeRow:
-    """``writer`` makes the text. ``is_stale``: whether a draft is out of date. ``undo``: the section's name
-    for `/ecos undo`. ``updated``: it takes `--auto-update`. ``of_sessions``: it shows notes of sessions, so closed
-    sessions wait for it, and its texts are erased once they are not needed.
-    """
+class PurposeDefinition:
+    """Describes how the drafts of one purpose are written, become out of date, and take effect."""
 
     writer: type[DraftWriter]
+    """The worker that writes the text."""
     is_stale: Callable[[Draft, State], bool]
-    undo: str
-    updated: bool = False
-    of_sessions: bool = False
-    effect: Effect | None = None
+    """Returns whether a draft is out of date."""
+    undo_name: str
+    """The name of the section in `/ecos undo`."""
+    allows_auto_update: bool = False
+    """Whether the purpose takes the option `--auto-update`."""
+    shows_session_notes: bool = False
+    """Whether its drafts show notes of sessions.
+
+    Then closed sessions wait for such a draft, and its texts are erased once they are not needed.
+    """
+    effect: ApprovalEffect | None = None
 
 
 PURPOSES = {
-    DraftPurpose.LINK_THEORY: PurposeRow(CrewRunner, stamps.is_stale, "section", updated=True),
-    DraftPurpose.FINDINGS: PurposeRow(
-        FindingsWriter, quoting.is_stale, "findings", of_sessions=True
+    DraftPurpose.LINK_THEORY: PurposeDefinition(
+        CrewRunner, stamps.is_link_theory_stale, "section", allows_auto_update=True
     ),
-    DraftPurpose.UPDATES: PurposeRow(CrewRunner, stamps.others_changed, "updates"),
-    DraftPurpose.SPLIT: PurposeRow(
-        CrewRunner, split.is_stale, "split", effect=Effect(split.approve, split.latest)
+    DraftPurpose.FINDINGS: PurposeDefinition(
+        FindingsWriter, quoting.is_findings_draft_stale, "findings", shows_session_notes=True
     ),
-    DraftPurpose.SUMMARY: PurposeRow(CrewRunner, stamps.cites_changed, "summary"),
-    DraftPurpose.CHANGELOG: PurposeRow(CrewRunner, stamps.cites_changed, "changelog"),
-    DraftPurpose.BIBLIOGRAPHY: PurposeRow(PapersWriter, stamps.cites_changed, "bibliography"),
-    DraftPurpose.LINES: PurposeRow(
-        CrewRunner, stamps.cites_changed, "lines", effect=Effect(lines.approve, lines.latest)
+    DraftPurpose.UPDATES: PurposeDefinition(
+        CrewRunner, stamps.has_other_cited_item_changed, "updates"
+    ),
+    DraftPurpose.SPLIT: PurposeDefinition(
+        CrewRunner,
+        split.is_split_stale,
+        "split",
+        effect=ApprovalEffect(split.approve_split, split.get_last_approved_split_draft),
+    ),
+    DraftPurpose.SUMMARY: PurposeDefinition(CrewRunner, stamps.has_cited_item_changed, "summary"),
+    DraftPurpose.CHANGELOG: PurposeDefinition(
+        CrewRunner, stamps.has_cited_item_changed, "changelog"
+    ),
+    DraftPurpose.BIBLIOGRAPHY: PurposeDefinition(
+        PapersWriter, stamps.has_cited_item_changed, "bibliography"
+    ),
+    DraftPurpose.LINES: PurposeDefinition(
+        CrewRunner,
+        stamps.has_cited_item_changed,
+        "lines",
+        effect=ApprovalEffect(lines.approve_line_edits, lines.get_last_approved_lines_draft),
     ),
 }

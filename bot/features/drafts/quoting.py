@@ -1,8 +1,8 @@
-"""Which sessions wait for a draft, and whether the notes that a draft quotes are still there. Pure."""
+"""Says which sessions wait for a draft of findings, and whether the notes that a draft quotes still exist. Pure."""
 
 from collections.abc import Callable
 
-from bot.features.drafts.table import HANDLED, SECTIONS, Draft, Handled
+from bot.features.drafts.table import HANDLED_SESSIONS, SECTION_TABLES, Draft, Handled
 from bot.record.session import SessionId
 from bot.record.text import CREW_COMMENT_ID, Place
 from bot.state.feature_tables.sessions import SESSIONS, Session, list_item_sessions
@@ -10,35 +10,52 @@ from bot.state.model import State
 from bot.vocabulary import CommentId, DraftId, IssueId, TextId
 
 
-def waits(name: SessionId, session: Session, state: State) -> bool:
-    """Whether the findings of ``session`` are still to be proposed."""
-    handled = HANDLED.of(state).get(session.item) or Handled()
-    return session.closed is not None and name not in handled.sessions
+def is_awaiting_draft(session_id: SessionId, session: Session, state: State) -> bool:
+    """Return whether ``session`` is closed and its findings are still to be proposed."""
+    handled = HANDLED_SESSIONS.of(state).get(session.item) or Handled()
+    return session.closed is not None and session_id not in handled.sessions
 
 
-def waiting_at(item: IssueId, state: State) -> tuple[SessionId, ...]:
-    """The sessions of ``item`` whose findings are still to be proposed, newest first."""
-    return tuple(name for name, one in list_item_sessions(item, state) if waits(name, one, state))
+def list_sessions_awaiting_draft(item: IssueId, state: State) -> tuple[SessionId, ...]:
+    """List the sessions of ``item`` whose findings are still to be proposed, newest first."""
+    return tuple(
+        session_id
+        for session_id, session in list_item_sessions(item, state)
+        if is_awaiting_draft(session_id, session, state)
+    )
 
 
-def is_stale(draft: Draft, state: State) -> bool:
-    """Whether something was erased in a quoted session, or the section that ``draft`` repeats was taken back."""
+def is_findings_draft_stale(draft: Draft, state: State) -> bool:
+    """Return whether something was erased in a session that ``draft`` quotes, or the section that it repeats
+    was undone.
+    """
     for quoted in draft.quotes:
         session = SESSIONS.of(state).get(quoted.session)
         if session is None or len(session.erasures) != quoted.erasures:
             return True
-    return draft.extends is not None and draft.item not in SECTIONS[draft.purpose].of(state)
+    return draft.extends is not None and draft.item not in SECTION_TABLES[draft.purpose].of(state)
 
 
-def quoted_texts(draft: Draft) -> tuple[TextId, ...]:
+def list_quoted_texts(draft: Draft) -> tuple[TextId, ...]:
+    """List the ids of the logged notes that ``draft`` shows."""
     return tuple(text for quoted in draft.quotes for text in quoted.texts)
 
 
-def is_outdated(draft: Draft, state: State, words: Callable[[TextId], str | None]) -> bool:
-    """As :func:`is_stale`, and also if a logged note is erased, which the state does not show."""
-    return is_stale(draft, state) or any(words(text) is None for text in quoted_texts(draft))
+def are_quotes_outdated(
+    draft: Draft, state: State, get_text: Callable[[TextId], str | None]
+) -> bool:
+    """Return whether ``draft`` is stale by :func:`is_findings_draft_stale`, or a logged note that it quotes is erased.
+
+    The state does not show the erasure of a logged note, so ``get_text`` is asked for each.
+    """
+    return is_findings_draft_stale(draft, state) or any(
+        get_text(text) is None for text in list_quoted_texts(draft)
+    )
 
 
-def place_of(name: DraftId, item: IssueId) -> Place:
-    """Where the texts of a draft with notes are stored, so that they can be erased alone. No comment has this id."""
-    return Place(item.repo, item.number, CommentId(CREW_COMMENT_ID - 1 - int(name, 16)))
+def make_notes_place(draft_id: DraftId, item: IssueId) -> Place:
+    """Return the place in the side table for the texts of a draft with notes, so that they can be erased on their own.
+
+    The place has a made-up comment id that no real comment has.
+    """
+    return Place(item.repo, item.number, CommentId(CREW_COMMENT_ID - 1 - int(draft_id, 16)))

@@ -1,4 +1,4 @@
-"""Decides what happens to drafts: on crews' answers, reactions, edits, and timers."""
+"""Decides what happens to drafts on crews' answers, reactions, edits and timers."""
 
 from collections.abc import Iterator
 from dataclasses import replace
@@ -20,13 +20,13 @@ from bot.features.drafts.facts import (
     SectionDeclined,
 )
 from bot.features.drafts.inbounds import (
-    AboutDraft,
     CrewReported,
     CrewStepped,
     DraftJudged,
     DraftLapsed,
     DraftOutdated,
     FindingsDue,
+    InboundAboutDraft,
     MastersSeen,
     NotesRead,
     ProposalFoundClosed,
@@ -40,9 +40,16 @@ from bot.features.drafts.messages import (
     NoBibliography,
     NoFindings,
 )
-from bot.features.drafts.quoting import waiting_at
+from bot.features.drafts.quoting import list_sessions_awaiting_draft
 from bot.features.drafts.split.texts import WishNeedsModel
-from bot.features.drafts.table import OPEN, SECTIONS, Draft, is_theirs, open_at, proposal_in
+from bot.features.drafts.table import (
+    OPEN_DRAFTS,
+    SECTION_TABLES,
+    Draft,
+    find_draft_in_comment,
+    is_section_edited_by_person,
+    list_open_drafts,
+)
 from bot.features.drafts.writers.earlier_answer import AnsweredBefore
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -61,46 +68,63 @@ from bot.state.feature_tables.silence import get_silence_end
 from bot.vocabulary import IssueId, Permission
 
 
-def draft(inbound: Inbound, situation: Situation) -> Decision:
-    """Only open drafts matter; inbounds about others change nothing."""
+def decide_draft_inbound(inbound: Inbound, situation: Situation) -> Decision:
+    """Decide what ``inbound`` means for drafts and sections. An inbound about a draft that is not open
+    changes nothing.
+    """
     if isinstance(inbound, CommentWritten):
-        return _edited(inbound, situation) if inbound.edited else EMPTY_DECISION
-    if isinstance(inbound, AboutDraft):
-        known = OPEN.of(situation.known).get(inbound.draft)
-        return EMPTY_DECISION if known is None else _answer_once(inbound, known, situation)
+        return _decide_proposal_edit(inbound, situation) if inbound.edited else EMPTY_DECISION
+    if isinstance(inbound, InboundAboutDraft):
+        draft = OPEN_DRAFTS.of(situation.known).get(inbound.draft)
+        return (
+            EMPTY_DECISION
+            if draft is None
+            else _decide_without_repeating_answer(inbound, draft, situation)
+        )
     match inbound:
         case FindingsDue(item):
-            return _closed(item, situation)
+            return _request_findings_draft(item, situation)
         case MastersSeen():
-            return _noted(inbound, situation)
+            return _decide_masters_seen(inbound, situation)
         case SectionDue(item):
-            return _due(item, situation)
+            return _request_section_update(item, situation)
         case ThreadLeft(item):
-            return Decision(tuple(_left(item, situation)))
+            return Decision(tuple(_list_facts_for_leaving_thread(item, situation)))
         case _:
             return EMPTY_DECISION
 
 
-def _answer_once(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
-    """After a restore, only a proposal that nobody judged is made again. The old one goes, unless it was edited."""
-    before = situation.observed.details.get(AnsweredBefore)
-    if before is None or known.body is not None:
-        return _of(inbound, known, situation)
-    if not before.is_open:
+def _decide_without_repeating_answer(
+    inbound: InboundAboutDraft, draft: Draft, situation: Situation
+) -> Decision:
+    """Decide on an inbound about ``draft``, given that its command may have been answered before a restore.
+
+    After a restore, only a proposal that nobody has judged is made again. The old one is deleted, unless it
+    was edited.
+    """
+    earlier_answer = situation.observed.details.get(AnsweredBefore)
+    if earlier_answer is None or draft.body is not None:
+        return _decide_for_open_draft(inbound, draft, situation)
+    if not earlier_answer.is_open:
         return Decision((DraftEnded(inbound.draft, Ending.REPLACED),))
-    withdrawn = () if before.edited else (Withdraw(known.item, before.comment),)
-    return _of(inbound, known, situation) + Decision((), withdrawn)
+    deletions = () if earlier_answer.edited else (Withdraw(draft.item, earlier_answer.comment),)
+    return _decide_for_open_draft(inbound, draft, situation) + Decision((), deletions)
 
 
-def _of(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
+def _decide_for_open_draft(
+    inbound: InboundAboutDraft, draft: Draft, situation: Situation
+) -> Decision:
+    """Decide on an inbound about the open ``draft``, by the inbound's type. Repeated steps and reports are ignored."""
     match inbound:
-        case CrewStepped(name, _, step, answer, spent, stands, booked):
-            if known.body is not None or step in {taken for taken, _ in known.steps}:
+        case CrewStepped(draft_id, _, step, answer, spent, stands, booked):
+            if draft.body is not None or step in {
+                finished_step for finished_step, _ in draft.steps
+            }:
                 return EMPTY_DECISION
             return Decision(
                 (
                     CrewAnswered(
-                        draft=name,
+                        draft=draft_id,
                         step=step,
                         answer=answer,
                         spent=spent,
@@ -111,27 +135,43 @@ def _of(inbound: AboutDraft, known: Draft, situation: Situation) -> Decision:
             )
         case CrewReported():
             return (
-                EMPTY_DECISION if known.body is not None else _reported(inbound, known, situation)
+                EMPTY_DECISION
+                if draft.body is not None
+                else _decide_crew_report(inbound, draft, situation)
             )
         case NotesRead():
-            return EMPTY_DECISION if known.body is not None else _read(inbound, known, situation)
+            return (
+                EMPTY_DECISION
+                if draft.body is not None
+                else _propose_findings(inbound, draft, situation)
+            )
         case PapersChecked():
-            return EMPTY_DECISION if known.body is not None else _checked(inbound, known, situation)
+            return (
+                EMPTY_DECISION
+                if draft.body is not None
+                else _propose_bibliography(inbound, draft, situation)
+            )
         case DraftOutdated():
-            return _outdated(inbound, known, situation)
+            return _end_outdated_draft(inbound, draft, situation)
         case DraftJudged():
-            return EMPTY_DECISION if known.body is None else _judged(inbound, situation)
-        case DraftLapsed(name):
-            return Decision((DraftEnded(name, Ending.EXPIRED),))
-        case ProposalFoundClosed(name):
-            return Decision((DraftEnded(name, Ending.REPLACED),))
+            return EMPTY_DECISION if draft.body is None else _decide_reaction(inbound, situation)
+        case DraftLapsed(draft_id):
+            return Decision((DraftEnded(draft_id, Ending.EXPIRED),))
+        case ProposalFoundClosed(draft_id):
+            return Decision((DraftEnded(draft_id, Ending.REPLACED),))
 
 
-def _left(item: IssueId, situation: Situation) -> Iterator[Fact]:
-    """End the drafts and remove the sections. A section whose proposal a person edited stays."""
+def _list_facts_for_leaving_thread(item: IssueId, situation: Situation) -> Iterator[Fact]:
+    """Yield the facts that end the drafts of ``item`` and remove its sections when ecos leaves the thread.
+
+    A section whose proposal a person edited stays, but is no longer updated.
+    """
     by = Provenance(OPERATOR, "operator", Permission.ADMIN)
-    yield from (DraftEnded(one, Ending.REJECTED, by) for one in open_at(item, situation.known))
-    for purpose, table in SECTIONS.items():
+    yield from (
+        DraftEnded(draft_id, Ending.REJECTED, by)
+        for draft_id in list_open_drafts(item, situation.known)
+    )
+    for purpose, table in SECTION_TABLES.items():
         section = table.of(situation.known).get(item)
         if section is not None and section.engine is not DraftEngine.PERSON:
             yield SectionDeclined(item, by, purpose)
@@ -139,57 +179,69 @@ def _left(item: IssueId, situation: Situation) -> Iterator[Fact]:
             yield AutoUpdateStopped(item, purpose, by)
 
 
-def _outdated(outdated: DraftOutdated, known: Draft, situation: Situation) -> Decision:
-    """An update ends silently, unless a person edited it. ``due.withdrawn`` deletes its proposal."""
-    name = outdated.draft
+def _end_outdated_draft(outdated: DraftOutdated, draft: Draft, situation: Situation) -> Decision:
+    """End a draft whose quotations are out of date, and say so in the thread.
+
+    An update about master issues ends silently, unless a person edited it. ``close_ended_proposals`` deletes
+    its proposal.
+    """
+    draft_id = outdated.draft
     item = outdated.item
-    ended = Decision((DraftEnded(name, Ending.STALE),))
-    if known.is_update and known.engine is not DraftEngine.PERSON:
+    ended = Decision((DraftEnded(draft_id, Ending.STALE),))
+    if draft.is_master_issue_update and draft.engine is not DraftEngine.PERSON:
         return ended
     return ended + decide_reply(
-        item, DraftSettled(item, name, Ending.STALE, known.purpose), situation
+        item, DraftSettled(item, draft_id, Ending.STALE, draft.purpose), situation
     )
 
 
-def _noted(seen: MastersSeen, situation: Situation) -> Decision:
-    """Ask for an update if there is news, unless another draft is open."""
+def _decide_masters_seen(seen: MastersSeen, situation: Situation) -> Decision:
+    """Record changes of linked master issues, and request a draft that reports them if they are news.
+
+    News changes nothing while another draft of the item is open.
+    """
     item = seen.item
-    if item not in situation.known.items or (seen.news and any(open_at(item, situation.known))):
+    if item not in situation.known.items or (
+        seen.news and any(list_open_drafts(item, situation.known))
+    ):
         return EMPTY_DECISION
     if not seen.news:
         return Decision((MastersNoted(item, seen.marks, seen.draft),))
-    name = handlers.draft_id(situation.cause, item)
+    draft_id = handlers.make_draft_id(situation.cause, item)
     by = Provenance(OPERATOR, "ecos", Permission.NONE)
-    asked = DraftAsked(name, item, DraftPurpose.UPDATES, by, situation.now, unasked=True)
-    return Decision((asked, MastersNoted(item, seen.marks, name)))
+    request = DraftAsked(draft_id, item, DraftPurpose.UPDATES, by, situation.now, unasked=True)
+    return Decision((request, MastersNoted(item, seen.marks, draft_id)))
 
 
-def _unwritten(report: CrewReported, known: Draft, situation: Situation) -> Decision:
-    """Say why there is no draft, unless nobody waits for it."""
-    name = report.draft
+def _end_draft_without_text(report: CrewReported, draft: Draft, situation: Situation) -> Decision:
+    """End a draft for which no text was written, and say why, unless it is an update that nobody waits for."""
+    draft_id = report.draft
     item = report.item
-    empty = report.fault is CrewFault.EMPTY
-    ended = Decision((DraftEnded(name, Ending.EMPTY if empty else Ending.FAILED),))
-    failed = DraftFailed(name, fault=report.fault, purpose=known.purpose)
-    if known.wish and report.fault is None:
+    is_empty = report.fault is CrewFault.EMPTY
+    ended = Decision((DraftEnded(draft_id, Ending.EMPTY if is_empty else Ending.FAILED),))
+    failed = DraftFailed(draft_id, fault=report.fault, purpose=draft.purpose)
+    if draft.wish and report.fault is None:
         return ended + decide_reply(item, WishNeedsModel(), situation)
-    message = DraftSettled(item, name, Ending.EMPTY, known.purpose) if empty else failed
-    return ended if known.is_update else ended + decide_reply(item, message, situation)
+    message = DraftSettled(item, draft_id, Ending.EMPTY, draft.purpose) if is_empty else failed
+    return ended if draft.is_master_issue_update else ended + decide_reply(item, message, situation)
 
 
-def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decision:
-    """Propose the draft for approval. An update of a section was approved in advance with ``--auto-update``."""
-    name = report.draft
+def _decide_crew_report(report: CrewReported, draft: Draft, situation: Situation) -> Decision:
+    """Propose the text that a crew has reported for approval, or end the draft if it cannot be proposed.
+
+    An automatic update of a section is approved at once, since ``--auto-update`` approved it in advance.
+    """
+    draft_id = report.draft
     item = report.item
-    muted = get_silence_end(item, situation.known) > situation.now
-    if known.is_update and (muted or report.fault is CrewFault.UNGROUNDED):
-        return Decision((DraftEnded(name, Ending.STALE),))  # Its news waits for another draft.
+    is_muted = get_silence_end(item, situation.known) > situation.now
+    if draft.is_master_issue_update and (is_muted or report.fault is CrewFault.UNGROUNDED):
+        return Decision((DraftEnded(draft_id, Ending.STALE),))  # Its news waits for another draft.
     if report.body is None:
-        return _unwritten(report, known, situation)
-    cited = set(report.cites)
-    cites = tuple(one for one in known.stands if one.item in cited)
+        return _end_draft_without_text(report, draft, situation)
+    cited_items = set(report.cites)
+    cites = tuple(source for source in draft.stands if source.item in cited_items)
     drafted = Drafted(
-        draft=name,
+        draft=draft_id,
         engine=report.engine,
         body=report.body,
         cites=cites,
@@ -197,108 +249,128 @@ def _reported(report: CrewReported, known: Draft, situation: Situation) -> Decis
         trouble=report.trouble,
         fault=report.fault,
     )
-    if known.anew:
-        by = _keeper(known.by, item, situation)
+    if draft.anew:
+        by = _recheck_auto_update_right(draft.by, item, situation)
         if by is None:
-            return _kept_no_more(known.by, item, situation)
-        return Decision((drafted, DraftApproved(name, report.body, by, situation.now)))
-    if known.revises is None:
-        return Decision((drafted,)) + decide_reply(item, DraftProposed(name), situation)
-    if known.revises not in OPEN.of(situation.known):  # it was approved or ended meanwhile
-        discarded = DraftSettled(item, name, Ending.REJECTED, known.purpose)
-        return Decision((DraftEnded(name, Ending.REJECTED),)) + decide_reply(
+            return _stop_updates_for_lost_right(draft.by, item, situation)
+        return Decision((drafted, DraftApproved(draft_id, report.body, by, situation.now)))
+    if draft.revises is None:
+        return Decision((drafted,)) + decide_reply(item, DraftProposed(draft_id), situation)
+    if draft.revises not in OPEN_DRAFTS.of(situation.known):  # it was approved or ended meanwhile
+        discarded = DraftSettled(item, draft_id, Ending.REJECTED, draft.purpose)
+        return Decision((DraftEnded(draft_id, Ending.REJECTED),)) + decide_reply(
             item, discarded, situation
         )
-    replaced = DraftEnded(known.revises, Ending.REPLACED, known.by)
-    return Decision((replaced, drafted)) + decide_reply(item, DraftProposed(name), situation)
+    replaced = DraftEnded(draft.revises, Ending.REPLACED, draft.by)
+    return Decision((replaced, drafted)) + decide_reply(item, DraftProposed(draft_id), situation)
 
 
-def _closed(item: IssueId, situation: Situation) -> Decision:
-    """Ask for a draft of the findings that wait, unless another draft is open."""
-    waiting = waiting_at(item, situation.known)
-    if not waiting or any(open_at(item, situation.known)):
+def _request_findings_draft(item: IssueId, situation: Situation) -> Decision:
+    """Request a draft of the findings of the closed sessions of ``item``, unless another draft is open."""
+    waiting_sessions = list_sessions_awaiting_draft(item, situation.known)
+    if not waiting_sessions or any(list_open_drafts(item, situation.known)):
         return EMPTY_DECISION
-    closer = SESSIONS.of(situation.known)[waiting[0]].closer or Holder("ecos")
+    closer = SESSIONS.of(situation.known)[waiting_sessions[0]].closer or Holder("ecos")
     by = Provenance(closer.user, closer.agent or closer.login, Permission.NONE)
-    name = handlers.draft_id(situation.cause, item)
+    draft_id = handlers.make_draft_id(situation.cause, item)
     return Decision(
-        (DraftAsked(name, item, DraftPurpose.FINDINGS, by, situation.now, unasked=True),)
+        (DraftAsked(draft_id, item, DraftPurpose.FINDINGS, by, situation.now, unasked=True),)
     )
 
 
-def _read(read: NotesRead, known: Draft, situation: Situation) -> Decision:
-    """Propose the findings. If there are none, say so only if somebody asked, or if some may be missing."""
-    name = read.draft
-    item = read.item
-    if read.body is None:
-        ended = Decision((DraftEnded(name, Ending.EMPTY),))
-        quiet = known.unasked and not read.unheard
-        return ended if quiet else ended + decide_reply(item, NoFindings(read.unheard), situation)
+def _propose_findings(report: NotesRead, draft: Draft, situation: Situation) -> Decision:
+    """Propose the findings that were read from the sessions' notes.
+
+    If there are none, ecos says so only if somebody asked, or if some may be missing.
+    """
+    draft_id = report.draft
+    item = report.item
+    if report.body is None:
+        ended = Decision((DraftEnded(draft_id, Ending.EMPTY),))
+        stays_silent = draft.unasked and not report.unheard
+        return (
+            ended
+            if stays_silent
+            else ended + decide_reply(item, NoFindings(report.unheard), situation)
+        )
     facts = (
-        NotesQuoted(name, read.quotes, read.extends),
-        Drafted(name, DraftEngine.TEMPLATE, read.body),
+        NotesQuoted(draft_id, report.quotes, report.extends),
+        Drafted(draft_id, DraftEngine.TEMPLATE, report.body),
     )
     if get_silence_end(item, situation.known) > situation.now:
-        return Decision((*facts, DraftEnded(name, Ending.STALE)))  # its sessions wait again
-    return Decision(facts) + decide_reply(item, DraftProposed(name), situation)
+        return Decision((*facts, DraftEnded(draft_id, Ending.STALE)))  # its sessions wait again
+    return Decision(facts) + decide_reply(item, DraftProposed(draft_id), situation)
 
 
-def _checked(report: PapersChecked, known: Draft, situation: Situation) -> Decision:
-    """Only a new bibliography replaces the open one. The terminal reads the report itself."""
-    name = report.draft
+def _propose_bibliography(report: PapersChecked, draft: Draft, situation: Situation) -> Decision:
+    """Propose the bibliography in ``report``, or end the draft if there is nothing new.
+
+    Only a new bibliography replaces the open one. The operator gets no reply about an ended draft, since the
+    terminal reads the report itself.
+    """
+    draft_id = report.draft
     item = report.item
     if report.body is None or report.outcome is not SyncOutcome.PROPOSED:
-        ended = Decision((DraftEnded(name, Ending.EMPTY),))
+        ended = Decision((DraftEnded(draft_id, Ending.EMPTY),))
         message = NoBibliography(report.outcome)
-        return ended if known.by.by == OPERATOR else ended + decide_reply(item, message, situation)
-    others = (one for one in open_at(item, situation.known, known.purpose) if one != name)
-    replaced = (DraftEnded(one, Ending.REPLACED, known.by) for one in others)
-    drafted = Drafted(name, DraftEngine.TEMPLATE, report.body, (Cited(item, report.stamp),))
-    return Decision((*replaced, drafted)) + decide_reply(item, DraftProposed(name), situation)
+        return ended if draft.by.by == OPERATOR else ended + decide_reply(item, message, situation)
+    other_ids = (
+        other_id
+        for other_id in list_open_drafts(item, situation.known, draft.purpose)
+        if other_id != draft_id
+    )
+    replaced = (DraftEnded(other_id, Ending.REPLACED, draft.by) for other_id in other_ids)
+    drafted = Drafted(draft_id, DraftEngine.TEMPLATE, report.body, (Cited(item, report.stamp),))
+    return Decision((*replaced, drafted)) + decide_reply(item, DraftProposed(draft_id), situation)
 
 
-def _judged(judged: DraftJudged, situation: Situation) -> Decision:
-    """A 👍 or 👎 counts like a command."""
+def _decide_reaction(judged: DraftJudged, situation: Situation) -> Decision:
+    """Approve or reject a draft for a 👍 or 👎 on its proposal. The reaction counts like a command."""
     right = situation.get_permission(judged.by.id, judged.item.repo)
-    if judged.by.bot or not right.is_at_least(handlers.JUDGING):
+    if judged.by.bot or not right.is_at_least(handlers.APPROVAL_PERMISSION):
         return EMPTY_DECISION
     by = Provenance(judged.by.id, judged.by.login, right)
     if not judged.approves:
-        return Decision((DraftEnded(judged.draft, Ending.REJECTED, by),)) + _seen(judged, situation)
-    outcome = handlers.verdict(judged.draft, by, judged.at, situation)
+        return Decision((DraftEnded(judged.draft, Ending.REJECTED, by),)) + _acknowledge_reaction(
+            judged, situation
+        )
+    outcome = handlers.decide_approval(judged.draft, by, judged.at, situation)
     if isinstance(outcome, Message):
         return decide_reply(judged.item, outcome, situation)
     facts, ending = outcome
     if ending is None:
-        return Decision(facts) + _seen(judged, situation)
-    purpose = OPEN.of(situation.known)[judged.draft].purpose
+        return Decision(facts) + _acknowledge_reaction(judged, situation)
+    purpose = OPEN_DRAFTS.of(situation.known)[judged.draft].purpose
     message = DraftSettled(judged.item, judged.draft, ending, purpose)
     return Decision(facts) + decide_reply(judged.item, message, situation)
 
 
-def _seen(judged: DraftJudged, situation: Situation) -> Decision:
-    comment = OPEN.of(situation.known)[judged.draft].comment
+def _acknowledge_reaction(judged: DraftJudged, situation: Situation) -> Decision:
+    """Return a decision that adds a 🚀 to the proposal, to show that the person's reaction has counted."""
+    comment = OPEN_DRAFTS.of(situation.known)[judged.draft].comment
     return Decision((), (React(judged.item, comment, Reaction.ROCKET),))
 
 
-def _edited(written: CommentWritten, situation: Situation) -> Decision:
-    """If a person with the right edits the proposal, the new text is the draft."""
+def _decide_proposal_edit(written: CommentWritten, situation: Situation) -> Decision:
+    """Make the new text of an edited proposal the draft, if the editor may approve drafts and the text has no flaw."""
     item = written.item.id
     by = written.source.sender
-    name = proposal_in(item, written.comment.id, situation.known)
+    draft_id = find_draft_in_comment(item, written.comment.id, situation.known)
     redraft = situation.observed.details.get(Redrafted)
     right = situation.get_permission(by.id, item.repo)
-    if name is None or not right.is_at_least(handlers.JUDGING):
+    if draft_id is None or not right.is_at_least(handlers.APPROVAL_PERMISSION):
         return EMPTY_DECISION
     proposals = situation.observed.details.get_all(ProposalSeen)
-    flaws = [one.flaw for one in proposals if one.draft == name and one.flaw]
+    flaws = [
+        proposal.flaw for proposal in proposals if proposal.draft == draft_id and proposal.flaw
+    ]
     if flaws:
-        return decide_reply(item, MistakeNoted(flaws[0], suggestion=name), situation)
+        return decide_reply(item, MistakeNoted(flaws[0], suggestion=draft_id), situation)
     if redraft is None:
         return EMPTY_DECISION
-    cites = OPEN.of(situation.known)[name].cites
+    cites = OPEN_DRAFTS.of(situation.known)[draft_id].cites
     edited = Drafted(
-        name,
+        draft_id,
         DraftEngine.PERSON,
         redraft.text,
         cites,
@@ -308,32 +380,50 @@ def _edited(written: CommentWritten, situation: Situation) -> Decision:
     return Decision((edited,))
 
 
-def _due(item: IssueId, situation: Situation) -> Decision:
-    """Ask for a new draft of the section, if the person who gave ``--auto-update`` still has the right."""
+def _request_section_update(item: IssueId, situation: Situation) -> Decision:
+    """Request a new draft of the section, if the person who gave ``--auto-update`` still has the right.
+
+    The updates stop if that person has lost the right, or if somebody has edited the section.
+    """
     purpose = DraftPurpose.LINK_THEORY
-    section = SECTIONS[purpose].of(situation.known).get(item)
-    if section is None or section.auto is None or any(open_at(item, situation.known, purpose)):
+    section = SECTION_TABLES[purpose].of(situation.known).get(item)
+    if (
+        section is None
+        or section.auto is None
+        or any(list_open_drafts(item, situation.known, purpose))
+    ):
         return EMPTY_DECISION
-    if is_theirs(item, purpose, situation.known):
+    if is_section_edited_by_person(item, purpose, situation.known):
         message = AutoUpdateEnded(item, edited=True)
         return Decision((AutoUpdateStopped(item, purpose),)) + decide_reply(
             item, message, situation
         )
-    by = _keeper(section.auto, item, situation)
+    by = _recheck_auto_update_right(section.auto, item, situation)
     if by is None:
-        return _kept_no_more(section.auto, item, situation)
-    name = handlers.draft_id(situation.cause, item)
-    return Decision((DraftAsked(name, item, purpose, by, situation.now, anew=True),))
+        return _stop_updates_for_lost_right(section.auto, item, situation)
+    draft_id = handlers.make_draft_id(situation.cause, item)
+    return Decision((DraftAsked(draft_id, item, purpose, by, situation.now, anew=True),))
 
 
-def _keeper(giver: Provenance, item: IssueId, situation: Situation) -> Provenance | None:
-    """The person who gave ``--auto-update``, with today's right; ``None`` if that is not enough any more."""
-    if giver.by == OPERATOR:
-        return giver
-    right = situation.get_permission(giver.by, item.repo)
-    return replace(giver, right=right) if right.is_at_least(handlers.KEEPING) else None
+def _recheck_auto_update_right(
+    requester: Provenance, item: IssueId, situation: Situation
+) -> Provenance | None:
+    """Return the person who gave ``--auto-update`` with their current right, or None if that is no longer enough."""
+    if requester.by == OPERATOR:
+        return requester
+    right = situation.get_permission(requester.by, item.repo)
+    return (
+        replace(requester, right=right)
+        if right.is_at_least(handlers.AUTO_UPDATE_PERMISSION)
+        else None
+    )
 
 
-def _kept_no_more(giver: Provenance, item: IssueId, situation: Situation) -> Decision:
+def _stop_updates_for_lost_right(
+    requester: Provenance, item: IssueId, situation: Situation
+) -> Decision:
+    """Stop the automatic updates of the section, and reply that ``requester`` has lost the right to ask for them."""
     stopped = AutoUpdateStopped(item, DraftPurpose.LINK_THEORY)
-    return Decision((stopped,)) + decide_reply(item, AutoUpdateEnded(item, giver.login), situation)
+    return Decision((stopped,)) + decide_reply(
+        item, AutoUpdateEnded(item, requester.login), situation
+    )

@@ -19,116 +19,137 @@ from bot.text.section import Standing, Unplaceable, digest, section_in, with_sec
 
 
 @dataclass(frozen=True, slots=True)
-class Plan:
-    """``wrote``: the digest of the section's text when it was written last. ``by_hand``: a person approved exactly this
-    text. ``notice``: what to write in the thread if the section does not fit; absent once that was written.
-    """
+class SectionWritePlan:
+    """What the write of a section needs to know from the state, besides the text."""
 
     wrote: str | None = None
+    """The digest of the section's text when ecos last wrote it."""
     by_hand: bool = False
+    """Whether a person approved exactly this text."""
     notice: str | None = None
+    """The comment to post if the section does not fit. It is None once that comment has been posted."""
 
 
-class TooLong(Unplaceable):
-    """The body would be longer than GitHub allows."""
+class BodyTooLong(Unplaceable):
+    """Raised when the issue's body would be longer than GitHub allows."""
 
 
-def placed(body: str, name: str, text: str | None) -> str:
-    """``body`` with ``text`` as its section ``name``. Raises Unplaceable if it would not be found there again."""
-    whole = with_section(body, name, text)
+def place_section(body: str, name: str, text: str | None) -> str:
+    """Return ``body`` with ``text`` as its section ``name``, or without that section if ``text`` is None.
+
+    Raises Unplaceable if the section would not be found there again, or if the body would be too long.
+    """
+    new_body = with_section(body, name, text)
     if text is None:
-        return whole
-    stands = section_in(whole, name)
-    if stands is None or not stands.intact or digest(stands.content) != digest(text):
+        return new_body
+    new_section = section_in(new_body, name)
+    if new_section is None or not new_section.intact or digest(new_section.content) != digest(text):
         raise Unplaceable("it would not be found again there")
-    if len(whole) > BODY_LIMIT:
-        raise TooLong(f"the body would be longer than GitHub's {BODY_LIMIT} characters")
-    return whole
+    if len(new_body) > BODY_LIMIT:
+        raise BodyTooLong(f"the body would be longer than GitHub's {BODY_LIMIT} characters")
+    return new_body
 
 
-async def section(task: Task) -> Result:
-    """Write ``task.text`` into the section, or remove it. The receipt's ``text`` is its digest, absent if removed."""
-    seen = await read_body(task)
-    if not isinstance(seen, Success):
-        return failure(task, seen)
-    if not _ours(task, section_in(seen.body, _name(task))):
-        return Performed(200, as_of=task.as_of, already=True, details=_ended(SectionEnd.THEIRS))
+async def write_section(task: Task) -> Result:
+    """Write ``task.text`` into its section of the issue's body on GitHub, or remove the section if there is no text.
+
+    The receipt's ``text`` is the digest of the section, or None if the section was removed.
+    """
+    current = await read_body(task)
+    if not isinstance(current, Success):
+        return failure(task, current)
+    if not _may_write_section(task, section_in(current.body, _get_section_name(task))):
+        return Performed(
+            200, as_of=task.as_of, already=True, details=_make_outcome_details(SectionEnd.THEIRS)
+        )
     try:
-        wanted = placed(seen.body, _name(task), task.text)
-    except Unplaceable as refused:
-        return await _refused(task, f"no section: {refused}")
+        new_body = place_section(current.body, _get_section_name(task), task.text)
+    except Unplaceable as error:
+        return await _post_does_not_fit_notice(task, f"no section: {error}")
     end = SectionEnd.GONE if task.text is None else SectionEnd.WRITTEN
-    already = wanted == seen.body
-    written = seen if already else await write_body(task, wanted)
+    is_unchanged = new_body == current.body
+    written = current if is_unchanged else await write_body(task, new_body)
     if not isinstance(written, Success):
         return failure(task, written)
     return Performed(
         written.status,
-        text=_digest(task),
+        text=_digest_task_text(task),
         as_of=task.as_of,
-        already=already,
-        request_id=None if already else written.request_id,
+        already=is_unchanged,
+        request_id=None if is_unchanged else written.request_id,
         settle_at=settle_at(task, written.at),
-        details=_ended(end),
+        details=_make_outcome_details(end),
     )
 
 
 async def settle_section(task: Task) -> Settlement:
-    """Repair what a late write has undone. A section that a person has edited or removed since is left alone."""
+    """Read the section again, and rewrite it if an earlier write arrived late and replaced it.
+
+    A section that a person has edited or removed since is left alone.
+    """
     if task.comment is not None:  # Only the notice that the section does not fit was written.
         return await settle_reply(task)
-    seen = await read_body(task)
-    if not isinstance(seen, Success):
-        return failure(task, seen)
-    standing = section_in(seen.body, _name(task))
-    if standing is None or not standing.intact or digest(standing.content) == _digest(task):
+    current = await read_body(task)
+    if not isinstance(current, Success):
+        return failure(task, current)
+    current_section = section_in(current.body, _get_section_name(task))
+    if (
+        current_section is None
+        or not current_section.intact
+        or digest(current_section.content) == _digest_task_text(task)
+    ):
         return Settled()
     try:
-        wanted = placed(seen.body, _name(task), task.text)
-    except Unplaceable as refused:
-        return GivenUp(f"no section: {refused}", task.tries.uncertain)
-    written = await write_body(task, wanted)
+        new_body = place_section(current.body, _get_section_name(task), task.text)
+    except Unplaceable as error:
+        return GivenUp(f"no section: {error}", task.tries.uncertain)
+    written = await write_body(task, new_body)
     if not isinstance(written, Success):
         return failure(task, written)
-    return Settled(rewritten=True, text=_digest(task), as_of=task.as_of)
+    return Settled(rewritten=True, text=_digest_task_text(task), as_of=task.as_of)
 
 
-def _ours(task: Task, standing: Standing | None) -> bool:
-    """Whether ecos may write the section: it is unchanged since the last write, or a person approved the new text."""
-    plan = _plan(task)
-    if standing is None:
+def _may_write_section(task: Task, current_section: Standing | None) -> bool:
+    """Return whether ecos may write the section: it is unchanged since the last write, or a person approved
+    the new text.
+    """
+    plan = _get_write_plan(task)
+    if current_section is None:
         return plan.by_hand or task.text is None or plan.wrote is None
-    if plan.by_hand or digest(standing.content) in (plan.wrote, _digest(task)):
+    if plan.by_hand or digest(current_section.content) in (plan.wrote, _digest_task_text(task)):
         return True
     # An earlier attempt of this write may have left a text that came from another state.
-    return task.tries.uncertain and standing.intact
+    return task.tries.uncertain and current_section.intact
 
 
-async def _refused(task: Task, why: str) -> Result:
-    """Write the notice in the thread, unless it is there, and nothing in the body."""
-    notice = _plan(task).notice
+async def _post_does_not_fit_notice(task: Task, reason: str) -> Result:
+    """Post the notice that the section does not fit, unless it was posted before. The body stays unchanged."""
+    notice = _get_write_plan(task).notice
     if notice is None:
         result: Result = Performed(200, as_of=task.as_of, already=True)
     else:
         result = await reply(replace(task, text=notice))
     if not isinstance(result, Performed):
         return result
-    return replace(result, text=None, details=_ended(SectionEnd.UNPLACED), refusal=why)
+    return replace(
+        result, text=None, details=_make_outcome_details(SectionEnd.UNPLACED), refusal=reason
+    )
 
 
-def _ended(end: SectionEnd) -> Details:
+def _make_outcome_details(end: SectionEnd) -> Details:
+    """Return the details for a receipt that says how the write of the section ended."""
     return Details(SectionEnded(end))
 
 
-def _name(task: Task) -> str:
+def _get_section_name(task: Task) -> str:
     assert isinstance(task.action, Refresh), "no other action is written here"
     return task.action.aspect
 
 
-def _plan(task: Task) -> Plan:
-    assert isinstance(task.plan, Plan), "no other aspect is written here"
+def _get_write_plan(task: Task) -> SectionWritePlan:
+    assert isinstance(task.plan, SectionWritePlan), "no other aspect is written here"
     return task.plan
 
 
-def _digest(task: Task) -> str | None:
+def _digest_task_text(task: Task) -> str | None:
     return None if task.text is None else digest(task.text)

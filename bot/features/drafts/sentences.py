@@ -1,4 +1,4 @@
-"""How `ecos why` describes the facts and inbounds about drafts."""
+"""Describes the facts and inbounds about drafts in sentences for `ecos why`."""
 
 from bot.features.drafts.closing import ProposalClosed
 from bot.features.drafts.facts import (
@@ -16,7 +16,7 @@ from bot.features.drafts.facts import (
     SectionEnded,
 )
 from bot.features.drafts.inbounds import (
-    BRIEF,
+    BRIEF_STEP,
     CrewReported,
     CrewStepped,
     DraftJudged,
@@ -33,81 +33,88 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_p
 from bot.record.draft import DraftPurpose, PapersChecked
 
 
-def _received(
-    inbound: CrewStepped | CrewReported | DraftJudged | DraftLapsed | SectionDue, say: LogFormatter
+def _describe_draft_inbound(
+    inbound: CrewStepped | CrewReported | DraftJudged | DraftLapsed | SectionDue, log: LogFormatter
 ) -> str:
-    where = say.format_item(inbound.item)
+    """Describe a crew's step or report, a reaction, an expiry or a due update of a section for `ecos why`."""
+    item_name = log.format_item(inbound.item)
     match inbound:
         case CrewStepped(draft, _, step):
-            return f"draft {draft} of {where}: {step} answered"
+            return f"draft {draft} of {item_name}: {step} answered"
         case CrewReported(draft, _, engine, body=body, trouble=trouble, fault=fault):
-            end = "drafted it" if body is not None else "could not"
-            why = f" ({trouble or fault})" if trouble or fault else ""
-            return f"draft {draft} of {where}: the {engine.value} {end}{why}"
+            outcome = "drafted it" if body is not None else "could not"
+            reason = f" ({trouble or fault})" if trouble or fault else ""
+            return f"draft {draft} of {item_name}: the {engine.value} {outcome}{reason}"
         case DraftJudged(draft, _, by, approves):
             thumb = "👍" if approves else "👎"
-            return f"{by.login} gave {thumb} to draft {draft} of {where}"
+            return f"{by.login} gave {thumb} to draft {draft} of {item_name}"
         case DraftLapsed(draft):
-            return f"nobody approved or rejected draft {draft} of {where} in time"
+            return f"nobody approved or rejected draft {draft} of {item_name} in time"
         case SectionDue():
-            return f"what the section of {where} rests on changed"
+            return f"what the section of {item_name} rests on changed"
 
 
-def _describe_closed(found: ProposalFoundClosed, say: LogFormatter) -> str:
-    return f"the proposal of draft {found.draft} of {say.format_item(found.item)} says that it has ended"
+def _describe_proposal_found_closed(inbound: ProposalFoundClosed, log: LogFormatter) -> str:
+    return f"the proposal of draft {inbound.draft} of {log.format_item(inbound.item)} says that it has ended"
 
 
-def _of_sessions(inbound: FindingsDue | NotesRead | DraftOutdated, say: LogFormatter) -> str:
-    where = say.format_item(inbound.item)
+def _describe_findings_inbound(
+    inbound: FindingsDue | NotesRead | DraftOutdated, log: LogFormatter
+) -> str:
+    """Describe an inbound about the findings of sessions, or about an outdated quotation, for `ecos why`."""
+    item_name = log.format_item(inbound.item)
     match inbound:
         case FindingsDue():
-            return f"a closed session of {where} waits for its draft"
+            return f"a closed session of {item_name} waits for its draft"
         case NotesRead(draft, _, body):
-            return f"draft {draft} of {where}: the sessions have {'new' if body else 'no new'} findings"
+            return f"draft {draft} of {item_name}: the sessions have {'new' if body else 'no new'} findings"
         case DraftOutdated(draft):
-            return f"something that draft {draft} of {where} quotes is gone or has changed"
+            return f"something that draft {draft} of {item_name} quotes is gone or has changed"
 
 
-def _noted(noted: MastersNoted, say: LogFormatter) -> str:
+def _describe_masters_noted(fact: MastersNoted, log: LogFormatter) -> str:
     states = [
-        f"{say.format_item(one.item)} is {one.status or 'not watched any more'}"
-        for one in noted.marks
-        if one.item == one.master
+        f"{log.format_item(mark.item)} is {mark.status or 'not watched any more'}"
+        for mark in fact.marks
+        if mark.item == mark.master
     ]
-    if work := len(noted.marks) - len(states):
-        states.append(f"changes of finished work: {work}")
-    reader = f"draft {noted.draft}" if noted.draft else say.format_item(noted.item)
+    if work_count := len(fact.marks) - len(states):
+        states.append(f"changes of finished work: {work_count}")
+    reader = f"draft {fact.draft}" if fact.draft else log.format_item(fact.item)
     return f"noted for {reader}: {'; '.join(states) or 'no change'}"
 
 
-def _checked(report: PapersChecked, say: LogFormatter) -> str:
-    return f"draft {report.draft} of {say.format_item(report.item)}: the check of references ended as {report.outcome}"
+def _describe_papers_checked(report: PapersChecked, log: LogFormatter) -> str:
+    return f"draft {report.draft} of {log.format_item(report.item)}: the check of references ended as {report.outcome}"
 
 
-def fact(found: DraftFact, say: LogFormatter) -> str:
-    match found:
+def describe_draft_fact(fact: DraftFact, log: LogFormatter) -> str:
+    """Describe a fact about a draft or a section in one sentence for `ecos why`."""
+    match fact:
         case DraftAsked(draft, item, DraftPurpose.UPDATES, unasked=True):
-            return f"a master issue linked to {say.format_item(item)} changed, so an update is drafted: {draft}"
+            return f"a master issue linked to {log.format_item(item)} changed, so an update is drafted: {draft}"
         case DraftAsked(draft, item, _, by, unasked=True):
-            return f"{by.login} closed a session of {say.format_item(item)}, so its findings are drafted: {draft}"
+            return f"{by.login} closed a session of {log.format_item(item)}, so its findings are drafted: {draft}"
         case NotesQuoted(draft, quotes):
-            return f"draft {draft} quotes the sessions {', '.join(one.session for one in quotes)}"
+            return (
+                f"draft {draft} quotes the sessions {', '.join(quote.session for quote in quotes)}"
+            )
         case DraftAsked(draft, item, purpose, by, auto=auto, anew=anew):
-            how = ""
+            suffix = ""
             if auto:
-                how = ", to be kept up to date"
+                suffix = ", to be kept up to date"
             elif anew:
-                how = ", anew"
-            return f"{format_provenance(by)} has {purpose.value} of {say.format_item(item)} drafted{how}: {draft}"
-        case CrewAnswered(draft, step) if step == BRIEF:
+                suffix = ", anew"
+            return f"{format_provenance(by)} has {purpose.value} of {log.format_item(item)} drafted{suffix}: {draft}"
+        case CrewAnswered(draft, step) if step == BRIEF_STEP:
             return f"draft {draft}: its facts were frozen; `ecos why {draft}` tells them"
         case CrewAnswered(draft, step, answer, spent):
             calls = f", {spent.calls} calls, {spent.tokens} tokens" if spent.calls else ""
-            return f"draft {draft}: {step} said {say.quote_text(answer)}{calls}"
+            return f"draft {draft}: {step} said {log.quote_text(answer)}{calls}"
         case Drafted(draft, engine, _, cites, dropped, _, by):
             author = format_provenance(by) if by else f"the {engine.value}"
-            left = f", {dropped} sentences dropped" if dropped else ""
-            return f"{author} drafted {draft}, resting on {len(cites)} items{left}"
+            dropped_note = f", {dropped} sentences dropped" if dropped else ""
+            return f"{author} drafted {draft}, resting on {len(cites)} items{dropped_note}"
         case DraftApproved(draft, _, by):
             return f"{format_provenance(by)} approved draft {draft}"
         case DraftEnded(draft, ending, by):
@@ -119,12 +126,12 @@ def fact(found: DraftFact, say: LogFormatter) -> str:
                 if by
                 else ": somebody edited it, or who asked for it lost the right"
             )
-            return f"{purpose.value} of {say.format_item(item)} is not kept up to date any more{editor}"
+            return f"{purpose.value} of {log.format_item(item)} is not kept up to date any more{editor}"
         case SectionDeclined(item, by, purpose):
-            return f"{format_provenance(by)} had ecos remove the {PURPOSES[purpose].undo} of {say.format_item(item)}"
+            return f"{format_provenance(by)} had ecos remove the {PURPOSES[purpose].undo_name} of {log.format_item(item)}"
 
 
-SECTION_ENDS = {
+SECTION_OUTCOME_DESCRIPTIONS = {
     SectionEnd.WRITTEN: "the section stands in the body",
     SectionEnd.GONE: "no section stands in the body",
     SectionEnd.THEIRS: "left alone: a person edited or removed the section",
@@ -132,30 +139,30 @@ SECTION_ENDS = {
 }
 
 
-SENTENCES = (
+LOG_DESCRIPTIONS = (
     LogDescription(ProposalClosed, lambda *_: "it no longer asks for approval"),
-    LogDescription(CrewStepped, _received),
-    LogDescription(CrewReported, _received),
-    LogDescription(DraftJudged, _received),
-    LogDescription(DraftLapsed, _received),
-    LogDescription(ProposalFoundClosed, _describe_closed),
-    LogDescription(SectionDue, _received),
-    LogDescription(FindingsDue, _of_sessions),
-    LogDescription(NotesRead, _of_sessions),
-    LogDescription(DraftOutdated, _of_sessions),
+    LogDescription(CrewStepped, _describe_draft_inbound),
+    LogDescription(CrewReported, _describe_draft_inbound),
+    LogDescription(DraftJudged, _describe_draft_inbound),
+    LogDescription(DraftLapsed, _describe_draft_inbound),
+    LogDescription(ProposalFoundClosed, _describe_proposal_found_closed),
+    LogDescription(SectionDue, _describe_draft_inbound),
+    LogDescription(FindingsDue, _describe_findings_inbound),
+    LogDescription(NotesRead, _describe_findings_inbound),
+    LogDescription(DraftOutdated, _describe_findings_inbound),
     LogDescription(
         MastersSeen,
-        lambda seen, say: f"the master issues linked to {say.format_item(seen.item)} were compared",
+        lambda seen, log: f"the master issues linked to {log.format_item(seen.item)} were compared",
     ),
-    LogDescription(MastersNoted, _noted),
-    LogDescription(PapersChecked, _checked),
-    LogDescription(NotesQuoted, fact),
-    LogDescription(DraftAsked, fact),
-    LogDescription(CrewAnswered, fact),
-    LogDescription(Drafted, fact),
-    LogDescription(DraftApproved, fact),
-    LogDescription(DraftEnded, fact),
-    LogDescription(AutoUpdateStopped, fact),
-    LogDescription(SectionDeclined, fact),
-    LogDescription(SectionEnded, lambda ended, _: SECTION_ENDS[ended.end]),
+    LogDescription(MastersNoted, _describe_masters_noted),
+    LogDescription(PapersChecked, _describe_papers_checked),
+    LogDescription(NotesQuoted, describe_draft_fact),
+    LogDescription(DraftAsked, describe_draft_fact),
+    LogDescription(CrewAnswered, describe_draft_fact),
+    LogDescription(Drafted, describe_draft_fact),
+    LogDescription(DraftApproved, describe_draft_fact),
+    LogDescription(DraftEnded, describe_draft_fact),
+    LogDescription(AutoUpdateStopped, describe_draft_fact),
+    LogDescription(SectionDeclined, describe_draft_fact),
+    LogDescription(SectionEnded, lambda ended, _: SECTION_OUTCOME_DESCRIPTIONS[ended.end]),
 )

@@ -1,4 +1,7 @@
-"""Finds outdated drafts: by stamps of the items that they depend on, made from the state alone, and by their quotes."""
+"""Finds out whether a draft is out of date, by the stamps of the items that it depends on and by its quotations.
+
+A stamp is a digest of an item that is made from the state alone.
+"""
 
 from collections.abc import Callable, Iterable
 from hashlib import sha256
@@ -20,100 +23,134 @@ from bot.vocabulary import IssueId, TextId
 from bot.work.endings import get_end_reason
 from bot.work.reasons import ReasonKind
 
-WORK_LIMIT = 240
-"""Items of work that one draft considers."""
+MAX_WORK_ITEMS = 240
+"""The maximum number of linked items that one draft considers."""
 
 
-def work_of(target: IssueId, state: State) -> tuple[IssueId, ...]:
-    """The items that are linked to ``target``, confirmed, and may be named there, in the order of its links."""
-    ends = (
+def list_linked_work(target: IssueId, state: State) -> tuple[IssueId, ...]:
+    """List the items that have a confirmed link with ``target`` and may be named there, in the order of its links."""
+    linked_items = (
         link.target if link.source == target else link.source
         for link in state.list_links_in_effect(target)
         if state.links[link].is_confirmed
     )
     return tuple(
-        dict.fromkeys(one for one in ends if may_readers_know(state, one.repo, target.repo))
+        dict.fromkeys(
+            item for item in linked_items if may_readers_know(state, item.repo, target.repo)
+        )
     )
 
 
-def rests_on(target: IssueId, state: State) -> tuple[IssueId, ...]:
-    """The items that a draft about ``target`` would depend on now, limited to the work that fits into a brief."""
-    return (target, *work_of(target, state)[:WORK_LIMIT])
+def list_source_items(target: IssueId, state: State) -> tuple[IssueId, ...]:
+    """List the items that a draft about ``target`` would depend on now: itself, and the linked work that fits
+    into a brief.
+    """
+    return (target, *list_linked_work(target, state)[:MAX_WORK_ITEMS])
 
 
-def stands(target: IssueId, state: State) -> tuple[Cited, ...]:
-    """The items of :func:`rests_on` with their stamps."""
-    return stamped(rests_on(target, state), target, state)
+def stamp_source_items(target: IssueId, state: State) -> tuple[Cited, ...]:
+    """Return the items that a draft about ``target`` would depend on now, each with its current stamp."""
+    return stamp_items(list_source_items(target, state), target, state)
 
 
-def stamped(items: Iterable[IssueId], target: IssueId, state: State) -> tuple[Cited, ...]:
-    return tuple(sorted(Cited(item, stamp(item, target, state)) for item in items))
+def stamp_items(items: Iterable[IssueId], target: IssueId, state: State) -> tuple[Cited, ...]:
+    """Return ``items`` in sorted order, each with its current stamp for a draft about ``target``."""
+    return tuple(sorted(Cited(item, compute_item_stamp(item, target, state)) for item in items))
 
 
-def stamp(item: IssueId, target: IssueId, state: State) -> str:
-    """A digest of the state, title and links of ``item``; for ``target`` itself, of its text."""
-    known = state.items.get(item)
-    if known is None or not may_readers_know(state, item.repo, target.repo):
+def compute_item_stamp(item: IssueId, target: IssueId, state: State) -> str:
+    """Return a digest of the state and title of ``item`` and of its links with ``target``.
+
+    For ``target`` itself it is a digest of the title and body. It is empty if the item is unknown, or hidden
+    from the readers of ``target``.
+    """
+    snapshot = state.items.get(item)
+    if snapshot is None or not may_readers_know(state, item.repo, target.repo):
         return ""
     if item == target:
-        return text_stamp(known.title, known.body)
-    ties = (
+        return compute_text_stamp(snapshot.title, snapshot.body)
+    link_summaries = (
         f"{link.relation} {link.source == item}"
         for link in state.list_links_in_effect(item)
         if target in (link.source, link.target) and state.links[link].is_confirmed
     )
-    text = f"{known.state} {known.title} {sorted(ties)}"
-    return _digest(
+    text = f"{snapshot.state} {snapshot.title} {sorted(link_summaries)}"
+    return _short_digest(
         f"{text} not planned" if get_end_reason(item, state) is ReasonKind.NOT_PLANNED else text
     )
 
 
-def text_stamp(title: TextId | None, body: TextId | None) -> str:
-    return _digest(f"{title} {body}")
+def compute_text_stamp(title: TextId | None, body: TextId | None) -> str:
+    """Return the stamp of an issue with this title and body, for a draft about that issue."""
+    return _short_digest(f"{title} {body}")
 
 
-def _digest(text: str) -> str:
+def _short_digest(text: str) -> str:
     return sha256(text.encode()).hexdigest()[:16]
 
 
-def cites_changed(draft: Draft, known: State) -> bool:
-    return any(stamp(one.item, draft.item, known) != one.stamp for one in draft.cites)
+def has_cited_item_changed(draft: Draft, state: State) -> bool:
+    """Return whether any item that ``draft`` cites has a different stamp now."""
+    return any(
+        compute_item_stamp(cited.item, draft.item, state) != cited.stamp for cited in draft.cites
+    )
 
 
-def others_changed(draft: Draft, known: State) -> bool:
-    """Like ``cites_changed``, without the draft's own issue: :func:`misquotes` checks that."""
-    others = (one for one in draft.cites if one.item != draft.item)
-    return any(stamp(one.item, draft.item, known) != one.stamp for one in others)
+def has_other_cited_item_changed(draft: Draft, state: State) -> bool:
+    """Return whether an item that ``draft`` cites, other than its own issue, has changed.
+
+    :func:`has_outdated_quotation` checks the draft's own issue.
+    """
+    others = (cited for cited in draft.cites if cited.item != draft.item)
+    return any(compute_item_stamp(cited.item, draft.item, state) != cited.stamp for cited in others)
 
 
-def is_stale(draft: Draft, known: State) -> bool:
-    """Whether a cited item changed, or linked work was added or removed: a draft also says what is missing."""
-    if cites_changed(draft, known):
+def is_link_theory_stale(draft: Draft, state: State) -> bool:
+    """Return whether an item that ``draft`` cites has changed, or linked work was added or removed.
+
+    The set of linked work matters because the draft also says what is missing. It does not matter once a
+    person has edited the draft.
+    """
+    if has_cited_item_changed(draft, state):
         return True
-    resting = {one.item for one in draft.stands}
-    return draft.engine is not DraftEngine.PERSON and resting != {*rests_on(draft.item, known)}
+    source_items = {source.item for source in draft.stands}
+    return draft.engine is not DraftEngine.PERSON and source_items != {
+        *list_source_items(draft.item, state)
+    }
 
 
-def texts_to_compare(draft: Draft, state: State) -> tuple[TextId | None, ...]:
-    """The brief, the draft and the description; none if nothing has changed."""
-    if draft.purpose is not DraftPurpose.UPDATES or not cites_changed(draft, state):
+def list_texts_for_quote_check(draft: Draft, state: State) -> tuple[TextId | None, ...]:
+    """Return the ids of the brief, the draft and the issue's description, which the check of quotations compares.
+
+    Return nothing unless ``draft`` is an update about master issues and an item that it cites has changed.
+    """
+    if draft.purpose is not DraftPurpose.UPDATES or not has_cited_item_changed(draft, state):
         return ()
-    known = state.items.get(draft.item)
-    return draft.steps[0][1], draft.body, known.body if known else None
+    snapshot = state.items.get(draft.item)
+    return draft.steps[0][1], draft.body, snapshot.body if snapshot else None
 
 
-def misquotes(draft: Draft, state: State, words: Callable[[TextId], str | None]) -> bool:
-    """Whether a quoted statement was changed, ticked or removed. True if that is unknown."""
-    if not (texts := texts_to_compare(draft, state)):
+def has_outdated_quotation(
+    draft: Draft, state: State, get_text: Callable[[TextId], str | None]
+) -> bool:
+    """Return whether a statement that ``draft`` quotes from its issue was changed, ticked or removed.
+
+    The result is also true if that cannot be found out.
+    """
+    if not (texts := list_texts_for_quote_check(draft, state)):
         return False
-    brief, shown, description = (words(one) if one else None for one in texts)
-    if brief is None or shown is None or state.app is None:
+    brief, draft_text, description = (get_text(text_id) if text_id else None for text_id in texts)
+    if brief is None or draft_text is None or state.app is None:
         return True
     try:
-        before = strict_json.brief_of(brief).theory
+        old_statements = strict_json.brief_of(brief).theory
     except strict_json.MalformedJson:
         return True
     grammar = get_thread_grammar(state, state.app, state.repositories[draft.item.repo].snapshot)
-    now = outline(read(without_sections(description or "")), grammar, WORDS_LIMIT, awaited=True)
-    gone = {(one.words, one.ticked) for one in before} - {(one.words, one.ticked) for one in now}
-    return any(f"“{inert(borrowed(text))}”" in shown for text, _ in gone)
+    new_statements = outline(
+        read(without_sections(description or "")), grammar, WORDS_LIMIT, awaited=True
+    )
+    changed_statements = {(statement.words, statement.ticked) for statement in old_statements} - {
+        (statement.words, statement.ticked) for statement in new_statements
+    }
+    return any(f"“{inert(borrowed(text))}”" in draft_text for text, _ in changed_statements)

@@ -1,7 +1,7 @@
-"""The history of a draft as sentences: who asked, what it depends on, what each step cost, and who approved it.
+"""Tells the history of a draft for `ecos why`: who asked, what it depends on, what each step cost, and who approved it.
 
-Its entries are under many keys: the request, each step and report of the crew, a reaction or command, and the section.
-They are found by the facts that name the draft.
+A draft's log entries are under many keys: the request, each step and the report of the crew, a reaction or
+command, and the section. They are found by the facts that name the draft.
 """
 
 import re
@@ -11,7 +11,7 @@ from itertools import zip_longest
 from bot.crews import strict_json
 from bot.crews.brief import Brief
 from bot.features.drafts.facts import (
-    ASPECTS,
+    SECTION_ASPECTS,
     CrewAnswered,
     DraftApproved,
     DraftAsked,
@@ -20,9 +20,9 @@ from bot.features.drafts.facts import (
     SectionEnded,
     SectionFact,
 )
-from bot.features.drafts.inbounds import BRIEF, LOOKUPS, VERIFIER
-from bot.features.drafts.sentences import SECTION_ENDS
-from bot.features.drafts.sentences import fact as spoken
+from bot.features.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP
+from bot.features.drafts.sentences import SECTION_OUTCOME_DESCRIPTIONS
+from bot.features.drafts.sentences import describe_draft_fact as spoken
 from bot.features.drafts.writers.draft_runner import CostBooked
 from bot.frozen import dataclass
 from bot.log.history import Reading
@@ -45,76 +45,111 @@ from bot.record.entry import Entry
 from bot.record.payload import Decided, Done
 from bot.vocabulary import DraftId, Index, IssueId, TextId
 
-_KINDS = frozenset((codec.get_kind_name(Decided), codec.get_kind_name(Done)))
+_RELEVANT_ENTRY_KINDS = frozenset((codec.get_kind_name(Decided), codec.get_kind_name(Done)))
 
 
 @dataclass(frozen=True, slots=True)
-class Moment:
-    """A fact or receipt (``what``) about ``draft`` in ``cause``. Without a draft it concerns only the section."""
+class DraftEvent:
+    """One event in the history of a draft: a fact or a receipt, with the log entry and the cause that it belongs to."""
 
     entry: Entry
     cause: str
     item: IssueId
     draft: DraftId | None
+    """The draft that the event is about, or None if the event concerns only the section."""
     what: DraftFact | CostBooked | Done
+    """The fact or the receipt."""
 
 
-def life_of_draft(draft: DraftId, history: Reading) -> tuple[Moment, ...]:
-    """The events of ``draft`` in log order, with the request for its replacement; empty for an unknown name."""
-    life = [one for one in _moments(history) if one.draft == draft or _follows(one, draft)]
-    return tuple(one for one, then in zip_longest(life, life[1:]) if not _is_rebooked(one, then))
+def list_draft_events(draft: DraftId, history: Reading) -> tuple[DraftEvent, ...]:
+    """List the events of ``draft`` in log order, including the request for its replacement.
 
-
-def _is_rebooked(one: Moment, then: Moment | None) -> bool:
-    """A booking stands only if its calls led to no step."""
-    later = then.what if then else None
-    stepped = isinstance(later, CrewAnswered) and later.step not in (LOOKUPS, VERIFIER)
-    return isinstance(one.what, CostBooked) and (stepped or isinstance(later, CostBooked))
-
-
-def drafts_of(item: IssueId, history: Reading) -> tuple[Moment, ...]:
-    """Everything that happened to drafts of ``item`` and to its section, in the order of the log."""
-    return tuple(one for one in _moments(history) if one.item == item)
-
-
-def _follows(one: Moment, draft: DraftId) -> bool:
-    """Whether ``one`` asks for an update of the section that ``draft`` became."""
-    return (
-        isinstance(one.what, DraftAsked)
-        and one.what.anew
-        and one.cause.startswith("section:")
-        and draft in one.cause.split(":")
+    The result is empty for an unknown draft.
+    """
+    events = [
+        event
+        for event in _read_draft_events(history)
+        if event.draft == draft or _requests_update_of(event, draft)
+    ]
+    return tuple(
+        event
+        for event, next_event in zip_longest(events, events[1:])
+        if not _is_superseded_booking(event, next_event)
     )
 
 
-def _moments(history: Reading) -> Iterator[Moment]:
+def _is_superseded_booking(event: DraftEvent, next_event: DraftEvent | None) -> bool:
+    """Return whether ``event`` is a cost booking that the next event replaces.
+
+    A booking remains in the history only if its model calls led to no step.
+    """
+    next_fact = next_event.what if next_event else None
+    led_to_step = isinstance(next_fact, CrewAnswered) and next_fact.step not in (
+        LOOKUPS_STEP,
+        VERIFIER_STEP,
+    )
+    return isinstance(event.what, CostBooked) and (led_to_step or isinstance(next_fact, CostBooked))
+
+
+def list_item_draft_events(item: IssueId, history: Reading) -> tuple[DraftEvent, ...]:
+    """List everything that happened to the drafts of ``item`` and to its section, in log order."""
+    return tuple(event for event in _read_draft_events(history) if event.item == item)
+
+
+def _requests_update_of(event: DraftEvent, draft: DraftId) -> bool:
+    """Return whether ``event`` requests an automatic update of the section that ``draft`` became."""
+    return (
+        isinstance(event.what, DraftAsked)
+        and event.what.anew
+        and event.cause.startswith("section:")
+        and draft in event.cause.split(":")
+    )
+
+
+def _read_draft_events(history: Reading) -> Iterator[DraftEvent]:
+    """Read the whole log, and yield each fact about a draft and each receipt for a write of a section."""
     sections: dict[DraftId, Refresh] = {}
-    approved: list[tuple[Index, Refresh, DraftId]] = []
+    approvals: list[tuple[Index, Refresh, DraftId]] = []
     refreshes: dict[ActionId, Refresh] = {}
     for committed in history.read():
         entry = committed.entry
-        payload = codec.decode(entry) if committed.first and entry.kind in _KINDS else None
+        payload = (
+            codec.decode(entry) if committed.first and entry.kind in _RELEVANT_ENTRY_KINDS else None
+        )
         match payload:
             case Decided():
-                for one in _found(CauseEvent(entry, payload), payload, sections, history):
-                    if isinstance(one.what, DraftAsked):
-                        sections[one.what.draft] = Refresh(one.item, Aspect(one.what.purpose))
-                    if isinstance(one.what, DraftApproved):
-                        approved.append((entry.index, sections[one.what.draft], one.what.draft))
-                    yield one
-                refreshes |= dict(_sections(payload))
+                for event in _list_decision_events(
+                    CauseEvent(entry, payload), payload, sections, history
+                ):
+                    if isinstance(event.what, DraftAsked):
+                        sections[event.what.draft] = Refresh(event.item, Aspect(event.what.purpose))
+                    if isinstance(event.what, DraftApproved):
+                        approvals.append(
+                            (entry.index, sections[event.what.draft], event.what.draft)
+                        )
+                    yield event
+                refreshes |= dict(_list_section_refreshes(payload))
             case Done() if payload.action in refreshes:
                 write = refreshes[payload.action]
                 as_of = payload.as_of or entry.index
-                stood = [name for at, place, name in approved if place == write and at <= as_of]
-                yield Moment(
-                    entry, payload.cause, write.item, stood[-1] if stood else None, payload
+                approved_ids = [
+                    draft_id
+                    for approved_index, refresh, draft_id in approvals
+                    if refresh == write and approved_index <= as_of
+                ]
+                yield DraftEvent(
+                    entry,
+                    payload.cause,
+                    write.item,
+                    approved_ids[-1] if approved_ids else None,
+                    payload,
                 )
 
 
-def _found(
+def _list_decision_events(
     event: CauseEvent, decided: Decided, sections: Mapping[DraftId, Refresh], history: Reading
-) -> Iterator[Moment]:
+) -> Iterator[DraftEvent]:
+    """Yield a ``DraftEvent`` for each fact about drafts in ``decided``, if that decision took effect."""
     facts = [fact for fact in decided.facts if isinstance(fact, DraftFact | CostBooked)]
     if not facts or not did_decision_take_effect(
         event, read_cause_events(decided.cause, history), history
@@ -124,111 +159,128 @@ def _found(
     cause = decided.cause
     for fact in facts:
         if isinstance(fact, SectionFact):
-            yield Moment(entry, cause, fact.item, None, fact)
+            yield DraftEvent(entry, cause, fact.item, None, fact)
         else:
             item = fact.item if isinstance(fact, DraftAsked) else sections[fact.draft].item
-            yield Moment(entry, cause, item, fact.draft, fact)
+            yield DraftEvent(entry, cause, item, fact.draft, fact)
 
 
-def _sections(decided: Decided) -> Iterator[tuple[ActionId, Refresh]]:
-    for place, action in enumerate(decided.actions):
-        if isinstance(action, Refresh) and action.aspect in ASPECTS.values():
-            yield make_action_id(decided.cause, place), action
+def _list_section_refreshes(decided: Decided) -> Iterator[tuple[ActionId, Refresh]]:
+    """Yield each action of ``decided`` that refreshes a section, with the action's id."""
+    for position, action in enumerate(decided.actions):
+        if isinstance(action, Refresh) and action.aspect in SECTION_ASPECTS.values():
+            yield make_action_id(decided.cause, position), action
 
 
-_NAME = re.compile("[0-9a-f]{8}")
-"""The form of a draft's id."""
+_DRAFT_ID_PATTERN = re.compile("[0-9a-f]{8}")
+"""Matches the id of a draft."""
 
 
-def _named(subject: str, history: Reading, say: LogFormatter) -> TracedHistory | None:
-    life = life_of_draft(DraftId(subject), history) if _NAME.fullmatch(subject) else ()
-    if not life:
+def _trace_draft(subject: str, history: Reading, log: LogFormatter) -> TracedHistory | None:
+    """Return the history of the draft whose id is ``subject``, or None if there is no such draft."""
+    events = (
+        list_draft_events(DraftId(subject), history) if _DRAFT_ID_PATTERN.fullmatch(subject) else ()
+    )
+    if not events:
         return None
-    entries = {one.entry.index: one.entry for one in life}
-    head = f"draft {subject} of {say.format_item(life[0].item)}"
-    return TracedHistory(tuple(entries.values()), (head, *_Story(say).tell(life)))
+    entries = {event.entry.index: event.entry for event in events}
+    heading = f"draft {subject} of {log.format_item(events[0].item)}"
+    return TracedHistory(
+        tuple(entries.values()), (heading, *_HistoryRenderer(log).render_events(events))
+    )
 
 
-def _at(item: IssueId, history: Reading, say: LogFormatter) -> Iterator[str]:
-    moments = [
-        one
-        for one in drafts_of(item, history)
-        if not isinstance(one.what, CrewAnswered | CostBooked)
+def _describe_item_drafts(item: IssueId, history: Reading, log: LogFormatter) -> Iterator[str]:
+    """Yield the lines of `ecos why` that summarize the drafts and the section of ``item``."""
+    events = [
+        event
+        for event in list_item_draft_events(item, history)
+        if not isinstance(event.what, CrewAnswered | CostBooked)
     ]
-    if moments:
+    if events:
         yield "\nIts drafts and its section (`ecos why DRAFT` shows each in full):\n"
-    for one in moments:
-        yield f"- {format_timestamp(one.entry.recorded_at)}: {_Story(say).line(one)}"
+    for event in events:
+        yield f"- {format_timestamp(event.entry.recorded_at)}: {_HistoryRenderer(log).summarize_event(event)}"
 
 
-TRACE = HistoryTracer(_named, _at)
+TRACE = HistoryTracer(_trace_draft, _describe_item_drafts)
 
 
 @dataclass(frozen=True, slots=True)
-class _Story:
-    """Briefs are read from the side table; if one is erased, its line says so."""
+class _HistoryRenderer:
+    """Renders the events of a draft as lines for `ecos why`.
+
+    Briefs are read from the side table. If one is erased, its line says so.
+    """
 
     say: LogFormatter
 
-    def tell(self, moments: Sequence[Moment]) -> Iterator[str]:
-        """All events, in the order of the log."""
+    def render_events(self, events: Sequence[DraftEvent]) -> Iterator[str]:
+        """Yield a summary, the details and the cause of each event, in log order."""
         brief: Brief | None = None
-        for one in moments:
-            if isinstance(one.what, CrewAnswered) and one.what.step == BRIEF:
-                brief = self._brief(one.what.answer)
-            yield f"\nentry {one.entry.index}, {format_timestamp(one.entry.recorded_at)}: {self.line(one)}"
-            yield from (f"    {line}" for line in self._more(one, brief))
-            yield f"    in {one.cause}"
+        for event in events:
+            if isinstance(event.what, CrewAnswered) and event.what.step == BRIEF_STEP:
+                brief = self._load_brief(event.what.answer)
+            yield f"\nentry {event.entry.index}, {format_timestamp(event.entry.recorded_at)}: {self.summarize_event(event)}"
+            yield from (f"    {line}" for line in self._render_event_details(event, brief))
+            yield f"    in {event.cause}"
 
-    def line(self, one: Moment) -> str:
-        """One event as one sentence."""
-        match one.what:
+    def summarize_event(self, event: DraftEvent) -> str:
+        """Describe one event in one sentence."""
+        match event.what:
             case Done(already=already, status=status, request_id=request, details=details):
                 ended = details.get(SectionEnded)
-                how = "it was so already" if already else f"GitHub answered {status}"
+                response = "it was so already" if already else f"GitHub answered {status}"
                 receipt = f", request {request}" if request else ""
-                named = f"draft {one.draft}: " if one.draft else ""
-                outcome = SECTION_ENDS[ended.end] if ended else "the section was looked at"
-                return f"{named}{outcome}; {how}{receipt}"
-            case DraftApproved(draft, _, by) if one.cause.startswith("crew:"):
+                prefix = f"draft {event.draft}: " if event.draft else ""
+                outcome = (
+                    SECTION_OUTCOME_DESCRIPTIONS[ended.end]
+                    if ended
+                    else "the section was looked at"
+                )
+                return f"{prefix}{outcome}; {response}{receipt}"
+            case DraftApproved(draft, _, by) if event.cause.startswith("crew:"):
                 return f"draft {draft} stands by the word of {format_provenance(by)}, for whom it is kept up to date"
-            case CrewAnswered(draft, step) if step == LOOKUPS:
+            case CrewAnswered(draft, step) if step == LOOKUPS_STEP:
                 return f"draft {draft}: ecos noted which files the planner read"
             case CrewAnswered(draft, step):
-                summary = "its facts were frozen" if step == BRIEF else f"{step} answered"
+                summary = "its facts were frozen" if step == BRIEF_STEP else f"{step} answered"
                 return f"draft {draft}: {summary}"
             case CostBooked(draft):
                 return f"draft {draft}: the model was asked, without a result"
             case fact:
                 return spoken(fact, self.say)
 
-    def _more(self, one: Moment, brief: Brief | None) -> Iterator[str]:
-        match one.what:
+    def _render_event_details(self, event: DraftEvent, brief: Brief | None) -> Iterator[str]:
+        """Yield the line that goes below an event's summary, if it has one, such as its cost or its trouble."""
+        match event.what:
             case DraftAsked(anew=True):
                 yield "because what the section rests on had changed"
             case CostBooked(_, spent):
-                yield f"{_took(spent)}; a failed call counts at its highest possible cost"
-            case CrewAnswered(_, step, answer) if step == VERIFIER:
+                yield f"{_describe_cost(spent)}; a failed call counts at its highest possible cost"
+            case CrewAnswered(_, step, answer) if step == VERIFIER_STEP:
                 yield self.say.audience.words(answer) or "its findings are erased"
-            case CrewAnswered(_, step, spent=spent) if step != LOOKUPS:
-                yield _facts(brief) if step == BRIEF else _took(spent)
+            case CrewAnswered(_, step, spent=spent) if step != LOOKUPS_STEP:
+                yield _describe_brief_size(brief) if step == BRIEF_STEP else _describe_cost(spent)
             case Drafted(trouble=str(trouble)):
                 yield f"trouble: {trouble}"
             case _:
                 return
 
-    def _brief(self, text: TextId) -> Brief | None:
+    def _load_brief(self, text: TextId) -> Brief | None:
+        """Parse the brief that is stored as ``text``, or return None if it is erased."""
         words = self.say.audience.words(text)
         return None if words is None else strict_json.brief_of(words)
 
 
-def _facts(brief: Brief | None) -> str:
+def _describe_brief_size(brief: Brief | None) -> str:
+    """Say how many facts about the plan and about its work ``brief`` holds, or that they are erased."""
     if brief is None:
         return "they are erased"
     beyond = f", {brief.omitted} more were beyond what is looked at" if brief.omitted else ""
     return f"{len(brief.theory)} of the plan and {len(brief.work)} of work{beyond}"
 
 
-def _took(spent: ModelUsage) -> str:
+def _describe_cost(spent: ModelUsage) -> str:
     money = f", {spent.micros / 1_000_000:.4f} dollars" if spent.micros else ""
     return f"calls of the model: {spent.calls}, tokens: {spent.tokens}, {spent.millis} ms{money}"

@@ -1,11 +1,11 @@
-"""Tables of the state: the open drafts, the sections that approved ones became, and the sessions that had a draft."""
+"""Defines the state's tables for drafts: open drafts, approved sections, handled sessions and seen master issues."""
 
 from collections.abc import Iterator
 from dataclasses import replace
 from enum import StrEnum
 
 from bot.crews.split.course import Part
-from bot.features.drafts.facts import ASPECTS, Cited, Mark, Quoted, SectionEnd, SectionEnded
+from bot.features.drafts.facts import SECTION_ASPECTS, Cited, Mark, Quoted, SectionEnd, SectionEnded
 from bot.frozen import dataclass
 from bot.record.draft import CrewFault, DraftEngine, DraftPurpose, ModelUsage
 from bot.record.link import Provenance
@@ -19,54 +19,65 @@ from bot.vocabulary import CommentId, DraftId, Index, Instant, IssueId, RepoId, 
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """A draft that ``by`` asked for, and its progress. The fields of ``DraftAsked`` mean the same here.
+    """An open draft: its request, and how far it has got.
 
-    ``steps``: the brief, then the agents' answers, oldest first. ``stands``: the items in the brief, with their stamps;
-    ``cites``: those of them that ``body`` depends on. ``comment``: the proposal, posted at ``shown_at``; a person
-    edited it at ``edited_at``, GitHub's time. ``fault``: why no crew wrote it. ``comment`` implies ``body``. ``quotes``
-    and ``extends`` as in ``NotesRead``. ``sessions``: the sessions that waited for it. ``news``: the changes of linked
-    master issues that it reports. ``proposed``: the entry that first gave it a body. ``edits``: the last of each
-    person.
+    The fields that ``DraftAsked`` has too mean the same as there.
     """
 
     item: IssueId
     purpose: DraftPurpose
     by: Provenance
+    """The person who requested the draft."""
     at: Instant
     auto: bool = False
     anew: bool = False
     unasked: bool = False
     steps: tuple[tuple[str, TextId], ...] = ()
+    """The name and text of each finished step, oldest first: the brief, and then the agents' answers."""
     spent: ModelUsage = ModelUsage()
     stands: tuple[Cited, ...] = ()
+    """The items in the brief, with their stamps."""
     engine: DraftEngine | None = None
     body: TextId | None = None
     cites: tuple[Cited, ...] = ()
+    """Those items of ``stands`` that ``body`` depends on."""
     comment: CommentId | None = None
+    """The comment that proposes the draft. If it is set, so is ``body``."""
     fault: CrewFault | None = None
+    """The reason why no crew wrote the draft."""
     shown_at: Instant = Instant(0)
+    """The time at which the proposal was posted."""
     edited_at: Instant = Instant(0)
+    """The time at which a person edited the proposal, by GitHub's clock."""
     sessions: tuple[SessionId, ...] = ()
+    """The closed sessions that were waiting for this draft."""
     quotes: tuple[Quoted, ...] = ()
+    """The sessions that the draft quotes, as in ``NotesRead``."""
     extends: DraftId | None = None
+    """The approved draft whose section this one repeats, as in ``NotesRead``."""
     since: Instant = Instant(0)
     news: tuple[Mark, ...] = ()
+    """The changes of linked master issues that the draft reports."""
     domain: Span | str = ""
     proposed: Index = Index(0)
+    """The index of the log entry that first gave the draft a body."""
     edits: tuple[DescriptionEdit, ...] = ()
+    """The last edit of each person who edited the proposal."""
     wish: Span | str = ""
     revises: DraftId | None = None
 
     @property
-    def is_update(self) -> bool:
-        """Whether ecos began it because a linked master issue changed."""
+    def is_master_issue_update(self) -> bool:
+        """Whether ecos began this draft by itself because a linked master issue changed."""
         return self.unasked and self.purpose is DraftPurpose.UPDATES
 
 
-OPEN = FeatureTable("drafts", DraftId, Draft, lambda _, draft: draft.item)
+OPEN_DRAFTS = FeatureTable("drafts", DraftId, Draft, lambda _, draft: draft.item)
 
 
-class Stage(StrEnum):
+class DraftStage(StrEnum):
+    """The stage that the writing of a draft has reached."""
+
     STARTING = "starting"
     """No model has been asked yet."""
     MATCHING = "matching"
@@ -75,63 +86,72 @@ class Stage(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Progress:
-    """How far the writing of a draft has got.
+class DraftProgress:
+    """How far the writing of a draft has got."""
 
-    ``calls``: to the model, with the one that is under way. ``proposals``: how many the planner has made.
-    """
-
-    stage: Stage
+    stage: DraftStage
     calls: int
+    """The number of calls to the model, including the one that is under way."""
     proposals: int
+    """The number of proposals that the planner has made."""
 
 
-def find_progress(draft: Draft) -> Progress:
+def compute_draft_progress(draft: Draft) -> DraftProgress:
     proposals = sum(name.partition("-")[0] == Part.PLANNER for name, _ in draft.steps)
     if proposals:
-        stage = Stage.REVIEWING
+        stage = DraftStage.REVIEWING
     elif not draft.spent.calls:
-        stage = Stage.STARTING
+        stage = DraftStage.STARTING
     elif draft.purpose is DraftPurpose.SPLIT:
-        stage = Stage.PLANNING
+        stage = DraftStage.PLANNING
     else:
-        stage = Stage.MATCHING
-    return Progress(stage, draft.spent.calls, proposals)
+        stage = DraftStage.MATCHING
+    return DraftProgress(stage, draft.spent.calls, proposals)
 
 
 @dataclass(frozen=True, slots=True)
 class Section:
-    """``body`` is the text to write, ``names`` the repositories that it names. ``by_hand``: a person approved exactly
-    this text, so it may replace a section that somebody edited. ``stands``: the items that it was made from, with their
-    state then. ``auto``: who asked for updates; absent, there are none. ``asked``, ``approved``: by whom; ``engine``
-    wrote it.
-    """
+    """An approved text that ecos maintains as a section of an issue's body."""
 
     draft: DraftId
     body: TextId
+    """The text to write."""
     names: tuple[RepoId, ...] = ()
+    """The repositories that the text names."""
     by_hand: bool = True
+    """Whether a person approved exactly this text. Then it may replace a section that somebody edited."""
     stands: tuple[Cited, ...] = ()
+    """The items that the text was made from, with the stamps that they had then."""
     auto: Provenance | None = None
+    """The person who asked for automatic updates, or None if there are none."""
     asked: Provenance | None = None
+    """The person who requested the draft."""
     approved: Provenance | None = None
+    """The person who approved the draft."""
     engine: DraftEngine | None = None
+    """Who wrote the text: a template, a crew or a person."""
 
 
-def _moved(section: Section, item: IssueId, to: IssueId) -> Section:
-    """Add the new repository of ``item`` to the names of a section that depends on it."""
+def _follow_transferred_item(section: Section, item: IssueId, new_item: IssueId) -> Section:
+    """Add the new repository of a transferred ``item`` to the ``names`` of a section that depends on the item."""
     if all(cited.item != item for cited in section.stands):
         return section
-    return replace(section, names=tuple(sorted({*section.names, to.repo})))
+    return replace(section, names=tuple(sorted({*section.names, new_item.repo})))
 
 
-_NAMES = {DraftPurpose.LINK_THEORY: "sections"}
-"""The tables that are not named like their purpose."""
-SECTIONS = {
-    purpose: FeatureTable(_NAMES.get(purpose, purpose.value), IssueId, Section, moved=_moved)
-    for purpose in ASPECTS
+_TABLE_NAME_OVERRIDES = {DraftPurpose.LINK_THEORY: "sections"}
+"""The names of the section tables that are not named like their purpose."""
+SECTION_TABLES = {
+    purpose: FeatureTable(
+        _TABLE_NAME_OVERRIDES.get(purpose, purpose.value),
+        IssueId,
+        Section,
+        moved=_follow_transferred_item,
+    )
+    for purpose in SECTION_ASPECTS
 }
-THEORIES = SECTIONS[DraftPurpose.LINK_THEORY]
+"""For each purpose that has a section, the table of the approved sections by issue."""
+LINK_THEORY_SECTIONS = SECTION_TABLES[DraftPurpose.LINK_THEORY]
 
 
 @dataclass(frozen=True, slots=True)
@@ -141,46 +161,55 @@ class Handled:
     sessions: tuple[SessionId, ...] = ()
 
 
-HANDLED = FeatureTable("handled-sessions", IssueId, Handled)
+HANDLED_SESSIONS = FeatureTable("handled-sessions", IssueId, Handled)
 
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """The linked master issues of an issue, as they were when its last update was settled, or when they were linked."""
+    """The statuses of an issue's linked master issues when its last update was settled, or else when they
+    were linked.
+    """
 
     marks: tuple[Mark, ...] = ()
 
 
-SEEN = FeatureTable("seen-masters", IssueId, Seen)
+SEEN_MASTERS = FeatureTable("seen-masters", IssueId, Seen)
 
 
-def seen_at(item: IssueId, state: State) -> tuple[Mark, ...]:
-    return (SEEN.of(state).get(item) or Seen()).marks
+def get_seen_marks(item: IssueId, state: State) -> tuple[Mark, ...]:
+    """Return the statuses of its linked master issues that ``item`` has last seen."""
+    return (SEEN_MASTERS.of(state).get(item) or Seen()).marks
 
 
-def open_at(item: IssueId, state: State, purpose: DraftPurpose | None = None) -> Iterator[DraftId]:
-    """The open drafts of ``item``, oldest first, for one ``purpose`` or for all."""
-    mine = [
-        (draft.at, name)
-        for name, draft in OPEN.of(state).items()
+def list_open_drafts(
+    item: IssueId, state: State, purpose: DraftPurpose | None = None
+) -> Iterator[DraftId]:
+    """Yield the ids of the open drafts of ``item``, oldest first, for one ``purpose`` or for all."""
+    matching = [
+        (draft.at, draft_id)
+        for draft_id, draft in OPEN_DRAFTS.of(state).items()
         if draft.item == item and purpose in (None, draft.purpose)
     ]
-    yield from (name for _, name in sorted(mine))
+    yield from (draft_id for _, draft_id in sorted(matching))
 
 
-def proposal_in(item: IssueId, comment: int, state: State) -> DraftId | None:
-    """The open draft that is proposed in ``comment``."""
-    for name in open_at(item, state):
-        if OPEN.of(state)[name].comment == comment:
-            return name
+def find_draft_in_comment(item: IssueId, comment: int, state: State) -> DraftId | None:
+    """Return the open draft that ``comment`` proposes, or None if there is none."""
+    for draft_id in list_open_drafts(item, state):
+        if OPEN_DRAFTS.of(state)[draft_id].comment == comment:
+            return draft_id
     return None
 
 
-def is_theirs(item: IssueId, purpose: DraftPurpose, state: State) -> bool:
-    """Whether a person edited or removed the section, or edited its proposal: then ecos does not replace the text."""
-    if purpose not in SECTIONS:
+def is_section_edited_by_person(item: IssueId, purpose: DraftPurpose, state: State) -> bool:
+    """Return whether a person edited or removed the section, or edited its proposal. Then ecos does not
+    replace the text.
+    """
+    if purpose not in SECTION_TABLES:
         return False
-    own = state.own.get((item, ASPECTS[purpose]))
-    section = SECTIONS[purpose].of(state).get(item)
-    edited = section is not None and section.engine is DraftEngine.PERSON
-    return edited or (own is not None and SectionEnded(SectionEnd.THEIRS) in own.details)
+    last_write = state.own.get((item, SECTION_ASPECTS[purpose]))
+    section = SECTION_TABLES[purpose].of(state).get(item)
+    is_proposal_edited = section is not None and section.engine is DraftEngine.PERSON
+    return is_proposal_edited or (
+        last_write is not None and SectionEnded(SectionEnd.THEIRS) in last_write.details
+    )

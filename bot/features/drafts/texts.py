@@ -1,4 +1,4 @@
-"""What ecos writes in threads about drafts."""
+"""Renders the messages about drafts that ecos writes in threads."""
 
 import re
 from collections.abc import Iterator
@@ -15,16 +15,16 @@ from bot.features.drafts.messages import (
     NoFindings,
     SectionRemoved,
 )
-from bot.features.drafts.quoting import is_outdated
+from bot.features.drafts.quoting import are_quotes_outdated
 from bot.features.drafts.research import bibliography
 from bot.features.drafts.table import (
-    OPEN,
-    SECTIONS,
-    THEORIES,
+    LINK_THEORY_SECTIONS,
+    OPEN_DRAFTS,
+    SECTION_TABLES,
     Draft,
-    Stage,
-    find_progress,
-    is_theirs,
+    DraftStage,
+    compute_draft_progress,
+    is_section_edited_by_person,
 )
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.draft import CrewFault, DraftPurpose
@@ -34,95 +34,95 @@ from bot.vocabulary import DraftId, IssueId, Language
 
 TEXTS = Texts(__file__)
 
-DRAFT = "draft"
-"""The section of a proposal's comment that contains the draft."""
+DRAFT_SECTION = "draft"
+"""The name of the section of a proposal's comment that contains the draft."""
 
 
-def _drafting(message: DraftingConfirmed, audience: Audience) -> str:
+def _render_drafting_confirmed(message: DraftingConfirmed, audience: Audience) -> str:
     name = audience.render_item_link(message.item)
     return TEXTS[audience.language].drafting(draft=message.draft, name=name, auto=message.auto)
 
 
-def _proposed(message: DraftProposed, audience: Audience) -> str:
-    """The draft between markers, so that an edit of it can be read, and how to approve it."""
-    name = message.draft
-    say = TEXTS[audience.language]
-    draft = OPEN.of(audience.state).get(name)
+def _render_proposal(message: DraftProposed, audience: Audience) -> str:
+    """Render a proposal: the draft between markers, so that an edit of it can be read back, and how to approve it."""
+    draft_id = message.draft
+    texts = TEXTS[audience.language]
+    draft = OPEN_DRAFTS.of(audience.state).get(draft_id)
     body = audience.words(draft.body) if draft is not None and draft.body is not None else None
-    cited = {one.item.repo for one in draft.cites} if draft is not None else set()
-    if draft is None or body is None or not all(map(audience.can_name_repo, cited)):
-        return say.withdrawn(draft=name)
-    if is_outdated(draft, audience.state, audience.words):
-        return say.withdrawn(draft=name)
-    audience.named.update(cited)
-    judge = say.judge(
-        draft=name,
+    cited_repos = {source.item.repo for source in draft.cites} if draft is not None else set()
+    if draft is None or body is None or not all(map(audience.can_name_repo, cited_repos)):
+        return texts.withdrawn(draft=draft_id)
+    if are_quotes_outdated(draft, audience.state, audience.words):
+        return texts.withdrawn(draft=draft_id)
+    audience.named.update(cited_repos)
+    instructions = texts.judge(
+        draft=draft_id,
         name=audience.render_item_link(draft.item),
         auto=draft.auto,
-        replaces=is_theirs(draft.item, draft.purpose, audience.state),
+        replaces=is_section_edited_by_person(draft.item, draft.purpose, audience.state),
         extends=draft.extends is not None,
         edits=draft.purpose is DraftPurpose.LINES,
     )
     # The provider's or model's own words about a fault are for the operator only.
-    fault = draft.fault and say.template_used(why=say.why_failed(fault=draft.fault.value))
+    fault_note = draft.fault and texts.template_used(why=texts.why_failed(fault=draft.fault.value))
     if draft.purpose is DraftPurpose.SPLIT:  # its own text says what made it
-        fault = None
-        judge = say.judge_split(
-            draft=name, name=audience.render_item_link(draft.item), has_boxes=has_boxes(body)
+        fault_note = None
+        instructions = texts.judge_split(
+            draft=draft_id,
+            name=audience.render_item_link(draft.item),
+            has_boxes=has_checkboxes(body),
         )
-    if draft.is_update:
-        judge = Markdown(f"{say.why_update()} {judge}")
-    return (
-        f"{with_section('', DRAFT, body)}\n\n---\n<sub>{f'{fault} ' if fault else ''}{judge}</sub>"
-    )
+    if draft.is_master_issue_update:
+        instructions = Markdown(f"{texts.why_update()} {instructions}")
+    return f"{with_section('', DRAFT_SECTION, body)}\n\n---\n<sub>{f'{fault_note} ' if fault_note else ''}{instructions}</sub>"
 
 
-def has_boxes(proposal: str) -> bool:
-    """Tell whether the proposal of a split has anything to approve: each issue and dependency has a box."""
+def has_checkboxes(proposal: str) -> bool:
+    """Return whether the proposal of a split has anything to approve. Each of its issues and dependencies has
+    a checkbox.
+    """
     return re.search(r"^ *(?:[-+*]|[0-9]+[.)]) +\[[ xX]\]", proposal, re.MULTILINE) is not None
 
 
 def can_be_approved(purpose: DraftPurpose, proposal: str) -> bool:
-    """Tell whether ``proposal`` has anything to approve."""
-    return purpose is not DraftPurpose.SPLIT or has_boxes(proposal)
+    """Return whether ``proposal`` has anything to approve. Only a split can have nothing."""
+    return purpose is not DraftPurpose.SPLIT or has_checkboxes(proposal)
 
 
-def _settled(message: DraftSettled, audience: Audience) -> str:
-    say = TEXTS[audience.language]
+def _render_draft_settled(message: DraftSettled, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
     if message.ending is None:
-        return say.approved(draft=message.draft, purpose=message.purpose.value)
-    return say.ended(
+        return texts.approved(draft=message.draft, purpose=message.purpose.value)
+    return texts.ended(
         draft=message.draft, ending=message.ending.value, purpose=message.purpose.value
     )
 
 
-def _drafts(message: DraftsShown, audience: Audience) -> str:
-    """The open drafts and updated sections here; on the terminal all."""
+def _render_draft_list(message: DraftsShown, audience: Audience) -> str:
+    """Render the open drafts and the automatically updated sections of this thread, or of all items on the terminal."""
     state = audience.state
-    say = TEXTS[audience.language]
+    texts = TEXTS[audience.language]
     rows = [
-        say.draft_row(
-            draft=name,
+        texts.draft_row(
+            draft=draft_id,
             name=audience.render_item_link(draft.item),
             purpose=draft.purpose.value,
-            progress=_progress(draft, audience),
-            address=_address(draft, audience),
+            progress=_render_progress(draft, audience),
+            address=_build_proposal_url(draft, audience),
         )
-        for name, draft in _by_time(audience)
+        for draft_id, draft in _list_drafts_oldest_first(audience)
         if message.item in (None, draft.item) and audience.can_see_item(draft.item)
     ]
     rows += [
-        say.section_row(name=audience.render_item_link(place), login=section.auto.login)
-        for place, section in sorted(THEORIES.of(state).items())
-        if section.auto is not None
-        and message.item in (None, place)
-        and audience.can_see_item(place)
+        texts.section_row(name=audience.render_item_link(item), login=section.auto.login)
+        for item, section in sorted(LINK_THEORY_SECTIONS.of(state).items())
+        if section.auto is not None and message.item in (None, item) and audience.can_see_item(item)
     ]
-    return say.drafts(rows=rows)
+    return texts.drafts(rows=rows)
 
 
-def _address(draft: Draft, audience: Audience) -> Markdown:
-    """The URL of the draft's proposal, for the terminal."""
+def _build_proposal_url(draft: Draft, audience: Audience) -> Markdown:
+    """Return the URL of the draft's proposal for the terminal. It is empty in a thread, or if nothing is posted yet."""
     if draft.comment is None or audience.where is not None:
         return Markdown("")
     repo = audience.state.repositories[draft.item.repo].snapshot.name
@@ -130,100 +130,108 @@ def _address(draft: Draft, audience: Audience) -> Markdown:
     return Markdown(f"{page}#issuecomment-{draft.comment}")
 
 
-def _by_time(audience: Audience) -> list[tuple[DraftId, Draft]]:
-    return sorted(OPEN.of(audience.state).items(), key=lambda one: one[1].at)
+def _list_drafts_oldest_first(audience: Audience) -> list[tuple[DraftId, Draft]]:
+    return sorted(
+        OPEN_DRAFTS.of(audience.state).items(), key=lambda id_and_draft: id_and_draft[1].at
+    )
 
 
-def _progress(draft: Draft, audience: Audience) -> Markdown:
-    say = TEXTS[audience.language]
+def _render_progress(draft: Draft, audience: Audience) -> Markdown:
+    """Say whether ``draft`` awaits a person's decision or is still being written."""
+    texts = TEXTS[audience.language]
     if draft.body is not None:
         proposal = audience.words(draft.body)
         can_approve = proposal is None or can_be_approved(draft.purpose, proposal)
-        return say.awaiting() if can_approve else say.awaiting_rejection()
+        return texts.awaiting() if can_approve else texts.awaiting_rejection()
     activity = describe_activity(draft, audience.language)
-    return say.being_written(steps=len(draft.steps), activity=activity)
+    return texts.being_written(steps=len(draft.steps), activity=activity)
 
 
 def describe_activity(draft: Draft, language: Language) -> Markdown:
-    """Say what the crew of ``draft`` is doing; nothing before it has asked a model."""
-    progress = find_progress(draft)
-    if progress.stage is Stage.STARTING:
+    """Say what the crew of ``draft`` is doing. The text is empty until the crew has asked a model."""
+    progress = compute_draft_progress(draft)
+    if progress.stage is DraftStage.STARTING:
         return Markdown("")
     return TEXTS[language].activity(
         stage=progress.stage.value, calls=progress.calls, proposals=progress.proposals
     )
 
 
-def _kept_no_more(ended: AutoUpdateEnded, audience: Audience) -> str:
-    say = TEXTS[audience.language]
+def _render_auto_update_ended(ended: AutoUpdateEnded, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
     if not ended.news:
-        return say.no_auto_update()
+        return texts.no_auto_update()
     name = audience.render_item_link(ended.item)
-    return say.auto_update_ended(name=name, lost=ended.lost or "", edited=ended.edited)
+    return texts.auto_update_ended(name=name, lost=ended.lost or "", edited=ended.edited)
 
 
-def _no_bibliography(message: NoBibliography, audience: Audience) -> str:
+def _render_no_bibliography(message: NoBibliography, audience: Audience) -> str:
     return bibliography.TEXTS[audience.language].outcome(outcome=message.outcome.value, draft="")
 
 
-def why_failed(fault: CrewFault) -> Markdown:
-    """For the terminal: the cause, and what to do about it."""
+def explain_crew_fault(fault: CrewFault) -> Markdown:
+    """Explain the cause of ``fault`` and what to do about it, in English for the terminal."""
     return TEXTS[Language.ENGLISH].why_failed(fault=fault.value)
 
 
-def _failed(message: DraftFailed, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    why = (
-        say.why_failed(fault=message.fault.value) if message.fault is not None else message.trouble
+def _render_draft_failed(message: DraftFailed, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
+    reason = (
+        texts.why_failed(fault=message.fault.value)
+        if message.fault is not None
+        else message.trouble
     )
-    return say.failed(draft=message.draft, why=why, purpose=message.purpose.value)
+    return texts.failed(draft=message.draft, why=reason, purpose=message.purpose.value)
 
 
-def _origin(item: IssueId, purpose: DraftPurpose, audience: Audience) -> Iterator[str]:
-    section = SECTIONS[purpose].of(audience.state).get(item)
-    say = TEXTS[audience.language]
+def _explain_section_origin(
+    item: IssueId, purpose: DraftPurpose, audience: Audience
+) -> Iterator[str]:
+    """Yield a sentence on who requested, wrote and approved the section of ``item``, if the audience may see it."""
+    section = SECTION_TABLES[purpose].of(audience.state).get(item)
+    texts = TEXTS[audience.language]
     if section is not None and all(map(audience.can_name_repo, section.names)):
         audience.named.update(section.names)
-        asked = section.asked
-        approved = section.approved if section.by_hand else None
-        yield say.section_origin(
+        requester = section.asked
+        approver = section.approved if section.by_hand else None
+        yield texts.section_origin(
             purpose=purpose.value,
             draft=section.draft,
-            asked=asked.login if asked else "",
-            asked_right=asked.right.name.lower() if asked else "",
+            asked=requester.login if requester else "",
+            asked_right=requester.right.name.lower() if requester else "",
             author=section.engine.value if section.engine else "",
-            approved=approved.login if approved else "",
-            approved_right=approved.right.name.lower() if approved else "",
+            approved=approver.login if approver else "",
+            approved_right=approver.right.name.lower() if approver else "",
             auto=section.auto.login if section.auto else "",
         )
 
 
-def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
-    """Where its sections come from, and which drafts await approval."""
-    say = TEXTS[audience.language]
-    for purpose in SECTIONS:
-        yield from _origin(item, purpose, audience)
-    for name, draft in _by_time(audience):
-        if draft.item == item and draft.is_update:
-            yield say.update_origin(draft=name, progress=_progress(draft, audience))
+def explain_drafts(item: IssueId, audience: Audience) -> Iterator[str]:
+    """Yield sentences that say where the sections of ``item`` come from, and which of its drafts are open."""
+    texts = TEXTS[audience.language]
+    for purpose in SECTION_TABLES:
+        yield from _explain_section_origin(item, purpose, audience)
+    for draft_id, draft in _list_drafts_oldest_first(audience):
+        if draft.item == item and draft.is_master_issue_update:
+            yield texts.update_origin(draft=draft_id, progress=_render_progress(draft, audience))
         elif draft.item == item and draft.unasked:
-            yield say.closed_origin(
-                draft=name, by=draft.by.login, progress=_progress(draft, audience)
+            yield texts.closed_origin(
+                draft=draft_id, by=draft.by.login, progress=_render_progress(draft, audience)
             )
         elif draft.item == item:
-            yield say.draft_origin(
-                draft=name,
+            yield texts.draft_origin(
+                draft=draft_id,
                 login=draft.by.login,
                 right=draft.by.right.name.lower(),
-                progress=_progress(draft, audience),
+                progress=_render_progress(draft, audience),
             )
 
 
-WORDINGS = (
-    MessageRenderer(DraftingConfirmed, _drafting),
-    MessageRenderer(DraftProposed, _proposed),
-    MessageRenderer(DraftFailed, _failed),
-    MessageRenderer(DraftSettled, _settled),
+MESSAGE_RENDERERS = (
+    MessageRenderer(DraftingConfirmed, _render_drafting_confirmed),
+    MessageRenderer(DraftProposed, _render_proposal),
+    MessageRenderer(DraftFailed, _render_draft_failed),
+    MessageRenderer(DraftSettled, _render_draft_settled),
     MessageRenderer(
         NoFindings,
         lambda message, audience: TEXTS[audience.language].no_findings(count=message.unheard),
@@ -234,9 +242,9 @@ WORDINGS = (
             purpose=message.purpose.value
         ),
     ),
-    MessageRenderer(NoBibliography, _no_bibliography),
-    MessageRenderer(DraftsShown, _drafts),
-    MessageRenderer(AutoUpdateEnded, _kept_no_more),
+    MessageRenderer(NoBibliography, _render_no_bibliography),
+    MessageRenderer(DraftsShown, _render_draft_list),
+    MessageRenderer(AutoUpdateEnded, _render_auto_update_ended),
     MessageRenderer(
         SectionRemoved,
         lambda message, audience: TEXTS[audience.language].section_removed(

@@ -1,15 +1,15 @@
-"""How ecos writes the section in an issue's body: its text, and what the receipt says about it.
+"""Defines the write of a section in an issue's body: its text, and what the receipt says about it.
 
 The whole section is removed when one of the repositories that it names may not be named there any more.
 """
 
 from dataclasses import replace
 
-from bot.features.drafts.facts import ASPECTS, SectionEnd, SectionEnded
-from bot.features.drafts.lines.write import rested
+from bot.features.drafts.facts import SECTION_ASPECTS, SectionEnd, SectionEnded
+from bot.features.drafts.lines.write import find_earliest_body_write_time
 from bot.features.drafts.purposes import PURPOSES
-from bot.features.drafts.section import Plan, section, settle_section
-from bot.features.drafts.table import SECTIONS, Section
+from bot.features.drafts.section import SectionWritePlan, settle_section, write_section
+from bot.features.drafts.table import SECTION_TABLES, Section
 from bot.features.drafts.texts import TEXTS
 from bot.github.writes.task import Task
 from bot.orchestrator.act.write_kind import LateWriteHarm, Urgency, WriteKind, make_item_target
@@ -23,60 +23,69 @@ from bot.state.model import State
 from bot.text.section import digest
 
 
-def _section(action: Refresh, state: State) -> Section | None:
-    return SECTIONS[DraftPurpose(action.aspect)].of(state).get(action.item)
+def _get_approved_section(action: Refresh, state: State) -> Section | None:
+    return SECTION_TABLES[DraftPurpose(action.aspect)].of(state).get(action.item)
 
 
-def section_text(action: Refresh, audience: Audience) -> str | None:
-    """The section's text; ``None`` if there should be none, or if its words are erased."""
-    section = _section(action, audience.state)
+def render_section_text(action: Refresh, audience: Audience) -> str | None:
+    """Return the text that the section should have, or None if there should be none or its words are erased."""
+    section = _get_approved_section(action, audience.state)
     if section is None or not all(map(audience.can_name_repo, section.names)):
         return None
     audience.named.update(section.names)
     return audience.words(section.body)
 
 
-def worded(task: Task, action: Refresh, audience: Audience) -> Task:
-    """``task`` with its section, and with what was written last: an approval is valid until its text was written."""
-    text = section_text(action, audience)
-    section = _section(action, audience.state)
-    own = audience.state.own.get((action.item, action.aspect))
-    wrote = own.text if own else None
-    approved = section is not None and section.by_hand and text is not None
-    by_hand = approved and text is not None and wrote != digest(text)
-    noticed = own is not None and SectionEnded(SectionEnd.UNPLACED) in own.details
-    notice = None if noticed else str(TEXTS[audience.language].unplaced(purpose=action.aspect))
-    return replace(task, text=text, plan=Plan(wrote, by_hand, notice))
+def attach_section_text(task: Task, action: Refresh, audience: Audience) -> Task:
+    """Return ``task`` with the section's text, and with a plan that says what ecos wrote there last.
+
+    A person's approval allows overwriting an edited section only until the approved text has been written.
+    """
+    text = render_section_text(action, audience)
+    section = _get_approved_section(action, audience.state)
+    last_write = audience.state.own.get((action.item, action.aspect))
+    last_digest = last_write.text if last_write else None
+    is_approved = section is not None and section.by_hand and text is not None
+    by_hand = is_approved and text is not None and last_digest != digest(text)
+    was_notice_posted = (
+        last_write is not None and SectionEnded(SectionEnd.UNPLACED) in last_write.details
+    )
+    notice = (
+        None if was_notice_posted else str(TEXTS[audience.language].unplaced(purpose=action.aspect))
+    )
+    return replace(task, text=text, plan=SectionWritePlan(last_digest, by_hand, notice))
 
 
-def _stands(done: Done) -> bool | None:
-    """Whether the section exists after a receipt; ``None`` (as before) if a person edited it or it did not fit."""
+def _does_section_exist(done: Done) -> bool | None:
+    """Return whether the section exists on GitHub after the receipt ``done``.
+
+    None means that it is as before, because a person edited the section or it did not fit.
+    """
     if done.text is not None:
         return True
     return False if SectionEnded(SectionEnd.GONE) in done.details else None
 
 
-def _describe(action: Refresh, log: LogFormatter) -> str:
-    return (
-        f"update the {PURPOSES[DraftPurpose(action.aspect)].undo} of {log.format_item(action.item)}"
-    )
+def _describe_section_write(action: Refresh, log: LogFormatter) -> str:
+    return f"update the {PURPOSES[DraftPurpose(action.aspect)].undo_name} of {log.format_item(action.item)}"
 
 
-KEPT = tuple(
-    MaintainedAspect(ASPECTS[purpose], _stands, body=SECTIONS[purpose]) for purpose in SECTIONS
+MAINTAINED_ASPECTS = tuple(
+    MaintainedAspect(SECTION_ASPECTS[purpose], _does_section_exist, body=SECTION_TABLES[purpose])
+    for purpose in SECTION_TABLES
 )
 
-_WRITE = WriteKind(
+_SECTION_WRITE = WriteKind(
     action=Refresh,
     target=make_item_target("body"),
     urgency=Urgency.ANSWER,
     late_duplicate=LateWriteHarm.STALE,
-    perform=section,
+    perform=write_section,
     settle=settle_section,
-    describe=_describe,
-    rested=rested,
-    worded=worded,
-    shown=lambda action, audience: section_text(action, audience) or "(no section)",
+    describe=_describe_section_write,
+    rested=find_earliest_body_write_time,
+    worded=attach_section_text,
+    shown=lambda action, audience: render_section_text(action, audience) or "(no section)",
 )
-WRITES = tuple(replace(_WRITE, aspect=aspect) for aspect in ASPECTS.values())
-"""All rows have the same target, so the sections of an issue are written one after the other."""
+WRITES = tuple(replace(_SECTION_WRITE, aspect=aspect) for aspect in SECTION_ASPECTS.values())
+"""One kind of write for each section. All have the same target, so an issue's sections are written one at a time."""

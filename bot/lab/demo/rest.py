@@ -1,7 +1,7 @@
 """Checks whether everything that was started in a demo run has ended. It changes nothing."""
 
 from bot import app
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.demo.crashable_bot import CrashableBot
 from bot.lab.demo.crashable_group import CrashableGroup
 from bot.lab.demo.pbft_group import PbftGroup
@@ -43,7 +43,7 @@ def unseen_thumbs(bot: app.Bot, world: World) -> bool:
     """Whether a proposal has a 👍 or 👎 that the bot has not read yet: GitHub sends no webhook for it."""
     return any(
         draft.comment is not None and _is_unseen(one, draft.item.repo, bot)
-        for draft in OPEN.of(bot.state).values()
+        for draft in OPEN_DRAFTS.of(bot.state).values()
         for one in world.store.reactions_on(draft.comment or CommentId(0))
         if one.created_at >= draft.edited_at
     )

@@ -26,7 +26,7 @@ from bot.config.research import stand_ins_at
 from bot.config.settings import Settings
 from bot.crews.settings import CrewSettings
 from bot.features.claims.expiry import find_next_deadline
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.demo.chaos import FASTER, Chaos
 from bot.lab.demo.chaos import TIMEOUTS as CHAOS_TIMEOUTS
 from bot.lab.demo.clock import Clock
@@ -177,7 +177,7 @@ class DemoRun:
         state = self.run.bot.state
         return (
             f"nothing has happened for {STILL_S:.0f} s: {len(state.waiting)} causes wait, "
-            f"{len(state.outbox)} actions are not done, {len(OPEN.of(state))} drafts are open, "
+            f"{len(state.outbox)} actions are not done, {len(OPEN_DRAFTS.of(state))} drafts are open, "
             f"the bot is {'idle' if self.run.bot.shell.idle else 'busy'}, and the sandbox is "
             f"{'idle' if self.box.idle() else 'busy'}"
         )

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.drafts.facts import THEORY
+from bot.features.drafts.facts import LINK_THEORY_ASPECT
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.why.sentences import LogDescriber
@@ -19,7 +19,7 @@ ITEM = IssueId(RepoId(1), 29)
     [
         (ROLL_UP_ASPECT, "the roll-up"),
         (BLOCKED_LABEL, "the blocked label"),
-        (THEORY, "the section"),
+        (LINK_THEORY_ASPECT, "the section"),
     ],
 )
 def test_what_is_kept_up_to_date_has_a_name(aspect: Aspect, name: str) -> None:

@@ -14,7 +14,7 @@ from bot.app import Adapters
 from bot.config.installation import remember_installation
 from bot.config.settings import read_settings
 from bot.config.user_token import user_auth
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.github.limits import Limits
 from bot.github.port import Call, GitHub, Outcome
 from bot.lab.sandbox import acts, faults
@@ -268,7 +268,9 @@ async def test_a_scan_elsewhere_lists_what_waits_in_the_installation(town, run, 
     async with lived_in(replace(town, environment=environment), UNPACED) as replica:
         await settled(town, replica)
         town.world.act(acts.Comment("anna", API, 1, "/ecos docs --summary"), wall_clock())
-        await until(lambda: any(draft.comment for draft in OPEN.of(replica.bot.state).values()))
+        await until(
+            lambda: any(draft.comment for draft in OPEN_DRAFTS.of(replica.bot.state).values())
+        )
     write_private_file(installation / "ecos.env", "ECOS_POLL=yes\n")
     assert remember_installation(run.variables, installation)
 

@@ -1,7 +1,7 @@
 """The harness with a section of ours in the plan's body, and people who edit around it."""
 
-from bot.features.drafts.facts import THEORY
-from bot.features.drafts.table import THEORIES, Section
+from bot.features.drafts.facts import LINK_THEORY_ASPECT
+from bot.features.drafts.table import LINK_THEORY_SECTIONS, Section
 from bot.lab.sandbox import acts
 from bot.record.inbound import SweepDue
 from bot.record.payload import Received
@@ -30,7 +30,7 @@ class Sectioned(ReplicaHarness):
     def _keep(self, text: TextId, names: tuple[RepoId, ...], by_hand: bool) -> None:
         item = self.id(PLAN)
         section = Section(DraftId("draft"), text, names, by_hand)
-        THEORIES.put(self.state, item, section, index=None)
+        LINK_THEORY_SECTIONS.put(self.state, item, section, index=None)
 
     def sweep(self) -> None:
         """Whatever ecos keeps at the plan is to be looked at."""
@@ -38,7 +38,7 @@ class Sectioned(ReplicaHarness):
 
     def forget(self) -> None:
         """Nothing of ours is to stand there any more."""
-        THEORIES.drop(
+        LINK_THEORY_SECTIONS.drop(
             self.state, self.id(PLAN), self.state.get_version(make_item_key(self.id(PLAN)))
         )
         self.sweep()
@@ -53,7 +53,7 @@ class Sectioned(ReplicaHarness):
 
     @property
     def standing(self) -> Standing | None:
-        return section_in(self.body, THEORY)
+        return section_in(self.body, LINK_THEORY_ASPECT)
 
     def write(self, body: str, by: str = "anna") -> None:
         ref = place(PLAN)

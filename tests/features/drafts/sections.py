@@ -8,7 +8,7 @@ from html import unescape
 from bot.crews.brief import Brief, Pair
 from bot.crews.findings import Found, findings
 from bot.crews.port import Finished
-from bot.features.drafts.writers.theory import section
+from bot.features.drafts.writers.theory import render_comparison_section
 from bot.record.draft import DraftEngine
 from bot.vocabulary import IssueId
 
@@ -22,7 +22,9 @@ def sentences(brief: Brief, pairs: Iterable[Pair], engine: DraftEngine) -> list[
 
     told: list[tuple[Found, str]] = []
     for found in findings(brief, pairs):
-        text = section(replace(brief, omitted=0), (found,), Finished((), engine), name)
+        text = render_comparison_section(
+            replace(brief, omitted=0), (found,), Finished((), engine), name
+        )
         (row,) = [line for line in text.splitlines() if line.startswith("- ")]
         told.append((found, seen(row.removeprefix("- "))))
     return told

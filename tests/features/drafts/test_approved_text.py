@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 
 from bot.features.drafts.facts import DraftApproved
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import WebhookRates
 from bot.lab.sandbox.model.records import Comment, Reaction
@@ -115,7 +115,7 @@ def test_what_the_proposal_does_not_show_is_not_approved(
     assert REFUSED in harness.said(PLAN)[-1]
     assert section(harness) is None
     assert approvals(harness) == []
-    assert len(OPEN.of(harness.state)) == 1
+    assert len(OPEN_DRAFTS.of(harness.state)) == 1
 
     harness.edit("anna", comment.id, comment.body.replace(WORDS, "Whole again"))
     harness.flow().wait(5_000)
@@ -190,7 +190,7 @@ def test_who_is_faster_than_our_own_receipt_holds_nobody_up_and_is_asked_to_say_
     harness.die()
     harness.say("anna", PLAN, "/ecos approve")
     harness.wait(14_000)
-    (draft,) = OPEN.of(harness.state).values()
+    (draft,) = OPEN_DRAFTS.of(harness.state).values()
     assert draft.comment is None, "it shows, and whoever leads now does not know yet"
     assert not any(one.parked is None for one in harness.state.waiting.values()), "nobody waits"
     harness.flow()
@@ -240,7 +240,7 @@ def test_a_draft_that_was_never_shown_says_so() -> None:
 def test_who_says_so_before_it_shows_has_seen_nothing() -> None:
     harness = planned(Course(commit=2_000))
     harness.say("anna", PLAN, DOCS)
-    while not any(one.body for one in OPEN.of(harness.state).values()):
+    while not any(one.body for one in OPEN_DRAFTS.of(harness.state).values()):
         assert harness.step()
     assert not proposed(harness)
     harness.say("anna", PLAN, "/ecos approve")

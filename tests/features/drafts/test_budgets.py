@@ -7,7 +7,7 @@ import pytest
 
 from bot.crews.port import Finished, Job, Step
 from bot.crews.settings import DAY, RUN, UNBOUNDED
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.record.draft import DraftEngine, ModelUsage
 from bot.state.feature_tables.spent import get_model_usage_today
 from tests.features.drafts.test_drafts import DOCS, PLAN, planned, proposals
@@ -62,7 +62,7 @@ def test_a_booking_outlives_a_crash_and_a_step_replaces_only_its_own(
 
     assert calls == [MOST, MOST + MOST]
     assert get_model_usage_today(harness.state, harness.now) == MOST + REAL
-    assert [one.spent for one in OPEN.of(harness.state).values()] == [MOST + REAL]
+    assert [one.spent for one in OPEN_DRAFTS.of(harness.state).values()] == [MOST + REAL]
 
 
 @pytest.mark.parametrize(

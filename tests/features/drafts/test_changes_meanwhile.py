@@ -5,7 +5,7 @@ from collections.abc import Callable
 import pytest
 
 from bot.features.drafts.facts import Ending
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.writers import draft_runner, theory
 from bot.lab.sandbox import acts
 from bot.orchestrator.runtime.limits import Limits
@@ -83,9 +83,9 @@ def test_a_draft_that_breaks_us_ends_and_the_others_go_on(
 
     harness = planned()
     if what == "brief":
-        monkeypatch.setattr(draft_runner, "brief", breaks)
+        monkeypatch.setattr(draft_runner, "build_brief", breaks)
     else:
-        monkeypatch.setattr(theory, "section", breaks)
+        monkeypatch.setattr(theory, "render_comparison_section", breaks)
     harness.say("anna", "WAZAA#29", DOCS)
     harness.say("tom", "WAZAA#31", "/ecos help")
     harness.flow()
@@ -132,7 +132,7 @@ def test_who_loses_the_right_while_it_is_drafted_anew_changes_nothing_any_more()
     assert (
         "anna, who asked for it, no longer has maintain rights here" in harness.said("WAZAA#29")[-1]
     )
-    assert not OPEN.of(harness.state)
+    assert not OPEN_DRAFTS.of(harness.state)
 
 
 def test_nobody_approves_that_something_is_missing_once_there_is_work() -> None:

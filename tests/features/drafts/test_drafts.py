@@ -9,7 +9,7 @@ from bot.crews.matching import alike
 from bot.crews.port import Finished, Job, Step
 from bot.features.drafts.facts import CrewAnswered, Drafted, DraftEnded, Ending
 from bot.features.drafts.inbounds import CrewStepped
-from bot.features.drafts.table import OPEN, THEORIES
+from bot.features.drafts.table import LINK_THEORY_SECTIONS, OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import Rates
 from bot.lab.sandbox.model.records import Reaction, User
@@ -95,7 +95,7 @@ def test_a_triager_has_a_draft_made_and_a_writer_lets_it_stand() -> None:
     shown = section(harness)
     assert shown is not None
     assert shown in text, "what was approved is what stands there"
-    assert not OPEN.of(harness.state)
+    assert not OPEN_DRAFTS.of(harness.state)
 
 
 @pytest.mark.parametrize("answer", ["/ecos approve", "/ecos reject"])
@@ -105,7 +105,7 @@ def test_who_may_not_write_there_judges_nothing(answer: str) -> None:
     harness.flow()
 
     assert "needs write rights" in harness.said("WAZAA#29")[-1]
-    assert len(OPEN.of(harness.state)) == 1
+    assert len(OPEN_DRAFTS.of(harness.state)) == 1
     assert section(harness) is None
 
 
@@ -146,7 +146,7 @@ def test_to_keep_it_up_to_date_takes_maintain_rights() -> None:
     harness.flow()
 
     assert "needs maintain rights" in harness.said("WAZAA#29")[-1]
-    assert not OPEN.of(harness.state)
+    assert not OPEN_DRAFTS.of(harness.state)
     assert harness.jobs == []
 
 
@@ -317,12 +317,12 @@ def test_nobody_approves_what_cites_what_changed() -> None:
 
 def test_a_new_draft_takes_the_place_of_the_last() -> None:
     harness = drafted()
-    (first,) = OPEN.of(harness.state)
+    (first,) = OPEN_DRAFTS.of(harness.state)
     harness.say("anna", "WAZAA#29", DOCS + " ")
     harness.say("tom", "WAZAA#29", DOCS)
     harness.flow()
     assert Ending.REPLACED in ended(harness)
-    assert first not in OPEN.of(harness.state)
+    assert first not in OPEN_DRAFTS.of(harness.state)
     harness.say("anna", "WAZAA#29", f"/ecos approve {first}")
     harness.flow()
     assert "no such open draft" in harness.said("WAZAA#29")[-1]
@@ -491,7 +491,7 @@ def test_a_thumb_on_what_is_stale_drops_it() -> None:
 
 def test_a_word_drops_it() -> None:
     harness = drafted()
-    (name,) = OPEN.of(harness.state)
+    (name,) = OPEN_DRAFTS.of(harness.state)
     harness.say("anna", "WAZAA#29", f"/ecos reject {name} the second item is not done")
     harness.flow()
     assert ended(harness) == [Ending.REJECTED]
@@ -529,7 +529,7 @@ def test_what_nobody_knows_is_not_drafted() -> None:
     harness.flow()
 
     assert "Nowhere" in harness.said("WAZAA#29")[-1]
-    assert not OPEN.of(harness.state)
+    assert not OPEN_DRAFTS.of(harness.state)
     assert proposals(harness) == []
 
 
@@ -550,8 +550,8 @@ def test_what_is_gone_is_drafted_no_more() -> None:
     plan = place("WAZAA#29")
     harness.act(acts.DeleteIssue("anna", plan.repo, plan.number))
     harness.flow()
-    assert not OPEN.of(harness.state)
-    assert not THEORIES.of(harness.state)
+    assert not OPEN_DRAFTS.of(harness.state)
+    assert not LINK_THEORY_SECTIONS.of(harness.state)
 
 
 def test_the_terminal_has_drafts_made_lists_and_judges_them() -> None:
@@ -566,7 +566,7 @@ def test_the_terminal_has_drafts_made_lists_and_judges_them() -> None:
     assert "--issue <item>" in operator("t:0", "docs", "--link-theory")
     made = operator("t:1", "docs", "--link-theory", "--issue", "WAZAA#29", "--auto-update")
     assert "posted as a proposal in WAZAA#29, and kept up to date" in made
-    (name,) = OPEN.of(harness.state)
+    (name,) = OPEN_DRAFTS.of(harness.state)
     assert name in operator("t:2", "drafts")
     assert "Approved" in operator("t:3", "approve")
     assert "is kept up to date for root" in operator("t:4", "drafts")
@@ -616,9 +616,9 @@ def test_github_away_only_delays_the_look_at_thumbs() -> None:
 def test_a_draft_whose_facts_are_erased_ends_and_says_so(step: int) -> None:
     harness = planned(Course(drafting=60_000, commit=2_000))
     harness.say("anna", "WAZAA#29", DOCS)
-    while not any(draft.steps for draft in OPEN.of(harness.state).values()):
+    while not any(draft.steps for draft in OPEN_DRAFTS.of(harness.state).values()):
         assert harness.step()
-    ((name, draft),) = OPEN.of(harness.state).items()
+    ((name, draft),) = OPEN_DRAFTS.of(harness.state).items()
     ((_, brief),) = draft.steps
     if step == 1:
         harness.die()

@@ -4,10 +4,10 @@ import pytest
 
 from bot.errors import Outage
 from bot.features.drafts.facts import Ending
-from bot.features.drafts.proposal_check import flaw_of
+from bot.features.drafts.proposal_check import find_text_flaw
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.watchers.session_watcher import SessionWatcher
-from bot.features.drafts.writers.findings_writer import LIMIT, with_part
+from bot.features.drafts.writers.findings_writer import MAX_SECTION_CHARS, update_session_part
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status
@@ -140,7 +140,7 @@ def test_a_deleted_note_leaves_draft_thread_and_ledger(
     harness.wait(2_000)
     harness.act(acts.DeleteComment("anna", secret))
     if approval_first:
-        monkeypatch.setattr(SessionWatcher, "_outdated", lambda _: {})
+        monkeypatch.setattr(SessionWatcher, "_find_outdated_drafts", lambda _: {})
         harness.say("anna", HERE, APPROVE)
     harness.flow()
     assert ended(harness) == [Ending.STALE]
@@ -242,13 +242,13 @@ def test_notes_stay_text_and_too_many_are_counted(language: Language) -> None:
     )
     notes = (note(" fixes ".join(active)), *(note(f"{n} " + "word " * 100) for n in range(50)))
     contents = SessionContents((*notes, note("the last", NoteKind.DECISION)), unheard=1)
-    text, shown = with_part("", SESSION, contents, TEXTS[language])
+    text, shown = update_session_part("", SESSION, contents, TEXTS[language])
     assert [one.text for one in shown[:2]] == ["the last", notes[0].text]
     assert [one for one in active if one in text] == []
-    assert flaw_of(text) is None, "people can edit it"
+    assert find_text_flaw(text) is None, "people can edit it"
     assert f" {52 - len(shown)} " in text.split("…")[-1]
     assert f"`ecos session --show {SESSION}`" in text
 
-    full, shown = with_part("x" * LIMIT, SESSION, contents, TEXTS[language])
-    assert full.startswith("x" * LIMIT)
+    full, shown = update_session_part("x" * MAX_SECTION_CHARS, SESSION, contents, TEXTS[language])
+    assert full.startswith("x" * MAX_SECTION_CHARS)
     assert not shown

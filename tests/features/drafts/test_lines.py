@@ -281,16 +281,16 @@ def test_no_edit_is_lost_and_no_crash_matters_at_any_moment(dies: bool) -> None:
 )
 def test_a_diff_is_read_back(old: str, new: str) -> None:
     edit, text = LineEdit(3, tick=True, names="#3"), f"a\rb\r\n{old}\nc"
-    assert diff.applied(text, [edit]) == f"a\rb\r\n{new}\nc"
-    shown = f"````diff\n{diff.hunk(edit, old, 'A title')}\n````"
-    assert diff.edits_in(shown, text) == [edit]
-    assert diff.edits_in(shown.replace("@@ 3", "@@ 2"), text) is None
-    assert diff.edits_in(shown.replace("#3", "@all"), text) is None
+    assert diff.apply_line_edits(text, [edit]) == f"a\rb\r\n{new}\nc"
+    shown = f"````diff\n{diff.render_hunk(edit, old, 'A title')}\n````"
+    assert diff.parse_line_edits(shown, text) == [edit]
+    assert diff.parse_line_edits(shown.replace("@@ 3", "@@ 2"), text) is None
+    assert diff.parse_line_edits(shown.replace("#3", "@all"), text) is None
 
 
 def test_a_section_in_the_middle_keeps_its_place() -> None:
     body = with_section("- [ ] a", "summary", "Words") + "\n\n- [ ] a\r\n"
     old = without_sections(body)
-    new = diff.applied(old, [LineEdit(3, tick=True)])
-    assert diff.in_body(body, old, new) == body.removesuffix("[ ] a\r\n") + "[x] a\r\n"
-    assert diff.in_body(body + "b", old, new) is None
+    new = diff.apply_line_edits(old, [LineEdit(3, tick=True)])
+    assert diff.replace_text_in_body(body, old, new) == body.removesuffix("[ ] a\r\n") + "[x] a\r\n"
+    assert diff.replace_text_in_body(body + "b", old, new) is None

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.drafts.facts import THEORY, SectionEnd, SectionEnded
+from bot.features.drafts.facts import LINK_THEORY_ASPECT, SectionEnd, SectionEnded
 from bot.github.writes import issue_body
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, TimeoutAfter
@@ -47,7 +47,7 @@ def test_it_stands_after_what_people_wrote_and_is_written_once() -> None:
     made.sweep()
     made.flow()
 
-    assert made.body == with_section(WORDS, THEORY, "one")
+    assert made.body == with_section(WORDS, LINK_THEORY_ASPECT, "one")
     assert patches(made) == 1
     assert ends(made) == [SectionEnd.WRITTEN, SectionEnd.WRITTEN]
 
@@ -84,7 +84,9 @@ def test_a_refresh_replaces_what_ecos_wrote_last() -> None:
 
 def test_what_a_person_quotes_of_another_issues_section_is_not_touched() -> None:
     made = approved("one")
-    quotation = f"As ecos said there:\n\n```\n{with_section(None, THEORY, 'of another')}\n```"
+    quotation = (
+        f"As ecos said there:\n\n```\n{with_section(None, LINK_THEORY_ASPECT, 'of another')}\n```"
+    )
     made.add(quotation)
     made.approve("two", by_hand=False)
     made.flow()
@@ -113,7 +115,7 @@ def test_a_section_that_a_person_changed_is_left_alone_until_one_is_approved(edi
     made.flow()
     assert made.body == theirs
     assert ends(made)[-2:] == [SectionEnd.THEIRS, SectionEnd.THEIRS]
-    own = made.state.own[made.id(PLAN), THEORY]
+    own = made.state.own[made.id(PLAN), LINK_THEORY_ASPECT]
     assert own.details == Details(SectionEnded(SectionEnd.THEIRS))
 
     made.approve("three")
@@ -137,7 +139,7 @@ def test_it_goes_when_nothing_is_to_stand_there() -> None:
     made.flow()
 
     assert made.body == WORDS
-    assert (made.id(PLAN), THEORY) not in made.state.own
+    assert (made.id(PLAN), LINK_THEORY_ASPECT) not in made.state.own
 
 
 def test_a_body_that_would_be_too_long_is_left_as_it_is() -> None:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.text.section import names_in
 from tests.features.awareness.team import PLAN, Team
 from tests.replica.harness import policy
@@ -77,5 +77,5 @@ def test_one_comment_may_ask_for_two_purposes() -> None:
     _, newest = asking(team)
 
     assert "was discarded" in team.ask("reject", PLAN)
-    (left,) = OPEN.of(team.state)
+    (left,) = OPEN_DRAFTS.of(team.state)
     assert left not in newest

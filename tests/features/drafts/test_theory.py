@@ -11,7 +11,12 @@ from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.findings import Finding, findings
 from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
-from bot.features.drafts.writers.theory import LIMIT, NAMES_LIMIT, ORDER, section
+from bot.features.drafts.writers.theory import (
+    FINDING_ORDER,
+    MAX_NAMES_PER_STATE,
+    MAX_SECTION_CHARS,
+    render_comparison_section,
+)
 from bot.lab.sandbox.markup import render
 from bot.record.draft import DraftEngine, DraftPurpose
 from bot.vocabulary import FactId, IssueId, ItemState, Language, RepoId, Visibility
@@ -52,7 +57,9 @@ def shown(made: Brief, *pairs: Pair, engine: DraftEngine = DraftEngine.CREW) -> 
     refs = {fact.item: fact.ref for fact in made.work}
     finished = Finished(pairs, engine, model="ollama/qwen")
     found = findings(made, pairs, guessed=engine is DraftEngine.TEMPLATE)
-    return section(made, found, finished, lambda item: f"[{refs[item]}](https://x/1)")
+    return render_comparison_section(
+        made, found, finished, lambda item: f"[{refs[item]}](https://x/1)"
+    )
 
 
 def rows(text: str) -> list[str]:
@@ -130,13 +137,17 @@ def test_an_item_that_is_nothing_but_a_name_goes_by_the_title(
 
 
 def test_of_much_work_some_is_named() -> None:
-    works = [work(nth, f"a/b#{nth}", "Part", ItemState.OPEN) for nth in range(1, NAMES_LIMIT + 4)]
+    works = [
+        work(nth, f"a/b#{nth}", "Part", ItemState.OPEN) for nth in range(1, MAX_NAMES_PER_STATE + 4)
+    ]
 
     (row,) = rows(shown(brief("Ledger", works=works)))
     (all_named,) = rows(shown(brief("Ledger", works=works[:-2])))
 
-    assert row.endswith(f"a/b#{NAMES_LIMIT} and 3 more are still open.")
-    assert all_named.endswith(f"a/b#{NAMES_LIMIT} and a/b#{NAMES_LIMIT + 1} are still open.")
+    assert row.endswith(f"a/b#{MAX_NAMES_PER_STATE} and 3 more are still open.")
+    assert all_named.endswith(
+        f"a/b#{MAX_NAMES_PER_STATE} and a/b#{MAX_NAMES_PER_STATE + 1} are still open."
+    )
 
 
 def test_a_number_of_another_repository_stays_in_the_words() -> None:
@@ -155,7 +166,7 @@ def test_an_item_that_is_an_address_is_shown_and_not_linked() -> None:
 def test_it_leaves_room_for_what_people_write() -> None:
     text = shown(brief(*["word " * 23] * 400))
 
-    assert len(text) < LIMIT + 500
+    assert len(text) < MAX_SECTION_CHARS + 500
     assert "… and 146 more" in text
 
 
@@ -171,7 +182,7 @@ def test_what_needs_a_person_stands_first() -> None:
 
     places = [
         text.index(f"**{TEXTS[Language.ENGLISH].finding(finding=finding.value)}**")
-        for finding in ORDER
+        for finding in FINDING_ORDER
         if finding is not Finding.DOUBT  # a model's pairs leave none
     ]
     assert places == sorted(places)

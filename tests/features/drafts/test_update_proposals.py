@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from tests.features.drafts.test_updates import (
     HERE,
@@ -56,7 +56,7 @@ def test_it_ends_when_its_issue_is_closed() -> None:
     harness = close(linked())
     assert proposals(harness)
     assert not proposals(close(harness, HERE))
-    assert not OPEN.of(harness.state)
+    assert not OPEN_DRAFTS.of(harness.state)
 
 
 def test_a_stale_draft_does_not_hold_it_back() -> None:

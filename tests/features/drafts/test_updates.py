@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.text.section import section_in
 from bot.vocabulary import DAY, HOUR, Visibility
@@ -85,7 +85,7 @@ def test_a_burst_becomes_one_section_and_nothing_comes_back() -> None:
     assert len(proposals(harness, THERE)) == 1, "WAZAA#29 is not blocked any more"
     say(harness, "/ecos approve", THERE)
     assert len(proposals(harness)) == 2
-    assert not OPEN.of(harness.state)
+    assert not OPEN_DRAFTS.of(harness.state)
 
 
 def test_nothing_is_proposed_if_nothing_changed_for_the_readers() -> None:

@@ -4,7 +4,7 @@ from unittest.mock import patch
 
 import pytest
 
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
 from bot.orchestrator.inputs import correction
 from bot.orchestrator.say import replies
@@ -57,7 +57,7 @@ def test_what_the_desktop_has_answered_makes_no_draft_on_the_laptop(commands, pa
 
     assert said
     assert list_comments(laptop) == said
-    assert not OPEN.of(laptop.state)
+    assert not OPEN_DRAFTS.of(laptop.state)
 
 
 def test_an_approval_at_the_desktop_is_none_of_the_laptops_proposal():
@@ -67,7 +67,7 @@ def test_an_approval_at_the_desktop_is_none_of_the_laptops_proposal():
     said = work_at_the_desktop(laptop, ["approve", "split", "approve"])
 
     assert (list_comments(laptop), laptop.count_issues()) == (said, before + 2)
-    assert not OPEN.of(laptop.state)
+    assert not OPEN_DRAFTS.of(laptop.state)
 
 
 @long
@@ -96,7 +96,7 @@ def test_a_proposal_is_an_answer_though_the_desktop_stopped_before_its_reactions
     laptop.die()
 
     assert list_comments(laptop.catch_up().catch_up()) == said
-    assert not OPEN.of(laptop.state)
+    assert not OPEN_DRAFTS.of(laptop.state)
 
 
 def tell_without_reactions(laptop, text):
@@ -143,13 +143,13 @@ def test_a_proposal_that_was_judged_on_the_terminal_after_the_backup_is_not_open
     laptop = Laptop("token", language)
     laptop.tell("/ecos split")
     laptop.back_up()
-    (draft,) = OPEN.of(laptop.state)
+    (draft,) = OPEN_DRAFTS.of(laptop.state)
     laptop.propose(Received(OperatorSpoke("root", (verdict, draft))), "terminal:1")
     before = laptop.catch_up().count_issues(), laptop.said(PLAN)
 
     laptop.lose("restore")
 
-    assert not OPEN.of(laptop.state)
+    assert not OPEN_DRAFTS.of(laptop.state)
     assert (laptop.count_issues(), laptop.said(PLAN)) == before
 
 
@@ -166,7 +166,7 @@ def test_a_split_of_the_terminal_after_the_backup_is_unknown_and_filed_once(was_
         return next(decision for decision in decisions if decision.cause == cause)
 
     type_command("split", PLAN)
-    (draft,) = OPEN.of(laptop.state)
+    (draft,) = OPEN_DRAFTS.of(laptop.state)
     if was_approved:
         type_command("approve", draft)
     laptop.lose("restore")
@@ -194,7 +194,7 @@ def test_a_proposal_in_the_backup_that_nobody_judged_can_be_approved():
 def test_a_proposal_from_after_the_backup_is_unknown_and_the_replies_say_what_to_do():
     laptop = Laptop("token")
     laptop.tell("/ecos split")
-    (draft,) = OPEN.of(laptop.state)
+    (draft,) = OPEN_DRAFTS.of(laptop.state)
     before = laptop.count_issues()
     laptop.lose("restore")
     assert len(laptop.said(PLAN)) == 1

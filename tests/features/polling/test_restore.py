@@ -9,9 +9,9 @@ from bot.cli.checkup.leftovers import check_leftovers
 from bot.features.claims.hold_facts import AnswerSubmitted
 from bot.features.claims.tools.arguments import Ask, Claim, Context, Discovered, Done
 from bot.features.drafts.split import recognition
-from bot.features.drafts.split.origin import read_origin
+from bot.features.drafts.split.origin import parse_split_origin
 from bot.features.drafts.split.writes import FilePart
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.links.order import OVERRULED_PREDECESSORS
 from bot.features.sessions.yjs.store import Store
 from bot.github.own.seal import sealed
@@ -142,7 +142,7 @@ def test_issues_that_were_still_to_be_filed_at_the_backup_are_found():
 def test_a_proposal_that_was_being_written_at_the_backup_is_there_once_and_can_be_approved():
     laptop = Laptop("token")
     laptop.say("anna", PLAN, "/ecos split")
-    while not OPEN.of(laptop.state):
+    while not OPEN_DRAFTS.of(laptop.state):
         laptop.step()
     laptop.back_up()
     before = laptop.count_issues()
@@ -308,10 +308,11 @@ def test_labels_and_relations_without_proof_stay_and_doctor_lists_them(way):
 
 def test_an_issue_of_an_earlier_release_names_its_plan_but_an_agents_words_do_not():
     footer = "---\nPart of nora/my.app#1. Filed by ecos from draft `0a1b2c3d`, approved by nora."
-    origin = read_origin(f"Do it.\n\n{footer}\n\n<!-- ecos:reply 0a -->")
+    origin = parse_split_origin(f"Do it.\n\n{footer}\n\n<!-- ecos:reply 0a -->")
     assert (str(origin.plan), origin.lines, origin.needs) == ("nora/my.app#1", frozenset(), ())
     assert (
-        read_origin(f"Filed by an agent.\n\n```\n{footer}\n```\n\n<!-- ecos:reply 0a -->") is None
+        parse_split_origin(f"Filed by an agent.\n\n```\n{footer}\n```\n\n<!-- ecos:reply 0a -->")
+        is None
     )
 
 
@@ -382,7 +383,7 @@ def test_an_issue_that_is_found_before_an_edit_of_its_plan_is_decided_keeps_its_
     laptop.tell("/ecos split")
     laptop.tell("/ecos approve")
     laptop.act(acts.EditIssue("anna", WAZAA, 33, "Film everything"))
-    describe, plan = recognition.describe_part, laptop.id(PLAN)
+    describe, plan = recognition.build_part_found, laptop.id(PLAN)
     earlier_texts = [PLAN_ENTRIES.of(laptop.state)[plan].text] * 2
     laptop.rewrite("anna", PLAN, "- [ ] Print posters\n" + LINES)
 
@@ -390,7 +391,7 @@ def test_an_issue_that_is_found_before_an_edit_of_its_plan_is_decided_keeps_its_
         found = describe(*arguments)
         return replace(found, text=earlier_texts.pop()) if earlier_texts else found
 
-    monkeypatch.setattr(recognition, "describe_part", describe_before_the_edit)
+    monkeypatch.setattr(recognition, "build_part_found", describe_before_the_edit)
     laptop.lose("restore")
 
     served = FILED_LINES.of(laptop.state)[plan]

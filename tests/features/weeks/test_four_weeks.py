@@ -9,8 +9,8 @@ from collections import Counter
 import pytest
 
 from bot.cli.checkup.leftovers import check_leftovers
-from bot.features.drafts.handlers import draft_id
-from bot.features.drafts.inbounds import report_cause
+from bot.features.drafts.handlers import make_draft_id
+from bot.features.drafts.inbounds import make_report_cause
 from bot.github.writes.marker import marker_of, reply_marker
 from bot.lab.sandbox import acts
 from bot.record.action import make_action_id
@@ -57,8 +57,8 @@ def collect_answers(weeks):
     signs = {deed.comment: set() for deed in list_commands(weeks)}
     for comment, cause, replies, _ in weeks.causes:
         if comment in signs:
-            draft = draft_id(cause, store.comments[comment].on)
-            proposal = make_action_id(report_cause(draft), 0)
+            draft = make_draft_id(cause, store.comments[comment].on)
+            proposal = make_action_id(make_report_cause(draft), 0)
             signs[comment].update(map(reply_marker, (*replies, proposal)))
     return {
         comment: [(at, text) for at, text in weeks.line.posted if marker_of(text) in markers]

@@ -134,7 +134,7 @@ def _(patch: Patch) -> None:
 
     before = catalogue.get_command_spec
     patch.setattr(command, "get_command_spec", row_of)
-    patch.setattr(handlers, "JUDGING", Permission.NONE)
+    patch.setattr(handlers, "APPROVAL_PERMISSION", Permission.NONE)
 
 
 @mutant("a draft is given to two crews", range(1, 4), "crews")
@@ -143,8 +143,8 @@ def _(patch: Patch) -> None:
         self._context.scheduler.start(before(self, name), persistent=True)
         return await before(self, name)
 
-    before = DraftRunner._found
-    patch.setattr(DraftRunner, "_found", found)
+    before = DraftRunner._run_crew
+    patch.setattr(DraftRunner, "_run_crew", found)
 
 
 @mutant("a section takes the place of the body, and nobody puts that back", range(1, 32), "P7")

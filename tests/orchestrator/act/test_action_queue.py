@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from bot.features.drafts.facts import ASPECTS, THEORY
+from bot.features.drafts.facts import LINK_THEORY_ASPECT, SECTION_ASPECTS
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.orchestrator.act.action_queue import ActionQueue
 from bot.orchestrator.act.write_table import get_write_kind
@@ -60,7 +60,7 @@ def test_replies_come_before_cosmetics_that_were_decided_earlier() -> None:
 
 
 def test_answers_come_before_what_sets_something_right_and_that_before_what_is_kept_true() -> None:
-    section = Refresh(THIRD, THEORY)
+    section = Refresh(THIRD, LINK_THEORY_ASPECT)
     gone = Withdraw(SECOND, CommentId(7))
     log = owing(LINKS, gone, section, REPLY)
 
@@ -155,7 +155,7 @@ def test_what_was_superseded_while_it_was_in_hand_is_let_go() -> None:
 
 
 def test_the_second_of_a_target_goes_on_when_the_first_is_replaced() -> None:
-    one, other, *_ = (Refresh(FIRST, aspect) for aspect in ASPECTS.values())
+    one, other, *_ = (Refresh(FIRST, aspect) for aspect in SECTION_ASPECTS.values())
     log = owing(one, other)
     agenda = agenda_of(log)
     cause = f"1/{len(log.entries)}"

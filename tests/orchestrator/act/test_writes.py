@@ -1,6 +1,6 @@
 import pytest
 
-from bot.features.drafts.facts import THEORY
+from bot.features.drafts.facts import LINK_THEORY_ASPECT
 from bot.features.native.facts import Mirror
 from bot.features.rollup.comment import ROLL_UP_ASPECT
 from bot.github.writes.task import Task, Tries
@@ -39,7 +39,7 @@ ACTIONS: list[Action] = [
     Withdraw(ITEM, CommentId(1)),
     Refresh(ITEM, ROLL_UP_ASPECT),
     Refresh(ITEM, BLOCKED_LABEL),
-    Refresh(ITEM, THEORY),
+    Refresh(ITEM, LINK_THEORY_ASPECT),
     Mirror(Link(ITEM, Relation.PART_OF, OTHER)),
     Mirror(Link(ITEM, Relation.DEPENDS_ON, OTHER)),
 ]
@@ -50,7 +50,7 @@ def test_different_kinds_of_action_do_not_wait_for_one_another() -> None:
 
 
 def test_whatever_writes_a_body_takes_its_turn() -> None:
-    section, edit = Refresh(ITEM, THEORY), Restore(ITEM, TextId("a"), None)
+    section, edit = Refresh(ITEM, LINK_THEORY_ASPECT), Restore(ITEM, TextId("a"), None)
 
     assert get_write_kind(section).target(section) == get_write_kind(edit).target(edit)
 

@@ -8,7 +8,7 @@ from typing import Any, get_type_hints
 import pytest
 from jinja2 import Environment, nodes
 
-from bot.features.drafts.research.matcher import Verdict
+from bot.features.drafts.research.matcher import ReferenceVerdict
 from bot.lab.sandbox.markup import render
 from bot.record.clients import AttemptEnding
 from bot.record.draft import DraftPurpose
@@ -45,7 +45,7 @@ CHOSEN: dict[str, tuple[object, ...]] = {
     "verdict_title.verdict": ("done", "person", "postponed", "question"),
     "progress.status": ("blocked",),
     "row.differs": (["title"],),
-    "row.verdict": tuple(Verdict),
+    "row.verdict": tuple(ReferenceVerdict),
     "section.limit": (3,),
     "status_name.status": ("blocked",),
     "summary_list.name": ("finished",),

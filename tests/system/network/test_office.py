@@ -17,7 +17,7 @@ from bot.cli.up.model import find_model_fault
 from bot.config.research import ResearchSettings
 from bot.crews.settings import Model
 from bot.errors import Misconfigured
-from bot.features.drafts.research.clients import fetch
+from bot.features.drafts.research.clients import fetch_papers
 from bot.github.app_auth import ANONYMOUS
 from bot.github.client import HttpGitHub
 from bot.github.evidence.log_download import download_log
@@ -218,7 +218,7 @@ async def test_logs_the_model_and_events_name_the_proxy():
 @pytest.mark.long
 def test_research_names_the_proxy(service):
     with pytest.raises(ServiceUnavailable, match=r"\(407\)"):
-        fetch(
+        fetch_papers(
             PaperQuery(service, title="Paxos made simple"),
             ResearchSettings(arxiv=API, crossref=API),
         )

@@ -19,7 +19,7 @@ from bot.features.claims.performance.progress import (
 from bot.features.claims.performance.slots import SlotTracker
 from bot.features.claims.runs.facts import AttemptBegun
 from bot.features.drafts import facts as drafts
-from bot.features.drafts.inbounds import BRIEF
+from bot.features.drafts.inbounds import BRIEF_STEP
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.record import codec
 from bot.record.action import Reply
@@ -176,7 +176,7 @@ class SampleCollector:
                 self._add_draft_sample(draft_id, "drafts")
                 if fact.anew:
                     self._update_drafts.add(draft_id)
-            case drafts.CrewAnswered(draft_id, step, spent=spent) if step != BRIEF:
+            case drafts.CrewAnswered(draft_id, step, spent=spent) if step != BRIEF_STEP:
                 self._record_crew_run(draft_id)
                 self._add_draft_sample(draft_id, "tokens", spent.tokens)
             case drafts.Drafted(draft_id, DraftEngine.CREW):

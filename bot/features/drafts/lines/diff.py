@@ -1,6 +1,6 @@
-"""The two edits that ecos makes to a line of a plan: it ticks the box, and appends names of work. Pure.
+"""Shows, parses and applies the two edits that ecos makes to a plan's line: ticking its box, and appending work. Pure.
 
-A diff is read back into such edits, so nothing else can change, whoever edited the diff.
+A diff is parsed back into such edits, so nothing else can change, whoever edited the diff.
 """
 
 import re
@@ -9,104 +9,120 @@ from collections.abc import Iterable, Iterator
 from bot.frozen import dataclass
 from bot.text.section import with_sections_of, without_sections
 
-_ENDS = re.compile(r"(\r\n|\r|\n)")
-_BOX = re.compile(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)[ \u00a0](?=\][ \t])")
-_NAME = r"(?:[\w.-]{1,100}/)?[\w.-]{0,100}#[1-9][0-9]{0,9}"
-_NAMES = re.compile(rf" \(({_NAME}(?:, {_NAME})*)\)[ \t]*\\?\Z", re.ASCII)
-_HEADER = re.compile(r"@@ ([1-9][0-9]{0,5}) @@")
+_LINE_ENDING = re.compile(r"(\r\n|\r|\n)")
+_UNTICKED_BOX = re.compile(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)[ \u00a0](?=\][ \t])")
+_ITEM_NAME = r"(?:[\w.-]{1,100}/)?[\w.-]{0,100}#[1-9][0-9]{0,9}"
+_TRAILING_ITEM_NAMES = re.compile(rf" \(({_ITEM_NAME}(?:, {_ITEM_NAME})*)\)[ \t]*\\?\Z", re.ASCII)
+_HUNK_HEADER = re.compile(r"@@ ([1-9][0-9]{0,5}) @@")
 
 
 @dataclass(frozen=True, slots=True)
 class LineEdit:
-    """``line`` counts from 1. ``names``: such as ``#12, acme/web#3``."""
+    """An edit of one line of a plan, which ticks its box, appends the names of items, or both."""
 
     line: int
+    """The number of the line, counted from 1."""
     tick: bool = False
     names: str = ""
+    """The names of the items to append, such as ``#12, acme/web#3``."""
 
-    def of(self, old: str) -> str:
-        """The names go before the blanks or the backslash of a line break."""
-        new = _BOX.sub(r"\1x", old) if self.tick else old
-        end = len(new.rstrip(" \t").removesuffix("\\").rstrip(" \t"))
-        return f"{new[:end]} ({self.names}){new[end:]}" if self.names else new
+    def apply_to(self, old_line: str) -> str:
+        """Return ``old_line`` with this edit. The names go before trailing blanks or the backslash of a line break."""
+        new_line = _UNTICKED_BOX.sub(r"\1x", old_line) if self.tick else old_line
+        end = len(new_line.rstrip(" \t").removesuffix("\\").rstrip(" \t"))
+        return f"{new_line[:end]} ({self.names}){new_line[end:]}" if self.names else new_line
 
 
-def split_names(line: str) -> tuple[str, str]:
-    """Return ``line`` without the names at its end, and those names."""
-    named = _NAMES.search(line)
-    if named is None:
+def split_off_item_names(line: str) -> tuple[str, str]:
+    """Return ``line`` without the item names in parentheses at its end, and those names."""
+    match = _TRAILING_ITEM_NAMES.search(line)
+    if match is None:
         return line, ""
-    return line[: named.start()] + line[named.end(1) + 1 :], named[1]
+    return line[: match.start()] + line[match.end(1) + 1 :], match[1]
 
 
-def lines_of(text: str) -> list[str]:
-    return _ENDS.split(text)[::2]
+def split_lines(text: str) -> list[str]:
+    return _LINE_ENDING.split(text)[::2]
 
 
-def line_number(text: str, offset: int) -> int:
-    return len(_ENDS.findall(text, 0, offset)) + 1
+def find_line_number(text: str, offset: int) -> int:
+    """Return the number of the line of ``text`` that contains ``offset``, counted from 1."""
+    return len(_LINE_ENDING.findall(text, 0, offset)) + 1
 
 
-def applied(text: str, edits: Iterable[LineEdit]) -> str:
-    parts = _ENDS.split(text)
+def apply_line_edits(text: str, edits: Iterable[LineEdit]) -> str:
+    """Return ``text`` with the ``edits`` applied. Its line endings stay as they are."""
+    parts = _LINE_ENDING.split(text)
     for edit in edits:
-        parts[2 * edit.line - 2] = edit.of(parts[2 * edit.line - 2])
+        parts[2 * edit.line - 2] = edit.apply_to(parts[2 * edit.line - 2])
     return "".join(parts)
 
 
-def hunk(edit: LineEdit, old: str, remark: str) -> str:
-    return f"@@ {edit.line} @@ {remark}".rstrip() + f"\n-{old}\n+{edit.of(old)}"
+def render_hunk(edit: LineEdit, old_line: str, remark: str) -> str:
+    """Render ``edit`` as a hunk of a diff: a header with the line number and ``remark``, the old line and the
+    new line.
+    """
+    return f"@@ {edit.line} @@ {remark}".rstrip() + f"\n-{old_line}\n+{edit.apply_to(old_line)}"
 
 
-def edits_in(proposal: str, text: str) -> list[LineEdit] | None:
-    """The edits of ``text`` that ``proposal`` shows; ``None`` if it shows another change.
+def parse_line_edits(proposal: str, text: str) -> list[LineEdit] | None:
+    """Parse the diff in ``proposal`` into edits of ``text``, or return None if it shows any other kind of change.
 
     A hunk without a ``+`` line changes nothing.
     """
-    old = lines_of(text)
-    found = dict[int, LineEdit]()
-    line = 0
-    for row in _in_diff(proposal):
-        if header := _HEADER.match(row):
-            line = int(header[1])
-        elif not 0 < line <= len(old) or line in found:
+    old_lines = split_lines(text)
+    edits = dict[int, LineEdit]()
+    line_number = 0
+    for row in _list_diff_rows(proposal):
+        if header := _HUNK_HEADER.match(row):
+            line_number = int(header[1])
+        elif not 0 < line_number <= len(old_lines) or line_number in edits:
             return None
-        elif row.startswith("+") and (edit := _edit(line, old[line - 1], row[1:])):
-            found[line] = edit
-        elif row != f"-{old[line - 1]}".rstrip():
+        elif row.startswith("+") and (
+            edit := _infer_line_edit(line_number, old_lines[line_number - 1], row[1:])
+        ):
+            edits[line_number] = edit
+        elif row != f"-{old_lines[line_number - 1]}".rstrip():
             return None
-    return [edit for edit in found.values() if edit.tick or edit.names]
+    return [edit for edit in edits.values() if edit.tick or edit.names]
 
 
-def _in_diff(proposal: str) -> Iterator[str]:
-    inside = False
-    for row in map(str.rstrip, lines_of(proposal)):
+def _list_diff_rows(proposal: str) -> Iterator[str]:
+    """Yield the non-empty rows inside the code blocks of ``proposal``."""
+    is_in_code_block = False
+    for row in map(str.rstrip, split_lines(proposal)):
         if row.startswith("```"):
-            inside = not inside
-        elif inside and row:
+            is_in_code_block = not is_in_code_block
+        elif is_in_code_block and row:
             yield row
 
 
-def _edit(line: int, old: str, new: str) -> LineEdit | None:
-    named = _NAMES.search(new)
-    options = ("", named[1]) if named else ("",)
-    edits = (LineEdit(line, tick, names) for names in options for tick in (False, True))
-    return next((edit for edit in edits if edit.of(old).rstrip() == new), None)
+def _infer_line_edit(line_number: int, old_line: str, new_line: str) -> LineEdit | None:
+    """Return the edit that turns ``old_line`` into ``new_line``, or None if no tick and no appended names do that."""
+    match = _TRAILING_ITEM_NAMES.search(new_line)
+    name_options = ("", match[1]) if match else ("",)
+    edits = (LineEdit(line_number, tick, names) for names in name_options for tick in (False, True))
+    return next((edit for edit in edits if edit.apply_to(old_line).rstrip() == new_line), None)
 
 
-def in_body(body: str, old: str, new: str) -> str | None:
-    """``body``, in which people wrote ``old``, with the lines of ``new``. Its sections and line ends stay.
+def replace_text_in_body(body: str, old_text: str, new_text: str) -> str | None:
+    """Return the issue's ``body`` with ``old_text``, the part that people wrote, replaced by ``new_text``.
 
-    ``None`` if people's words in it are not ``old``.
+    The sections and line endings of the body stay. Return None if people's part of the body is not
+    ``old_text``.
     """
-    if lines_of(without_sections(body)) != lines_of(old):
+    if split_lines(without_sections(body)) != split_lines(old_text):
         return None
-    if [*map(bool, lines_of(old))] != [*map(bool, lines_of(new))]:  # Lines are added or removed.
-        return with_sections_of(body, new)
-    pairs = [pair for pair in zip(lines_of(old), lines_of(new), strict=True) if pair[0]][::-1]
-    parts = _ENDS.split(body)
-    for place in range(0, len(parts), 2):
-        if pairs and parts[place] == pairs[-1][0]:
-            parts[place] = pairs.pop()[1]
-    whole = "".join(parts)
-    return whole if lines_of(without_sections(whole)) == lines_of(new) else None
+    if [*map(bool, split_lines(old_text))] != [
+        *map(bool, split_lines(new_text))
+    ]:  # Lines are added or removed.
+        return with_sections_of(body, new_text)
+    pairs = [
+        pair for pair in zip(split_lines(old_text), split_lines(new_text), strict=True) if pair[0]
+    ][::-1]
+    parts = _LINE_ENDING.split(body)
+    for position in range(0, len(parts), 2):
+        if pairs and parts[position] == pairs[-1][0]:
+            parts[position] = pairs.pop()[1]
+    new_body = "".join(parts)
+    return new_body if split_lines(without_sections(new_body)) == split_lines(new_text) else None

@@ -1,12 +1,12 @@
-"""The types in the log for edits of a plan's lines, and their table."""
+"""Defines the log's types for edits of a plan's lines, their table in the state, and their folds."""
 
 from collections import Counter
 from collections.abc import Iterable
 from typing import ClassVar
 
 from bot.features.drafts.facts import Cited
-from bot.features.drafts.stamps import text_stamp
-from bot.features.drafts.table import OPEN, open_at
+from bot.features.drafts.stamps import compute_text_stamp
+from bot.features.drafts.table import OPEN_DRAFTS, list_open_drafts
 from bot.frozen import dataclass, replace
 from bot.record.action import Action
 from bot.record.detail import Detail
@@ -27,50 +27,54 @@ from bot.vocabulary import DraftId, Index, Instant, IssueId, TextId
 
 @dataclass(frozen=True, slots=True, order=True)
 class Box:
-    """The ``nth`` entry of a plan that stands for ``item``. Unlike an offset, that survives most edits."""
+    """Identifies a checkbox of a plan as the ``nth`` entry that stands for ``item``.
+
+    Unlike an offset, this survives most edits of the plan.
+    """
 
     item: IssueId
     nth: int
 
 
-def boxes_of(entries: Iterable[PlanEntry]) -> dict[int, tuple[Box, ...]]:
-    """By the start of each entry."""
-    seen = Counter[IssueId]()
-    found = {}
+def map_boxes_by_entry_start(entries: Iterable[PlanEntry]) -> dict[int, tuple[Box, ...]]:
+    """Return the boxes of each plan entry, keyed by the offset at which the entry starts."""
+    occurrences = Counter[IssueId]()
+    boxes = {}
     for entry in entries:
-        seen.update(entry.items)
-        found[entry.start] = tuple(Box(item, seen[item]) for item in entry.items)
-    return found
+        occurrences.update(entry.items)
+        boxes[entry.start] = tuple(Box(item, occurrences[item]) for item in entry.items)
+    return boxes
 
 
 @kind("edit-lines")
 class EditLines(Action):
-    """Write ``text`` into the description, if that is still ``over``, which ``writer`` wrote not after ``since``.
-
-    ``boxes``: those that it ticks. ``asked``: somebody approved or undid it, and is told if it is not written.
-    """
+    """The action that writes ``text`` into an issue's description, if the description is still ``over``."""
 
     item: IssueId
     over: TextId
+    """The description that is replaced. ``writer`` wrote it, not later than ``since``."""
     text: TextId
     writer: Actor
     since: Instant
     boxes: tuple[Box, ...] = ()
+    """The boxes that the edit ticks."""
     asked: bool = False
+    """Whether somebody asked for the edit by an approval or an undo. That person is told if it is not written."""
     undoes: bool = False
 
 
 @kind("lines-decided")
 class LinesDecided(Fact):
-    """``draft``: the approved one, if ``edit`` comes from one."""
+    """Records the decision to write ``edit`` into a plan's description."""
 
     edit: EditLines
     draft: DraftId | None = None
+    """The approved draft, if the edit comes from one."""
 
 
 @kind("lines-read")
 class LinesRead(Fact):
-    """The description ``text``, which ecos wrote, was read."""
+    """Records that the description ``text``, which ecos wrote, has been read into the state."""
 
     item: IssueId
     text: TextId
@@ -78,7 +82,7 @@ class LinesRead(Fact):
 
 @kind("ticking-set")
 class TickingSet(Fact):
-    """Boxes of ``item`` are ticked for ``by``; absent: not any more."""
+    """Records that ecos now ticks the boxes of ``item`` on behalf of ``by``, or has stopped if ``by`` is None."""
 
     item: IssueId
     by: Provenance | None = None
@@ -86,7 +90,7 @@ class TickingSet(Fact):
 
 @kind("boxes-seen")
 class BoxesSeen(Fact):
-    """These ``boxes`` are ticked now."""
+    """Records that ``boxes`` were seen ticked in the plan ``item``, so that ecos never ticks them again."""
 
     item: IssueId
     boxes: tuple[Box, ...]
@@ -94,7 +98,7 @@ class BoxesSeen(Fact):
 
 @kind("ticks-due")
 class TicksDue(FeatureInbound):
-    """``text`` is the description ``over`` with ``boxes`` ticked."""
+    """Reports that ``boxes`` can be ticked. ``text`` is the description ``over`` with these ticks."""
 
     item: IssueId
     over: TextId
@@ -104,15 +108,18 @@ class TicksDue(FeatureInbound):
 
 @kind("diff-applied")
 class DiffApplied(Detail):
-    """``text`` is the description ``over`` with the edits of ``draft``; absent if its diff is invalid or empty."""
+    """The result of applying the diff of ``draft`` to the description ``over``."""
 
     draft: DraftId
     over: TextId
     text: TextId | None = None
+    """The edited description, or None if the diff is invalid or empty."""
 
 
 @kind("diff-refused")
 class DiffRefused(Message):
+    """Says that a draft of line edits cannot be approved, since its diff is invalid or empty."""
+
     failed: ClassVar[bool] = True
 
     draft: DraftId
@@ -120,106 +127,133 @@ class DiffRefused(Message):
 
 @kind("ticking-changed")
 class TickingChanged(Message):
-    """``lost``: the login that asked for ticks and lost the right to."""
+    """Says that the automatic ticking of the boxes of ``item`` was turned on or off."""
 
     item: IssueId
     on: bool
     lost: str = ""
+    """The login of the person who asked for ticks, if they stop because that person lost the right to ask."""
 
 
 @kind("lines-undone")
 class LinesUndone(Message):
+    """Says that ecos undoes its last edit of the lines of ``item``."""
+
     item: IssueId
 
 
 @dataclass(frozen=True, slots=True)
 class Lines:
-    """``ticking``: who gave ``--tick``. ``ticked``: the boxes that were ticked once; ecos never ticks them again.
-
-    ``wanted``: the edit that was decided last; ``draft``: the one approved last. ``written``: the last edit on GitHub,
-    since ``at``; ``unread``: the state does not show it yet.
-    """
+    """What the state holds about ecos's edits of one plan's lines."""
 
     ticking: Provenance | None = None
+    """The person who gave ``--tick``, or None if boxes are not ticked automatically."""
     ticked: tuple[Box, ...] = ()
+    """The boxes that have been ticked at some time. ecos never ticks them again."""
     wanted: EditLines | None = None
+    """The edit that was decided last."""
     draft: DraftId | None = None
+    """The draft that was approved last."""
     written: EditLines | None = None
+    """The last edit that was written on GitHub."""
     at: Instant = Instant(0)
+    """The time at which that edit was written."""
     unread: bool = False
+    """Whether the state does not show that edit yet."""
 
 
-def _moved(lines: Lines, item: IssueId, to: IssueId) -> Lines:
-    ticked = tuple(Box(to, box.nth) if box.item == item else box for box in lines.ticked)
+def _follow_transferred_item(lines: Lines, item: IssueId, new_item: IssueId) -> Lines:
+    """Return ``lines`` with the ticked boxes of a transferred ``item`` pointing to ``new_item``."""
+    ticked = tuple(Box(new_item, box.nth) if box.item == item else box for box in lines.ticked)
     return lines if ticked == lines.ticked else replace(lines, ticked=ticked)
 
 
-LINES = FeatureTable("plan-lines", IssueId, Lines, moved=_moved)
+LINE_EDIT_STATES = FeatureTable("plan-lines", IssueId, Lines, moved=_follow_transferred_item)
 
 
-def lines_at(item: IssueId, state: State) -> Lines:
-    return LINES.of(state).get(item) or Lines()
+def get_line_edit_state(item: IssueId, state: State) -> Lines:
+    """Return what the state holds about edits of the lines of ``item``, or an empty record."""
+    return LINE_EDIT_STATES.of(state).get(item) or Lines()
 
 
-def _put(branch: State, item: IssueId, lines: Lines, index: Index) -> None:
+def _store_if_item_exists(branch: State, item: IssueId, lines: Lines, index: Index) -> None:
     if item in branch.items:
-        LINES.put(branch, item, lines, index)
+        LINE_EDIT_STATES.put(branch, item, lines, index)
 
 
-def _with(lines: Lines, boxes: Iterable[Box]) -> Lines:
+def _add_ticked_boxes(lines: Lines, boxes: Iterable[Box]) -> Lines:
     return replace(lines, ticked=tuple(sorted({*lines.ticked, *boxes})))
 
 
-def _decide(branch: State, fact: LinesDecided, index: Index, now: Instant) -> None:
-    lines = lines_at(fact.edit.item, branch)
+def _fold_lines_decided(branch: State, fact: LinesDecided, index: Index, now: Instant) -> None:
+    """Store the decided edit as the one to write, along with its draft."""
+    lines = get_line_edit_state(fact.edit.item, branch)
     lines = replace(lines, wanted=fact.edit, draft=fact.draft or lines.draft)
-    _put(branch, fact.edit.item, lines, index)
+    _store_if_item_exists(branch, fact.edit.item, lines, index)
 
 
-def _read(branch: State, fact: LinesRead, index: Index, now: Instant) -> None:
-    lines = lines_at(fact.item, branch)
+def _fold_lines_read(branch: State, fact: LinesRead, index: Index, now: Instant) -> None:
+    """Record that the state now shows the edit which ecos wrote last."""
+    lines = get_line_edit_state(fact.item, branch)
     if lines.written is not None and lines.written.text == fact.text:
-        _put(branch, fact.item, replace(lines, unread=False), index)
+        _store_if_item_exists(branch, fact.item, replace(lines, unread=False), index)
         if lines.written.boxes and fact.item in branch.items:
-            _keep_splits(branch, lines.written, index)
+            _restamp_open_splits(branch, lines.written, index)
 
 
-def _keep_splits(branch: State, edit: EditLines, index: Index) -> None:
-    """`--tick` changes only lines that have work, so an open split of the plan stays valid."""
+def _restamp_open_splits(branch: State, edit: EditLines, index: Index) -> None:
+    """Update the plan's stamp in its open drafts of a split, so that ecos's own ticks do not make them stale.
+
+    `--tick` changes only lines that have work, so an open split of the plan stays valid.
+    """
     item = edit.item
     title = branch.items[edit.item].title
-    old = Cited(item, text_stamp(title, edit.over))
-    new = Cited(item, text_stamp(title, edit.text))
-    for name in [*open_at(item, branch, DraftPurpose.SPLIT)]:
-        draft = OPEN.of(branch)[name]
+    old = Cited(item, compute_text_stamp(title, edit.over))
+    new = Cited(item, compute_text_stamp(title, edit.text))
+    for draft_id in [*list_open_drafts(item, branch, DraftPurpose.SPLIT)]:
+        draft = OPEN_DRAFTS.of(branch)[draft_id]
         stands = tuple(new if cited == old else cited for cited in draft.stands)
         cites = tuple(new if cited == old else cited for cited in draft.cites)
-        OPEN.put(branch, name, replace(draft, stands=stands, cites=cites), index)
+        OPEN_DRAFTS.put(branch, draft_id, replace(draft, stands=stands, cites=cites), index)
 
 
-def _set(branch: State, fact: TickingSet, index: Index, now: Instant) -> None:
-    _put(branch, fact.item, replace(lines_at(fact.item, branch), ticking=fact.by), index)
+def _fold_ticking_set(branch: State, fact: TickingSet, index: Index, now: Instant) -> None:
+    _store_if_item_exists(
+        branch, fact.item, replace(get_line_edit_state(fact.item, branch), ticking=fact.by), index
+    )
 
 
-def _see(branch: State, fact: BoxesSeen, index: Index, now: Instant) -> None:
-    _put(branch, fact.item, _with(lines_at(fact.item, branch), fact.boxes), index)
+def _fold_boxes_seen(branch: State, fact: BoxesSeen, index: Index, now: Instant) -> None:
+    _store_if_item_exists(
+        branch,
+        fact.item,
+        _add_ticked_boxes(get_line_edit_state(fact.item, branch), fact.boxes),
+        index,
+    )
 
 
-def _done(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
-    """After an uncertain write the boxes count as ticked, since a person may have unticked one."""
+def _record_edit_receipt(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
+    """Record that an edit of a plan's lines was written, and that its boxes have been ticked.
+
+    After an uncertain write the boxes count as ticked too, since a person may have unticked one.
+    """
     edit = pending.action
     assert isinstance(edit, EditLines), "the receipt of no other action"
-    lines = _with(lines_at(edit.item, branch), edit.boxes)
+    lines = _add_ticked_boxes(get_line_edit_state(edit.item, branch), edit.boxes)
     if done.text is not None:
-        _put(branch, edit.item, replace(lines, written=edit, at=now, unread=True), index)
+        _store_if_item_exists(
+            branch, edit.item, replace(lines, written=edit, at=now, unread=True), index
+        )
     elif pending.uncertain:
-        _put(branch, edit.item, lines, index)
+        _store_if_item_exists(branch, edit.item, lines, index)
 
 
 FOLDS = (
-    Fold(LinesDecided, _decide),
-    Fold(LinesRead, _read),
-    Fold(TickingSet, _set),
-    Fold(BoxesSeen, _see),
+    Fold(LinesDecided, _fold_lines_decided),
+    Fold(LinesRead, _fold_lines_read),
+    Fold(TickingSet, _fold_ticking_set),
+    Fold(BoxesSeen, _fold_boxes_seen),
 )
-RECEIPT = ReceiptHandler(EditLines, _done)
+RECEIPT = ReceiptHandler(EditLines, _record_edit_receipt)

@@ -1,19 +1,19 @@
-"""What edits of a plan's lines add to the tables of the core."""
+"""Declares the rules, folds, writes and workers that edits of a plan's lines add to the core."""
 
 from bot.features.drafts.lines import facts, needs, rules, texts, worker, write
 from bot.orchestrator.feature import Feature
 
 PLAN_LINES = Feature(
     folds=facts.FOLDS,
-    tables=(facts.LINES,),
+    tables=(facts.LINE_EDIT_STATES,),
     receipt_handlers=(facts.RECEIPT,),
-    message_renderers=texts.WORDINGS,
-    log_descriptions=texts.SENTENCES,
-    item_explainers=(texts.reasons,),
+    message_renderers=texts.MESSAGE_RENDERERS,
+    log_descriptions=texts.LOG_DESCRIPTIONS,
+    item_explainers=(texts.explain_ticking,),
     undo_handlers=(rules.REVERSAL,),
     write_kinds=(write.WRITE,),
-    rules=(rules.rule,),
-    final_rules=(rules.writes,),
+    rules=(rules.decide_lines_inbound,),
+    final_rules=(rules.list_new_edit_actions,),
     decision_inputs=(needs.NEEDS,),
     workers=(worker.LineWorker,),
 )

@@ -1,11 +1,14 @@
-"""What decisions about a plan's lines need: the right of who gave `--tick`, and the text that an approval leads to."""
+"""Gathers what a decision about a plan's lines needs.
+
+That is the right of the person who gave `--tick`, and the text that an approval leads to.
+"""
 
 from collections.abc import Iterator
 
 from bot.features.drafts.lines import diff
-from bot.features.drafts.lines.facts import DiffApplied, TicksDue, lines_at
-from bot.features.drafts.needs import approved_in
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.lines.facts import DiffApplied, TicksDue, get_line_edit_state
+from bot.features.drafts.needs import list_drafts_being_approved
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.orchestrator.inputs.command_answer import OPERATOR
 from bot.orchestrator.inputs.needs import (
     DecisionNeeds,
@@ -22,31 +25,45 @@ from bot.state.model import State
 from bot.text.relations import grammar
 
 
-def _keys(inbound: Inbound, state: State) -> tuple[str, ...]:
+def _list_state_keys(inbound: Inbound, state: State) -> tuple[str, ...]:
+    """Return the keys of the state that a decision on due ticks reads."""
     return (keys.make_item_key(inbound.item),) if isinstance(inbound, TicksDue) else ()
 
 
-def _people(inbound: Inbound, state: State) -> Iterator[Actor]:
-    by = lines_at(inbound.item, state).ticking if isinstance(inbound, TicksDue) else None
+def _list_people_to_check(inbound: Inbound, state: State) -> Iterator[Actor]:
+    """Yield the person who gave `--tick` when ticks are due, so that their right is looked up."""
+    by = get_line_edit_state(inbound.item, state).ticking if isinstance(inbound, TicksDue) else None
     if by is not None and by.by != OPERATOR:
         yield Actor(by.by, by.login)
 
 
-async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+async def _apply_approved_diffs(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """Apply the diff of each draft of line edits that is being approved to its plan's description.
+
+    Return a ``DiffApplied`` for each draft, and the new texts.
+    """
     details = []
     texts = []
-    for name in approved_in(asked):
-        draft = OPEN.of(asked.state).get(name)
+    for draft_id in list_drafts_being_approved(asked):
+        draft = OPEN_DRAFTS.of(asked.state).get(draft_id)
         if draft is None or draft.purpose is not DraftPurpose.LINES or draft.body is None:
             continue
-        if (over := asked.state.items[draft.item].body) is None:
+        if (description_id := asked.state.items[draft.item].body) is None:
             continue
-        words = (await asking.read_texts(TextRequest((draft.body, over), (), grammar()))).contents
-        if edits := diff.edits_in(words.get(draft.body, ""), words.get(over, "")):
+        contents = (
+            await asking.read_texts(TextRequest((draft.body, description_id), (), grammar()))
+        ).contents
+        if edits := diff.parse_line_edits(
+            contents.get(draft.body, ""), contents.get(description_id, "")
+        ):
             place = Place(draft.item.repo, draft.item.number)
-            texts.append(make_salted_text(diff.applied(words[over], edits), asked.salt(), place))
-        details.append(DiffApplied(name, over, texts[-1].id if edits else None))
+            texts.append(
+                make_salted_text(
+                    diff.apply_line_edits(contents[description_id], edits), asked.salt(), place
+                )
+            )
+        details.append(DiffApplied(draft_id, description_id, texts[-1].id if edits else None))
     return tuple(details), tuple(texts)
 
 
-NEEDS = DecisionNeeds(_keys, _people, _ask)
+NEEDS = DecisionNeeds(_list_state_keys, _list_people_to_check, _apply_approved_diffs)

@@ -1,4 +1,4 @@
-"""What ecos says about edits of a plan's lines, in threads and in `ecos why`."""
+"""Renders what ecos says about edits of a plan's lines, in threads and in `ecos why`."""
 
 from collections.abc import Iterator
 
@@ -11,7 +11,7 @@ from bot.features.drafts.lines.facts import (
     TickingChanged,
     TickingSet,
     TicksDue,
-    lines_at,
+    get_line_edit_state,
 )
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
@@ -21,52 +21,59 @@ from bot.vocabulary import IssueId
 TEXTS = Texts(__file__)
 
 
-def _ticking(message: TickingChanged, audience: Audience) -> str:
-    say = TEXTS[audience.language]
+def _render_ticking_changed(message: TickingChanged, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
     name = audience.render_item_link(message.item)
-    return say.ticking(name=name) if message.on else say.stopped(name=name, lost=message.lost)
+    return texts.ticking(name=name) if message.on else texts.stopped(name=name, lost=message.lost)
 
 
-def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
-    if (by := lines_at(item, audience.state).ticking) is not None:
+def explain_ticking(item: IssueId, audience: Audience) -> Iterator[str]:
+    """Yield a sentence that says for whom ecos ticks the boxes of ``item``, if it does."""
+    if (by := get_line_edit_state(item, audience.state).ticking) is not None:
         yield TEXTS[audience.language].ticked_for(login=by.login)
 
 
-WORDINGS = (
-    MessageRenderer(TickingChanged, _ticking),
-    MessageRenderer(DiffRefused, lambda one, to: TEXTS[to.language].refused(draft=one.draft)),
+MESSAGE_RENDERERS = (
+    MessageRenderer(TickingChanged, _render_ticking_changed),
     MessageRenderer(
-        LinesUndone, lambda one, to: TEXTS[to.language].undone(name=to.render_item_link(one.item))
+        DiffRefused, lambda message, audience: TEXTS[audience.language].refused(draft=message.draft)
+    ),
+    MessageRenderer(
+        LinesUndone,
+        lambda message, audience: TEXTS[audience.language].undone(
+            name=audience.render_item_link(message.item)
+        ),
     ),
 )
 
 
-def _decided(fact: LinesDecided, say: LogFormatter) -> str:
+def _describe_lines_decided(fact: LinesDecided, log: LogFormatter) -> str:
     if fact.draft:
-        why = f"draft {fact.draft}"
+        reason = f"draft {fact.draft}"
     elif fact.edit.undoes:
-        why = "an undo"
+        reason = "an undo"
     else:
-        why = "--tick"
-    return f"lines of {say.format_item(fact.edit.item)} are to be edited, because of {why}"
+        reason = "--tick"
+    return f"lines of {log.format_item(fact.edit.item)} are to be edited, because of {reason}"
 
 
-def _set(fact: TickingSet, say: LogFormatter) -> str:
-    how = f"ticked for {format_provenance(fact.by)}" if fact.by else "not ticked any more"
-    return f"boxes of {say.format_item(fact.item)} are {how}"
+def _describe_ticking_set(fact: TickingSet, log: LogFormatter) -> str:
+    status = f"ticked for {format_provenance(fact.by)}" if fact.by else "not ticked any more"
+    return f"boxes of {log.format_item(fact.item)} are {status}"
 
 
-SENTENCES = (
-    LogDescription(LinesDecided, _decided),
-    LogDescription(TickingSet, _set),
+LOG_DESCRIPTIONS = (
+    LogDescription(LinesDecided, _describe_lines_decided),
+    LogDescription(TickingSet, _describe_ticking_set),
     LogDescription(
-        LinesRead, lambda one, say: f"the edited lines of {say.format_item(one.item)} were read"
+        LinesRead, lambda fact, log: f"the edited lines of {log.format_item(fact.item)} were read"
     ),
     LogDescription(
         BoxesSeen,
-        lambda one, say: f"more boxes of {say.format_item(one.item)} have been ticked once",
+        lambda fact, log: f"more boxes of {log.format_item(fact.item)} have been ticked once",
     ),
     LogDescription(
-        TicksDue, lambda one, say: f"work of unticked boxes in {say.format_item(one.item)} is done"
+        TicksDue,
+        lambda inbound, log: f"work of unticked boxes in {log.format_item(inbound.item)} is done",
     ),
 )

@@ -1,8 +1,8 @@
-"""Writes edited lines into a description, if people's words there are still the ones that were edited."""
+"""Writes edited lines into a description on GitHub, if people's text there is still the one that was edited."""
 
 from dataclasses import replace
 
-from bot.features.drafts.facts import ASPECTS
+from bot.features.drafts.facts import SECTION_ASPECTS
 from bot.features.drafts.lines import diff
 from bot.features.drafts.lines.facts import EditLines
 from bot.features.drafts.lines.texts import TEXTS
@@ -20,56 +20,71 @@ from bot.text.section import digest
 from bot.vocabulary import Instant
 
 
-async def edit_lines(task: Task) -> Result:
-    """Replace ``task.over`` with ``task.restored``, or else post the notice ``task.text``, if there is one.
+async def write_edited_lines(task: Task) -> Result:
+    """Replace the description ``task.over`` with ``task.restored`` on GitHub.
 
-    The receipt has a ``text`` only if the description has the edit.
+    If the description has changed or would be too long, post the notice ``task.text`` instead, if there is
+    one. The receipt has a ``text`` only if the description has the edit.
     """
     if task.restored is None or task.over is None:
         return GivenUp("the description is erased", task.tries.uncertain)
-    seen = await read_body(task)
-    if not isinstance(seen, Success):
-        return failure(task, seen)
+    current = await read_body(task)
+    if not isinstance(current, Success):
+        return failure(task, current)
     done = Performed(200, text=digest(task.restored), as_of=task.as_of, already=True)
-    if diff.in_body(seen.body, task.restored, task.restored) is not None:
+    if diff.replace_text_in_body(current.body, task.restored, task.restored) is not None:
         return done
-    body = diff.in_body(seen.body, task.over, task.restored)
+    body = diff.replace_text_in_body(current.body, task.over, task.restored)
     if body is None or len(body) > BODY_LIMIT:
-        told = done if task.text is None else await reply(task)
-        why = "the description has changed, or would be too long"
-        return replace(told, text=None, refusal=why) if isinstance(told, Performed) else told
-    if (wait := too_soon(task, seen.at)) is not None:
-        return wait
+        result = done if task.text is None else await reply(task)
+        reason = "the description has changed, or would be too long"
+        return (
+            replace(result, text=None, refusal=reason) if isinstance(result, Performed) else result
+        )
+    if (postponement := too_soon(task, current.at)) is not None:
+        return postponement
     written = await write_body(task, body)
     if not isinstance(written, Success):
         return slow_retry(task, written)
     return replace(done, status=written.status, already=False, request_id=written.request_id)
 
 
-def rested(action: Refresh | EditLines, context: Context) -> Instant:
-    """Wait while another write of the description may still take effect, since each sends the whole body."""
-    ends = (
-        one.last_attempt + 2 * context.limits.timeouts.quiet
-        for one in context.state.outbox.values()
-        if one.last_attempt
-        and _crosses(one.action, action)
-        and not is_beyond_clock_skew(one.last_attempt, context.now)
+def find_earliest_body_write_time(action: Refresh | EditLines, context: Context) -> Instant:
+    """Return the earliest time at which ``action`` may write the issue's body.
+
+    It must wait while another write of the description may still take effect, since each write sends the
+    whole body.
+    """
+    quiet_times = (
+        pending.last_attempt + 2 * context.limits.timeouts.quiet
+        for pending in context.state.outbox.values()
+        if pending.last_attempt
+        and _writes_same_body(pending.action, action)
+        and not is_beyond_clock_skew(pending.last_attempt, context.now)
     )
-    return Instant(max(ends, default=0))
+    return Instant(max(quiet_times, default=0))
 
 
-def _crosses(other: Action, action: Action) -> bool:
-    section = isinstance(other, Refresh) and other.aspect in ASPECTS.values()
+def _writes_same_body(other: Action, action: Action) -> bool:
+    """Return whether ``other`` is a different action that writes the body of the same issue as ``action``."""
+    is_section_write = isinstance(other, Refresh) and other.aspect in SECTION_ASPECTS.values()
     return (
-        (section or isinstance(other, EditLines)) and other != action and other.item == action.item
+        (is_section_write or isinstance(other, EditLines))
+        and other != action
+        and other.item == action.item
     )
 
 
-def _worded(task: Task, action: EditLines, audience: Audience) -> Task:
-    told = action.asked and audience.get_mute_end(action.item) is None
+def _attach_texts(task: Task, action: EditLines, audience: Audience) -> Task:
+    """Return ``task`` with the old and the new description, and with the notice to post if the edit cannot be
+    written.
+    """
+    should_notify = action.asked and audience.get_mute_end(action.item) is None
     return replace(
         task,
-        text=str(TEXTS[audience.language].not_written(undoes=action.undoes)) if told else None,
+        text=str(TEXTS[audience.language].not_written(undoes=action.undoes))
+        if should_notify
+        else None,
         restored=audience.words(action.text),
         over=audience.words(action.over),
     )
@@ -80,9 +95,9 @@ WRITE = WriteKind(
     target=make_item_target("body"),
     urgency=Urgency.ONCE,
     late_duplicate=LateWriteHarm.TWIN,
-    perform=edit_lines,
+    perform=write_edited_lines,
     settle=settle_reply,
     describe=lambda action, log: f"edit lines in the description of {log.format_item(action.item)}",
-    worded=_worded,
-    rested=rested,
+    worded=_attach_texts,
+    rested=find_earliest_body_write_time,
 )

@@ -1,7 +1,8 @@
-"""Plans in files: `ecos split REPO:PATH` makes a master issue from a file, or updates it. The file is never written.
+"""Handles plans in files: `ecos split REPO:PATH` makes a master issue from a file, or updates that issue.
 
-``plan_text.py`` turns the file into the issue's text, with the help of ``defusing.py`` and ``shortening.py``.
-``bot.text.plan.source_mark`` says by what the issue is found again, and ``merging.py`` what an update keeps.
-``service/`` reads the file and puts the request into the log, and ``rules.py`` decides it.
-``scanned.py`` shows such issues, and those of splits, to `ecos scan`.
+The file is never written. ``plan_text.py`` turns the file into the issue's text, with the help of
+``defusing.py`` and ``shortening.py``. ``bot.text.plan.source_mark`` defines the mark by which the issue is
+found again, and ``merging.py`` says what an update keeps. ``service/`` reads the file and puts the request
+into the log, and ``rules.py`` decides it. ``scan_view.py`` shows such issues, and those of splits, to `ecos
+scan`.
 """

@@ -14,115 +14,144 @@ from markdown_it import MarkdownIt
 from bot.text.hidden import without_hidden
 from bot.text.markdown.blocks import hides_what_follows
 
-_SEPARATOR = "<!-- -->"
-_PERSON = r"(?: \\?@ | &commat; | &\#0*64; | &\#x0*40; ) [a-z0-9] (?: [a-z0-9/_-]* [a-z0-9] )?"
-_NUMBER = r"(?: \\?\# | &num; | &\#0*35; | &\#x0*23; | GH\\?- ) [0-9]+ (?:\.[0-9]+)* (?![a-z0-9])"
+_EMPTY_HTML_COMMENT = "<!-- -->"
+_USER_MENTION = (
+    r"(?: \\?@ | &commat; | &\#0*64; | &\#x0*40; ) [a-z0-9] (?: [a-z0-9/_-]* [a-z0-9] )?"
+)
+_BARE_ITEM_NUMBER = (
+    r"(?: \\?\# | &num; | &\#0*35; | &\#x0*23; | GH\\?- ) [0-9]+ (?:\.[0-9]+)* (?![a-z0-9])"
+)
 _COMMAND = r"(?<![^\s>]) \\?/ecos (?![\w/.-])"
-_LIVE = rf"(?P<live> (?<![a-z0-9]) (?!(?<=&)\#[0-9]+;) (?: {_PERSON} | {_NUMBER} )+ | {_COMMAND} )"
+_ACTIVE_TEXT = rf"(?P<live> (?<![a-z0-9]) (?!(?<=&)\#[0-9]+;) (?: {_USER_MENTION} | {_BARE_ITEM_NUMBER} )+ | {_COMMAND} )"
+"""Matches what would notify, link or command in an issue: a mention, a bare item number or ``/ecos``."""
 _ATTRIBUTE = r"""[a-z_:][\w.:-]* (?: \s*=\s* (?: "[^"]*" | '[^']*' | [^\s"'=<>`]+ ) )?"""
 _TAG = rf"</?[a-z][a-z0-9-]* (?: \s+ {_ATTRIBUTE} )* \s* /?>"
-_ELEMENTS = (
+_HTML_ELEMENTS = (
     "a|abbr|b|blockquote|br|caption|center|cite|code|dd|del|details|div|dl|dt|em|h[1-6]|hr|i|img|ins|kbd|li|mark|ol"
     "|p|picture|pre|q|s|samp|small|source|span|strike|strong|sub|summary|sup|table|tbody|td|tfoot|th|thead|tr|tt|u|ul|var"
 )
-"""Any other word in angle brackets, as in ``/export/<id>``, is text that GitHub would hide."""
-_IN_HTML = re.compile(rf"{_LIVE} | {_TAG}", re.VERBOSE | re.IGNORECASE)
-_IN_MARKDOWN = re.compile(
+"""The names that count as HTML. Any other word in angle brackets, as in ``/export/<id>``, is text that GitHub
+would hide.
+"""
+_HTML_TOKEN = re.compile(rf"{_ACTIVE_TEXT} | {_TAG}", re.VERBOSE | re.IGNORECASE)
+_MARKDOWN_TOKEN = re.compile(
     rf"""
-      {_LIVE}
+      {_ACTIVE_TEXT}
     | \\.                                                  # an escaped character
     | (?P<ticks>`+) (?!`) .+? (?<!`) (?P=ticks) (?!`)      # code
     | (?P<stray>`+)
-    | (?P<placeholder> < (?! (?:{_ELEMENTS}) [\s>] ) [a-z] [a-z0-9 -]* > )
+    | (?P<placeholder> < (?! (?:{_HTML_ELEMENTS}) [\s>] ) [a-z] [a-z0-9 -]* > )
     | {_TAG}
     | \]\( [^\s()]* \)                                     # the address of a link
     | \b https?://[a-z0-9] [^\s<>`]*
     """,
     re.VERBOSE | re.IGNORECASE | re.DOTALL,
 )
-_OWN_NUMBERS = re.compile(r"(?:#[0-9]{1,2}(?:\.[0-9]+)*)+")
-_RAW_HTML = re.compile(r" {0,3}<(?P<name>pre|script|style|textarea|[!?])", re.IGNORECASE)
-"""Begins a block that no empty line ends."""
+_SHORT_NUMBERS = re.compile(r"(?:#[0-9]{1,2}(?:\.[0-9]+)*)+")
+_RAW_HTML_START = re.compile(r" {0,3}<(?P<name>pre|script|style|textarea|[!?])", re.IGNORECASE)
+"""Matches the start of an HTML block that an empty line does not end."""
 _CELL_END = re.compile(r"((?<!\\)\|)")
 
 
-def defuse(text: str) -> str:
-    """Return ``text`` without hidden parts, mentions, commands and bare numbers of items, and with its code closed."""
+def defuse_markdown(text: str) -> str:
+    """Return ``text`` made harmless for an issue: without hidden parts, live mentions, commands and bare item numbers.
+
+    A code block that is still open at the end is closed.
+    """
     # Comments are left only in code. There, too, none may pass for one of ecos's markers.
     text = without_hidden(text).replace("<!-- ecos:", "<!--  ecos:").strip("\n").rstrip()
     lines = text.split("\n")
     tokens = _build_parser().parse(text)
-    last = tokens[-1] if tokens else None
-    opening = _RAW_HTML.match(last.content) if last and last.type == "html_block" else None
-    if last and last.map and opening and hides_what_follows(text, "\n\n"):
-        return defuse(_escape_opening(opening["name"], lines, last.map[0]))
+    last_token = tokens[-1] if tokens else None
+    opening = (
+        _RAW_HTML_START.match(last_token.content)
+        if last_token and last_token.type == "html_block"
+        else None
+    )
+    if last_token and last_token.map and opening and hides_what_follows(text, "\n\n"):
+        return defuse_markdown(_escape_unclosed_tag(opening["name"], lines, last_token.map[0]))
     is_in_row = False
     for token in tokens:
         if token.type in ("tr_open", "tr_close"):
             is_in_row = token.type == "tr_open"
         if token.map is None:
             continue
-        first, after = token.map
-        block = "\n".join(lines[first:after])
+        start_line, end_line = token.map
+        block = "\n".join(lines[start_line:end_line])
         if token.type == "tr_open":
-            block = "".join(map(_defuse_markdown, _CELL_END.split(block)))
+            block = "".join(map(_defuse_inline_markdown, _CELL_END.split(block)))
         elif token.type == "inline" and not is_in_row:
-            block = _defuse_markdown(block)
+            block = _defuse_inline_markdown(block)
         elif token.type == "html_block":
-            block = _IN_HTML.sub(_break_up, block)
+            block = _HTML_TOKEN.sub(_defuse_html_token, block)
         else:
             continue
-        lines[first:after] = block.split("\n")
+        lines[start_line:end_line] = block.split("\n")
     text = "\n".join(lines)
-    if last and last.type == "fence" and hides_what_follows(text, "\n\n"):
-        return f"{text}\n{last.markup}"
+    if last_token and last_token.type == "fence" and hides_what_follows(text, "\n\n"):
+        return f"{text}\n{last_token.markup}"
     return text
 
 
-def _escape_opening(name: str, lines: list[str], first: int) -> str:
-    """Make text of the tag ``name``, which nothing closes from the line ``first`` on."""
+def _escape_unclosed_tag(name: str, lines: list[str], start_line: int) -> str:
+    """Join ``lines``, with the unclosed tag ``name`` escaped wherever it begins a line from ``start_line`` on."""
     opening = re.compile(rf"^( {{0,3}})<(?={re.escape(name)})", re.IGNORECASE)
-    return "\n".join((*lines[:first], *(opening.sub(r"\1&lt;", line) for line in lines[first:])))
+    return "\n".join(
+        (*lines[:start_line], *(opening.sub(r"\1&lt;", line) for line in lines[start_line:]))
+    )
 
 
 def defuse_title(title: str) -> str:
-    """Return ``title`` without mentions and bare numbers of items. A title shows code, but hides no comment."""
-    return _defuse_markdown(title).replace(_SEPARATOR, " ").replace("\\<", "<")
+    """Return ``title`` without live mentions and bare item numbers.
+
+    GitHub renders code in a title, but does not hide HTML comments there.
+    """
+    return _defuse_inline_markdown(title).replace(_EMPTY_HTML_COMMENT, " ").replace("\\<", "<")
 
 
-def _defuse_markdown(block: str) -> str:
-    return _IN_MARKDOWN.sub(_turn_into_code, block)
+def _defuse_inline_markdown(block: str) -> str:
+    return _MARKDOWN_TOKEN.sub(_defuse_markdown_token, block)
 
 
-def _turn_into_code(found: re.Match[str]) -> str:
-    """A backtick without a partner is escaped, since it would pair with a new one."""
-    if found["stray"]:
-        return "\\`" * len(found["stray"])
-    if found["placeholder"]:
-        return f"\\{found[0]}"
-    if not found["live"]:
-        return found[0]
-    shown = _show(found["live"])
-    if _OWN_NUMBERS.fullmatch(shown):
+def _defuse_markdown_token(match: re.Match[str]) -> str:
+    """Return the harmless form of a Markdown token: a mention, number or command becomes code, a short number ``№2``.
+
+    A backtick without a partner is escaped, since it would pair with a new one.
+    """
+    if match["stray"]:
+        return "\\`" * len(match["stray"])
+    if match["placeholder"]:
+        return f"\\{match[0]}"
+    if not match["live"]:
+        return match[0]
+    shown = _unescape_text(match["live"])
+    if _SHORT_NUMBERS.fullmatch(shown):
         return shown.replace("#", "№")
-    before = _SEPARATOR if found.string.endswith("`", 0, found.start()) else ""
-    after = _SEPARATOR if _IN_MARKDOWN.match(found.string, found.end()) else ""
+    before = _EMPTY_HTML_COMMENT if match.string.endswith("`", 0, match.start()) else ""
+    after = _EMPTY_HTML_COMMENT if _MARKDOWN_TOKEN.match(match.string, match.end()) else ""
     return f"{before}`{shown}`{after}"
 
 
-def _break_up(found: re.Match[str]) -> str:
-    """Backticks mean nothing in HTML, so a comment comes after the first character."""
-    if not found["live"]:
-        return found[0]
-    shown = _show(found["live"])
-    return f"{shown[0]}{_SEPARATOR}{shown[1:]}"
+def _defuse_html_token(match: re.Match[str]) -> str:
+    """Break up a mention, number or command in HTML with an empty comment after its first character.
+
+    Backticks cannot be used, since they mean nothing in HTML.
+    """
+    if not match["live"]:
+        return match[0]
+    shown = _unescape_text(match["live"])
+    return f"{shown[0]}{_EMPTY_HTML_COMMENT}{shown[1:]}"
 
 
-def _show(written: str) -> str:
-    return unescape(written).replace("\\", "")
+def _unescape_text(source: str) -> str:
+    """Return ``source`` as a reader sees it, with HTML entities decoded and backslashes removed."""
+    return unescape(source).replace("\\", "")
 
 
 @cache
 def _build_parser() -> MarkdownIt:
-    """A footnote looks like the definition of a link, so both are read as paragraphs."""
+    """Build the parser for Markdown blocks.
+
+    A footnote looks like the definition of a link, so the parser reads both as paragraphs.
+    """
     return MarkdownIt("commonmark").enable("table").disable(["inline", "reference"])

@@ -5,7 +5,7 @@ from pathlib import PurePosixPath
 from urllib.parse import quote
 
 from bot.features.drafts.plan_files.arguments import PlanText
-from bot.features.drafts.plan_files.merging import describe_lines, merge
+from bot.features.drafts.plan_files.merging import fingerprint_lines, merge_file_into_issue
 from bot.frozen import dataclass
 from bot.github.writes.marker import digest
 from bot.record.observed import STAND_IN_USER_ID
@@ -29,78 +29,87 @@ TEXTS = Texts(__file__)
 
 @dataclass(frozen=True, slots=True)
 class PlanFile:
-    """A file that was read for a master issue in ``target``.
-
-    ``home``: the repository that has ``path``, if any. ``commit``: where it was read; ``None`` for a local file.
-    """
+    """A plan file that was read in order to make or update a master issue."""
 
     plan: PlanText
     path: str
     target: RepoId
+    """The repository in which the master issue belongs."""
     home: RepoId | None
+    """The repository that has ``path``, if any."""
     commit: str | None
+    """The commit at which the file was read, or None for a local file."""
 
     @property
     def key(self) -> str:
-        return make_key(self.target, self.home, self.path)
+        """The digest that identifies this file in all its versions."""
+        return make_file_key(self.target, self.home, self.path)
 
 
 @dataclass(frozen=True, slots=True)
 class MasterIssue:
-    """``body``: its description, which is the text ``body_id``."""
+    """A master issue that ecos opened for a plan file, with the mark that names the file."""
 
     item: IssueId
     body_id: TextId
     body: str
+    """The issue's description, which is stored as the text ``body_id``."""
     mark: SourceMark
 
 
-def make_key(target: RepoId, home: RepoId | None, path: str) -> str:
-    """Return what stands for a file in all its versions."""
+def make_file_key(target: RepoId, home: RepoId | None, path: str) -> str:
+    """Return the digest that identifies a plan file in all its versions."""
     return digest(f"{target} {home} {path}")
 
 
 def find_master_issue(
-    file: PlanFile, state: State, words: Callable[[TextId], str | None]
+    file: PlanFile, state: State, get_text: Callable[[TextId], str | None]
 ) -> MasterIssue | None:
-    issues = list_master_issues(state, words)
+    """Return the master issue that ecos opened for ``file``, or None if there is none."""
+    issues = list_master_issues(state, get_text)
     return next((issue for issue in issues if issue.mark.key == file.key), None)
 
 
 def list_master_issues(
-    state: State, words: Callable[[TextId], str | None]
+    state: State, get_text: Callable[[TextId], str | None]
 ) -> Iterator[MasterIssue]:
-    """Only an issue that ecos opened counts, since anybody can copy a mark. One that was dropped does not."""
+    """Yield the master issues that were made from plan files, except those that were closed as not planned.
+
+    Only an issue that ecos opened counts, since anybody can copy a mark.
+    """
     accounts = (STAND_IN_USER_ID, state.app and state.app.user)
     own_issues = (issue for issue in state.items.values() if issue.author.id in accounts)
     for issue in sorted(own_issues, key=lambda issue: issue.id):
         if issue.body is None or get_stored_marks(issue.id, state).marks.not_planned:
             continue
-        body = words(issue.body) or ""
+        body = get_text(issue.body) or ""
         mark = read_mark(body)
         if mark is not None:
             yield MasterIssue(issue.id, issue.body, body, mark)
 
 
-def write_description(file: PlanFile, issue: MasterIssue | None, state: State, pages: str) -> str:
-    """Write the description of a new master issue, or the next one of ``issue``."""
+def render_description(file: PlanFile, issue: MasterIssue | None, state: State, pages: str) -> str:
+    """Render the description of a new master issue for ``file``, or the updated description of ``issue``."""
     repo = issue.item.repo if issue else file.target
     # As a quote, the footer belongs to no section of the plan.
-    text = f"{file.plan.text}\n\n> {_name_source(file, repo, state, pages)}"
+    text = f"{file.plan.text}\n\n> {_render_source_footer(file, repo, state, pages)}"
     is_archived = is_archived_path(file.path)
-    mark = write_mark(SourceMark(file.key, file.plan.version, describe_lines(text), is_archived))
+    mark = write_mark(SourceMark(file.key, file.plan.version, fingerprint_lines(text), is_archived))
     if issue is None:
         return f"{text}\n\n{mark}"
     above, below = split_at_mark(issue.body)
-    return f"{merge(issue.mark.lines, above, text)}\n\n{mark}{below}"
+    return f"{merge_file_into_issue(issue.mark.lines, above, text)}\n\n{mark}{below}"
 
 
-def _name_source(file: PlanFile, repo: RepoId, state: State, pages: str) -> str:
-    """Link the version that was read. A local file, or one in a hidden repository, gets only its name."""
+def _render_source_footer(file: PlanFile, repo: RepoId, state: State, pages: str) -> str:
+    """Render the footer that links to the version of the file that was read.
+
+    A local file, or one in a hidden repository, gets only its name.
+    """
     name = quoted(PurePosixPath(file.path).name)
     if file.commit and file.home is not None and may_readers_know(state, file.home, repo):
-        home = state.repositories[file.home].snapshot.name
-        name = f"[{quoted(file.path)}]({pages}/{home}/blob/{file.commit}/{quote(file.path)})"
+        repo_name = state.repositories[file.home].snapshot.name
+        name = f"[{quoted(file.path)}]({pages}/{repo_name}/blob/{file.commit}/{quote(file.path)})"
     language = resolve_settings(state, state.repositories[repo].snapshot).language
     return TEXTS[language].source(
         name=Markdown(name),

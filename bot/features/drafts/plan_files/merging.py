@@ -8,129 +8,150 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
 
-from bot.features.drafts.lines.diff import LineEdit, split_names
+from bot.features.drafts.lines.diff import LineEdit, split_off_item_names
 from bot.github.writes.marker import digest
 from bot.text.plan.source_mark import LINE_DIGITS, WrittenLine
 
-SIMILAR = 0.5
-"""A new line with this share of the words of a line that is gone is that line, reworded."""
-_BOX = re.compile(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)([ xX])(?=\][ \t])")
+MIN_REWORDING_SIMILARITY = 0.5
+"""The share of words that a new line must have in common with a removed line to count as its rewording."""
+_CHECKBOX = re.compile(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)([ xX])(?=\][ \t])")
 
 
-def describe_lines(text: str) -> tuple[WrittenLine, ...]:
-    """Describe each line for the mark."""
+def fingerprint_lines(text: str) -> tuple[WrittenLine, ...]:
+    """Return the digest and the tick of each line of ``text``, which the issue's mark stores for later merges."""
     return tuple(WrittenLine(_digest_line(line), _is_ticked(line)) for line in text.split("\n"))
 
 
-def merge(written: Sequence[WrittenLine], in_issue: str, in_file: str) -> str:
-    """Return the text ``in_file``, with the changes that were made ``in_issue`` since ecos had ``written`` it.
+def merge_file_into_issue(
+    base_lines: Sequence[WrittenLine], issue_text: str, file_text: str
+) -> str:
+    """Return ``file_text`` with the changes that were made in ``issue_text`` since ecos wrote ``base_lines``.
 
-    If both reworded a line, both wordings stay.
+    If both the file and the issue reworded a line, both wordings stay.
     """
-    issue_lines = in_issue.split("\n")
-    file_lines = in_file.split("\n")
-    issue_places = _pair_unchanged(written, issue_lines)
-    file_places = _pair_unchanged(written, file_lines)
-    survivors = {old: issue_lines[place] for old, place in issue_places.items()}
-    file_places |= _pair_reworded(survivors, file_places, file_lines)
+    issue_lines = issue_text.split("\n")
+    file_lines = file_text.split("\n")
+    issue_positions = _match_unchanged_lines(base_lines, issue_lines)
+    file_positions = _match_unchanged_lines(base_lines, file_lines)
+    survivors = {
+        base_position: issue_lines[position] for base_position, position in issue_positions.items()
+    }
+    file_positions |= _match_reworded_lines(survivors, file_positions, file_lines)
 
     merged = dict(enumerate(file_lines))
-    for old, place in file_places.items():
-        if old in survivors:
-            merged[place] = _merge_line(written[old], survivors[old], file_lines[place])
+    for base_position, position in file_positions.items():
+        if base_position in survivors:
+            merged[position] = _merge_line(
+                base_lines[base_position], survivors[base_position], file_lines[position]
+            )
         else:
-            del merged[place]
+            del merged[position]
 
-    additions = _place_additions(issue_lines, issue_places, file_places)
+    additions = _group_added_lines(issue_lines, issue_positions, file_positions)
     lines = [*additions[-1]]
-    for place in range(len(file_lines)):
-        if place in merged:
-            lines.append(merged[place])
-        lines += additions[place]
+    for position in range(len(file_lines)):
+        if position in merged:
+            lines.append(merged[position])
+        lines += additions[position]
     return "\n".join(lines)
 
 
-def _pair_unchanged(written: Sequence[WrittenLine], lines: Sequence[str]) -> dict[int, int]:
-    """Return the place in ``lines`` of each written line that is still there, also if it was moved."""
-    before = [line.digest for line in written]
-    after = [_digest_line(line) for line in lines]
-    places: dict[int, int] = {}
-    for old, new, size in SequenceMatcher(
-        None, before, after, autojunk=False
-    ).get_matching_blocks():
-        places |= {old + step: new + step for step in range(size)}
-    taken = set(places.values())
-    unpaired = {
-        after[place]: place
-        for place, line in enumerate(lines)
-        if place not in taken and line.strip()
-    }
-    for old, line_digest in enumerate(before):
-        if old not in places and line_digest in unpaired:
-            places[old] = unpaired.pop(line_digest)
-    return places
-
-
-def _pair_reworded(
-    survivors: dict[int, str], file_places: dict[int, int], file_lines: Sequence[str]
+def _match_unchanged_lines(
+    base_lines: Sequence[WrittenLine], lines: Sequence[str]
 ) -> dict[int, int]:
-    """Find the new wording of the lines that have a tick or names, and are gone from the file."""
-    taken = set(file_places.values())
-    unpaired = {place: line for place, line in enumerate(file_lines) if place not in taken}
-    places = {}
-    for old, line in survivors.items():
-        if old in file_places or not (_is_ticked(line) or split_names(line)[1]):
+    """Map the index of each base line that is still in ``lines`` to its index there, also if it was moved."""
+    base_digests = [line.digest for line in base_lines]
+    digests = [_digest_line(line) for line in lines]
+    positions: dict[int, int] = {}
+    for base_position, new_position, size in SequenceMatcher(
+        None, base_digests, digests, autojunk=False
+    ).get_matching_blocks():
+        positions |= {base_position + offset: new_position + offset for offset in range(size)}
+    taken = set(positions.values())
+    unpaired = {
+        digests[position]: position
+        for position, line in enumerate(lines)
+        if position not in taken and line.strip()
+    }
+    for base_position, line_digest in enumerate(base_digests):
+        if base_position not in positions and line_digest in unpaired:
+            positions[base_position] = unpaired.pop(line_digest)
+    return positions
+
+
+def _match_reworded_lines(
+    survivors: dict[int, str], file_positions: dict[int, int], file_lines: Sequence[str]
+) -> dict[int, int]:
+    """Map each base line that is gone from the file to the index of its new wording there, if it has one.
+
+    Only lines that have a tick or item names in the issue are looked for.
+    """
+    taken = set(file_positions.values())
+    unpaired = {position: line for position, line in enumerate(file_lines) if position not in taken}
+    positions = {}
+    for base_position, line in survivors.items():
+        if base_position in file_positions or not (
+            _is_ticked(line) or split_off_item_names(line)[1]
+        ):
             continue
-        likeness = {place: _compare_words(line, other) for place, other in unpaired.items()}
-        best = max(likeness, key=likeness.__getitem__, default=None)
-        if best is not None and likeness[best] >= SIMILAR:
-            places[old] = best
+        similarities = {
+            position: _measure_word_similarity(line, other) for position, other in unpaired.items()
+        }
+        best = max(similarities, key=similarities.__getitem__, default=None)
+        if best is not None and similarities[best] >= MIN_REWORDING_SIMILARITY:
+            positions[base_position] = best
             del unpaired[best]
-    return places
+    return positions
 
 
-def _merge_line(written: WrittenLine, in_issue: str, in_file: str) -> str:
-    """Return the file's line with the names that the issue's has, and its tick if that was changed there."""
-    line, names = split_names(in_file)
-    all_names = f"{names}, {split_names(in_issue)[1]}".split(", ")
-    line = LineEdit(0, names=", ".join(dict.fromkeys(filter(None, all_names)))).of(line)
-    if _is_ticked(in_issue) == written.is_ticked:
+def _merge_line(base_line: WrittenLine, issue_line: str, file_line: str) -> str:
+    """Return the file's line with the item names of the issue's line, and with the issue's tick if that was
+    changed there.
+    """
+    line, names = split_off_item_names(file_line)
+    all_names = f"{names}, {split_off_item_names(issue_line)[1]}".split(", ")
+    line = LineEdit(0, names=", ".join(dict.fromkeys(filter(None, all_names)))).apply_to(line)
+    if _is_ticked(issue_line) == base_line.is_ticked:
         return line
-    return _BOX.sub(r"\1x" if _is_ticked(in_issue) else r"\1 ", line)
+    return _CHECKBOX.sub(r"\1x" if _is_ticked(issue_line) else r"\1 ", line)
 
 
-def _place_additions(
-    issue_lines: Sequence[str], issue_places: dict[int, int], file_places: dict[int, int]
+def _group_added_lines(
+    issue_lines: Sequence[str], issue_positions: dict[int, int], file_positions: dict[int, int]
 ) -> defaultdict[int, list[str]]:
-    """Return the lines that were added in the issue, by the place of the file's line that they follow."""
-    ancestors = {place: old for old, place in issue_places.items()}
+    """Return the lines that were added in the issue, keyed by the index of the file's line that they follow,
+    or by -1.
+    """
+    base_positions = {
+        position: base_position for base_position, position in issue_positions.items()
+    }
     additions = defaultdict[int, list[str]](list)
-    above = -1
-    for place, line in enumerate(issue_lines):
-        if place in ancestors:
-            above = file_places.get(ancestors[place], above)
+    preceding_position = -1
+    for position, line in enumerate(issue_lines):
+        if position in base_positions:
+            preceding_position = file_positions.get(base_positions[position], preceding_position)
         else:
-            additions[above].append(line)
+            additions[preceding_position].append(line)
     return additions
 
 
-def _compare_words(line: str, other: str) -> float:
+def _measure_word_similarity(line: str, other: str) -> float:
     return SequenceMatcher(None, [*_list_words(line)], [*_list_words(other)]).ratio()
 
 
 def _list_words(line: str) -> Iterator[str]:
-    yield from re.findall(r"\w+", _without_additions(line).casefold())
+    yield from re.findall(r"\w+", _strip_tick_and_names(line).casefold())
 
 
 def _digest_line(line: str) -> str:
-    return digest(_without_additions(line))[:LINE_DIGITS]
+    return digest(_strip_tick_and_names(line))[:LINE_DIGITS]
 
 
-def _without_additions(line: str) -> str:
+def _strip_tick_and_names(line: str) -> str:
     """Remove what ecos may add to a line: the tick, and the names of its work."""
-    return _BOX.sub(r"\1 ", split_names(line)[0]).rstrip()
+    return _CHECKBOX.sub(r"\1 ", split_off_item_names(line)[0]).rstrip()
 
 
 def _is_ticked(line: str) -> bool:
-    box = _BOX.match(line)
+    box = _CHECKBOX.match(line)
     return box is not None and box[2] != " "

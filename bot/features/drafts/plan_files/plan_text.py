@@ -4,9 +4,9 @@ import re
 from pathlib import PurePosixPath
 
 from bot.features.drafts.plan_files.arguments import PlanText
-from bot.features.drafts.plan_files.defusing import defuse, defuse_title
-from bot.features.drafts.plan_files.refusal import FileRefused, Reason
-from bot.features.drafts.plan_files.shortening import cut_to_fit, fits, keep_outline
+from bot.features.drafts.plan_files.defusing import defuse_markdown, defuse_title
+from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
+from bot.features.drafts.plan_files.shortening import cut_to_fit, fits_in_issue, reduce_to_outline
 from bot.features.drafts.split.plan_header import is_plan
 from bot.github.writes.marker import digest
 from bot.text.hidden import without_escapes
@@ -17,49 +17,61 @@ from bot.text.plain import plain
 from bot.text.plan.front_matter import read_front_matter
 from bot.text.secrets import Secrets
 
-TITLE_LIMIT = 200
-LONGEST_TITLE = 256
-"""Code points of a title in the file, and the most that GitHub takes."""
-_MARKS = re.compile(
+MAX_FILE_TITLE_CHARS = 200
+"""The maximum length of a title that is taken from the file, in code points."""
+MAX_GITHUB_TITLE_CHARS = 256
+"""The maximum length of a title that GitHub accepts, in code points."""
+_LINE_MARKER = re.compile(
     r"^[ \t\xa0]*(?:#{1,6}|[-+*]|[0-9]{1,9}[.)])[ \xa0]+(?:\[.\][ \xa0])?", re.MULTILINE
 )
-"""Those that begin a heading or an entry. A French keyboard easily puts a no-break space there, which voids them."""
+"""Matches the marker that begins a heading or a list entry.
+
+A French keyboard easily puts a no-break space after it, and then Markdown does not recognise it.
+"""
 
 
 def build_plan_text(path: str, content: str) -> PlanText:
-    """``path`` has slashes, and ``content`` line feeds. Raises UserMistake if it is no plan."""
+    """Turn the ``content`` of a plan file into the title and text of its master issue, shortened if it is too long.
+
+    ``path`` must use slashes, and ``content`` line feeds. Raises UserMistake if the file is not a plan.
+    """
     content = Secrets().mask(without_escapes(content))
-    content = _MARKS.sub(lambda marks: marks[0].replace("\xa0", " "), content)
-    text = defuse(content)
+    content = _LINE_MARKER.sub(lambda marks: marks[0].replace("\xa0", " "), content)
+    text = defuse_markdown(content)
     version = digest(text)
-    is_outline = not fits(text)
+    is_outline = not fits_in_issue(text)
     if is_outline:
-        text = keep_outline(text)
-    is_cut = not fits(text)
+        text = reduce_to_outline(text)
+    is_cut = not fits_in_issue(text)
     if is_cut:
-        text = defuse(cut_to_fit(text))
+        text = defuse_markdown(cut_to_fit(text))
     if not is_plan(text):
         raise FileRefused(
             path,
-            Reason.NO_PLAN,
+            FileRefusalReason.NO_PLAN,
             "it does not look like a plan. A plan has a checklist, or a table or numbered steps "
             'under a heading such as "Tasks". Templates and records of decisions are not plans',
         )
-    title = plain(defuse_title(_choose_title(PurePosixPath(path), content)), LONGEST_TITLE)
+    title = plain(defuse_title(_choose_title(PurePosixPath(path), content)), MAX_GITHUB_TITLE_CHARS)
     return PlanText(title, text, version, is_outline, is_cut)
 
 
 def _choose_title(path: PurePosixPath, content: str) -> str:
-    """Tools call each plan ``tasks.md`` and give it the same heading, so its folder is its name."""
+    """Choose the issue's title: the one in the front matter, or else the first top-level heading, or else the
+    file's name.
+
+    Some tools call each plan ``tasks.md`` and give it the same heading, so such a file is named after its
+    folder.
+    """
     front_matter = read_front_matter(content)
-    if title := plain(front_matter.get("title"), TITLE_LIMIT):
+    if title := plain(front_matter.get("title"), MAX_FILE_TITLE_CHARS):
         return title
     if path.stem == "tasks" and path.parent.name:
-        return plain(path.parent.name, TITLE_LIMIT)
+        return plain(path.parent.name, MAX_FILE_TITLE_CHARS)
     content = content[front_matter.span.stop :]
     for line in read(content).lines:
         if line.block is Block.HEADING and find_heading_level(line, content) == 1:
             words = "".join(show_piece(piece, content) for piece in line.pieces)
-            if title := plain(words, TITLE_LIMIT):
+            if title := plain(words, MAX_FILE_TITLE_CHARS):
                 return title
-    return plain(path.stem, TITLE_LIMIT) or "Plan"
+    return plain(path.stem, MAX_FILE_TITLE_CHARS) or "Plan"

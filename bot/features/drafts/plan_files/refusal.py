@@ -1,15 +1,15 @@
-"""The error with which a plan file is refused."""
+"""Defines the error with which a plan file is refused."""
 
 from enum import Enum, auto
 
 from bot.errors import UserMistake
 from bot.text.plain import plain
 
-SHOWN_PATH = 200
-"""Code points of a path in a refusal."""
+MAX_SHOWN_PATH_CHARS = 200
+"""The maximum length of a path in the message of a refusal, in code points."""
 
 
-class Reason(Enum):
+class FileRefusalReason(Enum):
     NO_RIGHT = auto()
     NOT_FOUND = auto()
     TOO_LARGE = auto()
@@ -23,8 +23,13 @@ class Reason(Enum):
 
 
 class FileRefused(UserMistake):
-    """Its message is for the terminal. The dashboard says ``reason`` in its own language."""
+    """Raised when no master issue is written for a plan file.
 
-    def __init__(self, path: str, reason: Reason, why: str) -> None:
-        super().__init__(f"Nothing was written for {plain(path, SHOWN_PATH)}: {why}")
+    Its message is for the terminal. The dashboard says ``reason`` in its own language.
+    """
+
+    def __init__(self, path: str, reason: FileRefusalReason, explanation: str) -> None:
+        super().__init__(
+            f"Nothing was written for {plain(path, MAX_SHOWN_PATH_CHARS)}: {explanation}"
+        )
         self.reason = reason

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
-from bot.features.drafts.lines.rules import rewrite
+from bot.features.drafts.lines.rules import decide_description_rewrite
 from bot.github import listing
 from bot.github.objects import MarkedIssue, actor, parse
 from bot.github.writes.classify import Success, ask_all, failure
@@ -34,29 +34,32 @@ from bot.vocabulary import Index, Instant, IssueId, TextId
 
 @kind("plan-file-read")
 class PlanFileRead(FeatureInbound):
-    """``by``, who may write there, wants ``body`` as the description of ``item`` in place of ``over``.
-
-    Without ``over`` it is a new issue with ``title``, and the number of ``item`` is 0.
-    """
+    """Requests that the master issue of a plan file is opened or updated with the description ``body``."""
 
     item: IssueId
+    """The master issue. Its number is 0 if the issue is new."""
     by: Actor
+    """The person who asks, and who may write in the issue's repository."""
     title: TextId
     body: TextId
     over: TextId | None = None
+    """The description that ``body`` replaces. None means that a new issue with ``title`` is opened."""
 
 
 @kind("file-plan")
 class FilePlan(Action):
-    """Open the master issue of a file. The number of ``item`` is 0."""
+    """The action that opens the master issue of a plan file. The number of ``item`` is 0."""
 
     item: IssueId
     title: TextId
     body: TextId
 
 
-def decide_issue(inbound: Inbound, situation: Situation) -> Decision:
-    """The answer has a message only if it is refused."""
+def decide_master_issue_write(inbound: Inbound, situation: Situation) -> Decision:
+    """Decide to open or update the master issue that a ``PlanFileRead`` asks for.
+
+    The answer to the operator has a message only if the request is refused.
+    """
     if not isinstance(inbound, PlanFileRead):
         return EMPTY_DECISION
     accepted = OperatorAnswered(())
@@ -65,43 +68,49 @@ def decide_issue(inbound: Inbound, situation: Situation) -> Decision:
         return Decision((accepted,), (FilePlan(inbound.item, inbound.title, inbound.body),))
     if inbound.item not in state.items:
         return Decision((OperatorAnswered((MistakeNoted(MistakeKind.NO_SUCH_ITEM),)),))
-    return Decision((*rewrite(inbound.item, inbound.over, inbound.body, state), accepted))
+    return Decision(
+        (*decide_description_rewrite(inbound.item, inbound.over, inbound.body, state), accepted)
+    )
 
 
-def _list_keys(inbound: Inbound, state: State) -> Iterator[str]:
+def _list_state_keys(inbound: Inbound, state: State) -> Iterator[str]:
     if isinstance(inbound, PlanFileRead):
         yield make_item_key(inbound.item)
 
 
-def _add_text(task: Task, action: FilePlan, audience: Audience) -> Task:
+def _attach_title_and_body(task: Task, action: FilePlan, audience: Audience) -> Task:
     title = audience.words(action.title)
     plan = None if title is None else NewIssue(title)
     return replace(task, plan=plan, text=audience.words(action.body))
 
 
 async def _open_issue(task: Task) -> Result:
-    """Open the issue, unless GitHub has one for this file that the ledger lacks, as after a restore."""
-    wanted = read_mark(task.text or "")
-    if wanted is None or task.tries.uncertain:
+    """Open the master issue, unless GitHub has one for this file that the ledger lacks, as after a restore."""
+    wanted_mark = read_mark(task.text or "")
+    if wanted_mark is None or task.tries.uncertain:
         return await file_issue(task)
 
     def is_for_file(issue: MarkedIssue) -> bool:
         mark = read_mark(issue.body or "") if actor(issue.user).id == task.me else None
-        return mark is not None and mark.key == wanted.key and not issue.marks().not_planned
+        return mark is not None and mark.key == wanted_mark.key and not issue.marks().not_planned
 
     def list_numbers(body: Any) -> list[int]:
         issues = parse(body, list[MarkedIssue], "issues")
         return [issue.number for issue in issues if is_for_file(issue)]
 
-    found = await ask_all(task, listing.items_call(task.installation, task.repo), list_numbers)
-    if not isinstance(found, Success):
-        return failure(task, found)
-    if not found.body:  # `file_issue` need not search again
+    search_result = await ask_all(
+        task, listing.items_call(task.installation, task.repo), list_numbers
+    )
+    if not isinstance(search_result, Success):
+        return failure(task, search_result)
+    if not search_result.body:  # `file_issue` need not search again
         return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
-    return Performed(found.status, already=True, details=Details(IssueFiled(min(found.body))))
+    return Performed(
+        search_result.status, already=True, details=Details(IssueFiled(min(search_result.body)))
+    )
 
 
-def _track_issue(
+def _track_new_issue(
     branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
 ) -> None:
     """Make the new issue a master issue at once, so that it does not look like work for agents."""
@@ -110,11 +119,13 @@ def _track_issue(
         TRACKED_MASTERS.put(branch, IssueId(pending.action.item.repo, filed.number), True, index)
 
 
-RECEIPT = ReceiptHandler(FilePlan, _track_issue)
-NEEDS = DecisionNeeds(_list_keys)
-SENTENCE = LogDescription(
+RECEIPT = ReceiptHandler(FilePlan, _track_new_issue)
+NEEDS = DecisionNeeds(_list_state_keys)
+LOG_DESCRIPTION = LogDescription(
     PlanFileRead,
-    lambda read, log: f"{read.by.login} had the file of the plan {log.quote_text(read.title)} read",
+    lambda request, log: (
+        f"{request.by.login} had the file of the plan {log.quote_text(request.title)} read"
+    ),
 )
 WRITE = WriteKind(
     action=FilePlan,
@@ -126,5 +137,5 @@ WRITE = WriteKind(
     describe=lambda action, log: (
         f"open the plan {log.quote_text(action.title)} in {log.format_repository(action.item.repo)}"
     ),
-    worded=_add_text,
+    worded=_attach_title_and_body,
 )

@@ -1,11 +1,11 @@
-"""Shows in the view of a scan the plans and parts that some ecos has filed. Pure.
+"""Adds to the view of a scan the plans and the issues of splits that any installation of ecos has filed. Pure.
 
-A scan cannot tell which account is the user's bot, so it goes by the marks in the issues of any bot. That is why none
-of this enters the log, on which a server may go on.
+A scan cannot tell which account is the user's bot, so it goes by the marks in the issues of any bot. That is
+why none of this enters the log, which a server may continue later.
 """
 
-from bot.features.drafts.split.origin import find_plan, read_origin
-from bot.features.drafts.split.recognition import describe_part, list_part_facts
+from bot.features.drafts.split.origin import find_origin_plan, parse_split_origin
+from bot.features.drafts.split.recognition import build_part_found, list_part_facts
 from bot.frozen import replace
 from bot.record.inbound import ItemSnapshot
 from bot.record.link import Link, LinkDeclared, Origin, Provenance
@@ -21,23 +21,26 @@ from bot.work.endings import is_dropped
 
 
 def add_filed_issues(state: State, words: TextLookup) -> State:
-    """Return a copy with the master issues of files and the issues of splits; ``state`` unless a scan filled it."""
+    """Return a copy of a scan's ``state`` in which the master issues of files and the issues of splits are linked.
+
+    A state that no scan has filled is returned as it is.
+    """
     if not is_filled_by_scan(state):
         return state
     view = state.create_branch()
-    of_bots = (item for item in state.items.values() if item.author.bot)
-    for issue in sorted(of_bots, key=lambda item: item.id):
+    bot_items = (item for item in state.items.values() if item.author.bot)
+    for issue in sorted(bot_items, key=lambda item: item.id):
         if issue.kind is not ItemKind.ISSUE or issue.body is None or is_dropped(issue.id, state):
             continue
         body = words(issue.body) or ""
         if read_mark(body) is not None:
             _add_master_issue(view, issue)
-        origin = read_origin(body)
-        plan = find_plan(origin, view) if origin else None
+        origin = parse_split_origin(body)
+        plan = find_origin_plan(origin, view) if origin else None
         if origin and plan and plan in view.items:
             TRACKED_MASTERS.put(view, plan, True, None)
-            found = describe_part(issue.id, plan, origin, view, words)
-            for fact in list_part_facts(found, view, issue.author.id, issue.created_at):
+            part_found = build_part_found(issue.id, plan, origin, view, words)
+            for fact in list_part_facts(part_found, view, issue.author.id, issue.created_at):
                 apply_fact(view, fact, view.applied, issue.created_at)
     return view
 
@@ -45,12 +48,12 @@ def add_filed_issues(state: State, words: TextLookup) -> State:
 def _add_master_issue(view: State, issue: ItemSnapshot) -> None:
     """Make ``issue`` a plan whose work is also the items that its lines name."""
     TRACKED_MASTERS.put(view, issue.id, True, None)
-    listed = PLAN_ENTRIES.of(view).get(issue.id)
-    if listed is None:
+    stored_entries = PLAN_ENTRIES.of(view).get(issue.id)
+    if stored_entries is None:
         return
-    PLAN_ENTRIES.put(view, issue.id, replace(listed, by_bot=False), None)
+    PLAN_ENTRIES.put(view, issue.id, replace(stored_entries, by_bot=False), None)
     by = Provenance(issue.author.id, "ecos", Permission.TRIAGE)
-    for part in (item for entry in listed.entries for item in entry.items):
+    for part in (item for entry in stored_entries.entries for item in entry.items):
         if part in view.items and may_readers_know_if_reachable(view, part.repo, issue.id.repo):
             link = Link(part, Relation.PART_OF, issue.id)
             declared = LinkDeclared(link, Origin(issue.id), by, issue.created_at)

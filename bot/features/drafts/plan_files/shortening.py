@@ -11,79 +11,96 @@ from bot.text.outline import read_outline
 from bot.text.plan.front_matter import read_front_matter
 from bot.text.relations import grammar
 
-MOST_CHARACTERS = 45_000
-"""Of the file's text in an issue. The rest of a body is for the footer, the mark, and what is added later."""
-MOST_LINES = 1_500
-HEAD = 3_000
-"""Characters at the file's beginning that all stay: its purpose, status and dependencies are there."""
-SHORT = 500
-"""The most characters of a block that stays for what it says about other blocks."""
-_LISTS = ("bullet_list_open", "ordered_list_open", "table_open")
-_ABOUT_ORDER = (Topic.BLOCKERS, Topic.EXCLUDED)
+MAX_PLAN_CHARS = 45_000
+"""The maximum length of a file's text in an issue. The rest of a body is for the footer, the mark and later
+additions.
+"""
+MAX_PLAN_LINES = 1_500
+KEPT_HEAD_CHARS = 3_000
+"""The number of characters at the file's beginning that always stay, since its purpose, status and
+dependencies are there.
+"""
+MAX_CONTEXT_BLOCK_CHARS = 500
+"""The maximum length of a block that stays only for what it says about other blocks."""
+_LIST_TOKEN_TYPES = ("bullet_list_open", "ordered_list_open", "table_open")
+_ORDER_TOPICS = (Topic.BLOCKERS, Topic.EXCLUDED)
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class _Block:
-    """A block of the top level, which ends at the offset ``end``. ``level``: that of a heading, else 0."""
+class _MarkdownBlock:
+    """A top-level block of a Markdown text, such as a heading, a paragraph or a list."""
 
     end: int
+    """The offset at which the block ends."""
     text: str
     kind: str
     level: int
+    """The level of a heading, or 0 for any other block."""
 
 
-def fits(text: str) -> bool:
-    """Tell whether an issue takes ``text``, and ecos then reads all of it."""
-    is_small = len(text) <= MOST_CHARACTERS and text.count("\n") < MOST_LINES
+def fits_in_issue(text: str) -> bool:
+    """Return whether ``text`` is short enough for an issue, and for ecos to read all of it."""
+    is_small = len(text) <= MAX_PLAN_CHARS and text.count("\n") < MAX_PLAN_LINES
     return is_small and read(text).read_to == len(text)
 
 
-def keep_outline(text: str) -> str:
-    """Return the beginning of ``text``, and the work, criteria and order of the rest under their headings."""
+def reduce_to_outline(text: str) -> str:
+    """Return the beginning of ``text``, and of the rest only the blocks on work, criteria and order, with
+    their headings.
+    """
     start = read_front_matter(text).span.stop
-    kept = set[_Block]()
-    headings: list[_Block] = []
+    kept_blocks = set[_MarkdownBlock]()
+    headings: list[_MarkdownBlock] = []
     previous = None
     for block in _list_blocks(text[start:]):
         if block.level:
             headings = [*(outer for outer in headings if outer.level < block.level), block]
         context = headings
-        if previous and _introduces(previous, block):
+        if previous and _is_list_introduction(previous, block):
             context = [*headings, previous]
-        if block.end <= HEAD or (not block.level and _is_of_outline(block, context)):
-            kept.update(context, [block])
+        if block.end <= KEPT_HEAD_CHARS or (
+            not block.level and _belongs_in_outline(block, context)
+        ):
+            kept_blocks.update(context, [block])
         previous = block
-    return "\n\n".join((text[:start], *(block.text for block in sorted(kept)))).lstrip("\n")
+    return "\n\n".join((text[:start], *(block.text for block in sorted(kept_blocks)))).lstrip("\n")
 
 
 def cut_to_fit(text: str) -> str:
     """Return as many whole lines from the beginning of ``text`` as fit."""
-    text = "\n".join(text.split("\n")[:MOST_LINES])
-    end = min(read(text).read_to, MOST_CHARACTERS)
+    text = "\n".join(text.split("\n")[:MAX_PLAN_LINES])
+    end = min(read(text).read_to, MAX_PLAN_CHARS)
     return text if end == len(text) else text[:end].rpartition("\n")[0]
 
 
-def _list_blocks(text: str) -> Iterator[_Block]:
+def _list_blocks(text: str) -> Iterator[_MarkdownBlock]:
     lines = text.split("\n")
     end = 0
     for token in MarkdownIt("commonmark").enable("table").disable("inline").parse(text):
         if token.level == 0 and token.map is not None:
-            written = "\n".join(lines[slice(*token.map)]).rstrip()
-            end += len(written) + 1
+            block_text = "\n".join(lines[slice(*token.map)]).rstrip()
+            end += len(block_text) + 1
             level = int(token.tag[1]) if token.type == "heading_open" else 0
-            yield _Block(end, written, token.type, level)
+            yield _MarkdownBlock(end, block_text, token.type, level)
 
 
-def _introduces(previous: _Block, block: _Block) -> bool:
-    is_short = previous.kind == "paragraph_open" and len(previous.text) <= SHORT
-    return is_short and block.kind in _LISTS
+def _is_list_introduction(previous: _MarkdownBlock, block: _MarkdownBlock) -> bool:
+    """Return whether ``previous`` is a short paragraph that introduces the list or table ``block``."""
+    is_short = previous.kind == "paragraph_open" and len(previous.text) <= MAX_CONTEXT_BLOCK_CHARS
+    return is_short and block.kind in _LIST_TOKEN_TYPES
 
 
-def _is_of_outline(block: _Block, context: Sequence[_Block]) -> bool:
-    """``context``: the headings above ``block``, and the line that introduces it."""
+def _belongs_in_outline(block: _MarkdownBlock, context: Sequence[_MarkdownBlock]) -> bool:
+    """Return whether ``block`` lists work or criteria, or is a short block about blockers or excluded work.
+
+    ``context`` has the headings above the block, and the paragraph that introduces it.
+    """
     topic = topic_of(context[-1].text.lstrip("# ")) if context else Topic.OTHER
-    if topic in _ABOUT_ORDER and len(block.text) <= SHORT:
+    if topic in _ORDER_TOPICS and len(block.text) <= MAX_CONTEXT_BLOCK_CHARS:
         return True
-    above = "".join(f"{outer.text}\n\n" for outer in context)
-    found = read_outline(read(above + block.text), grammar())
-    return any(entry.start >= len(above) for entry in (*found.entries, *found.criteria))
+    context_text = "".join(f"{outer.text}\n\n" for outer in context)
+    parsed_outline = read_outline(read(context_text + block.text), grammar())
+    return any(
+        entry.start >= len(context_text)
+        for entry in (*parsed_outline.entries, *parsed_outline.criteria)
+    )

@@ -1,10 +1,14 @@
-"""The text of the bibliography. Titles and names are shown as code, where GitHub links and formats nothing."""
+"""Renders the text of a bibliography. Titles and names are shown as code, where GitHub links and formats nothing."""
 
 from collections.abc import Mapping
 
-from bot.features.drafts.research.matcher import Checked, Verdict
-from bot.features.drafts.research.references import Reference, references, unread
-from bot.features.drafts.research.survey import REFERENCE_LIMIT, Survey
+from bot.features.drafts.research.matcher import CheckedReference, ReferenceVerdict
+from bot.features.drafts.research.references import (
+    Reference,
+    find_references,
+    find_unparsed_entries,
+)
+from bot.features.drafts.research.survey import MAX_CHECKED_REFERENCES, PaperSearch
 from bot.frozen import dataclass
 from bot.orchestrator.runtime.library import Paper, PaperLibrary, PaperService
 from bot.text.escape import quoted
@@ -16,66 +20,86 @@ TEXTS = Texts(__file__)
 
 @dataclass(frozen=True, slots=True)
 class Bibliography:
-    """``empty``: it has no verdict and no suggestion; unread entries count if there is no reference."""
+    """The rendered result of checking a text's references."""
 
     text: str
     away: Mapping[PaperService, str]
+    """The services that did not answer, each with the reason."""
     empty: bool
+    """Whether the text has no verdict and no suggestion.
+
+    Entries that could not be parsed count as content only if there is no reference.
+    """
 
 
-async def bibliography(
+async def build_bibliography(
     text: str, domain: str, library: PaperLibrary, language: Language
 ) -> Bibliography:
-    """Check the references in ``text``, and suggest papers if there is a ``domain``."""
-    survey = Survey(library.ask)
-    written = references(text)
-    say = TEXTS[language]
-    checked = await survey.check_all(written[:REFERENCE_LIMIT])
-    rest = [Checked(one, Verdict.NOT_CHECKED) for one in written[REFERENCE_LIMIT:]]
-    new = await survey.suggest(domain, checked + rest) if domain else []
-    rows = [
-        say.row(
-            verdict=one.verdict.value,
-            written=_written(one.reference),
-            paper=one.paper and _paper(one.paper),
-            differs=one.differs,
-            agency=Markdown(_code(one.paper.agency, 60)) if one.paper else "",
-        )
-        for one in checked
+    """Check the references in ``text``, suggest papers if there is a ``domain``, and render the result."""
+    search = PaperSearch(library.ask)
+    parsed_references = find_references(text)
+    texts = TEXTS[language]
+    checks = await search.check_references(parsed_references[:MAX_CHECKED_REFERENCES])
+    over_limit = [
+        CheckedReference(reference, ReferenceVerdict.NOT_CHECKED)
+        for reference in parsed_references[MAX_CHECKED_REFERENCES:]
     ]
-    skipped = [Markdown(_code(one, 120)) for one in unread(text)]
-    shown = say.section(
+    suggestions = await search.suggest_papers(domain, checks + over_limit) if domain else []
+    rows = [
+        texts.row(
+            verdict=check.verdict.value,
+            written=_format_reference(check.reference),
+            paper=check.paper and _format_paper(check.paper),
+            differs=check.differs,
+            agency=Markdown(_format_as_code(check.paper.agency, 60)) if check.paper else "",
+        )
+        for check in checks
+    ]
+    unparsed = [Markdown(_format_as_code(entry, 120)) for entry in find_unparsed_entries(text)]
+    section_text = texts.section(
         rows=[*dict.fromkeys(rows)],
-        limit=REFERENCE_LIMIT,
-        unread=skipped,
-        rest=len(rest),
+        limit=MAX_CHECKED_REFERENCES,
+        unread=unparsed,
+        rest=len(over_limit),
         domain=domain,
-        new=[*map(_paper, new)],
-        away=[one.value for one in survey.away],
+        new=[*map(_format_paper, suggestions)],
+        away=[service.value for service in search.failed_services],
         stand_ins=library.settings.stand_ins,
     )
     has_news = (
-        any(one.verdict is not Verdict.NOT_CHECKED for one in checked) if checked else skipped
+        any(check.verdict is not ReferenceVerdict.NOT_CHECKED for check in checks)
+        if checks
+        else unparsed
     )
-    return Bibliography(str(shown), survey.away, not (new or has_news))
+    return Bibliography(str(section_text), search.failed_services, not (suggestions or has_news))
 
 
-def _cited(title: str, authors: tuple[str, ...], year: int | None) -> str:
+def _format_citation(title: str, authors: tuple[str, ...], year: int | None) -> str:
     names = f"{authors[0]} et al." if len(authors) > 3 else ", ".join(authors)
-    parts = (title and _code(title, 200), names and _code(names, 80), year and str(year))
-    return ", ".join(str(one) for one in parts if one)
+    parts = (
+        title and _format_as_code(title, 200),
+        names and _format_as_code(names, 80),
+        year and str(year),
+    )
+    return ", ".join(str(part) for part in parts if part)
 
 
-def _code(words: str, limit: int) -> str:
-    """``words`` as code. The starts of HTML comments are broken up, since they could forge a section marker."""
-    return quoted(words.replace("<!", "< !").replace("<?", "< ?"), limit)
+def _format_as_code(text: str, limit: int) -> str:
+    """Return ``text`` as inline code. The starts of HTML comments are broken up, since they could forge a
+    section marker.
+    """
+    return quoted(text.replace("<!", "< !").replace("<?", "< ?"), limit)
 
 
-def _written(one: Reference) -> Markdown:
-    return Markdown(_cited(one.title or one.id, one.authors, one.year))
+def _format_reference(reference: Reference) -> Markdown:
+    return Markdown(
+        _format_citation(reference.title or reference.id, reference.authors, reference.year)
+    )
 
 
-def _paper(one: Paper) -> Markdown:
-    cited = _cited(one.title, one.authors, next(iter(one.years), None))
-    link = f"[{quoted(one.id)}]({one.url})" if one.url else ""
-    return Markdown(f"{cited} ({link})" if cited and link else cited or link)
+def _format_paper(paper: Paper) -> Markdown:
+    citation_text = _format_citation(paper.title, paper.authors, next(iter(paper.years), None))
+    link = f"[{quoted(paper.id)}]({paper.url})" if paper.url else ""
+    return Markdown(
+        f"{citation_text} ({link})" if citation_text and link else citation_text or link
+    )

@@ -1,4 +1,4 @@
-"""One request to arXiv or Crossref, with the packages ``arxiv`` and ``habanero``. It blocks, and is not repeated.
+"""Makes one request to arXiv or Crossref, with the packages ``arxiv`` and ``habanero``. It blocks, and is not retried.
 
 https://info.arxiv.org/help/api/user-manual.html, https://github.com/CrossRef/rest-api-doc
 """
@@ -31,21 +31,21 @@ from bot.system.network.libraries import explain_library_failure
 from bot.text.address import visible
 from bot.text.plain import shortened
 
-_DATES = ("issued", "published-print", "published-online")
-_FIELDS = ["DOI", "title", "subtitle", "author", *_DATES]
-_FACE = re.compile(r"</?(?:i|b|u|em|strong|sub|sup|scp|tt|mml:\w+)\b[^<>]*>")
-"""Markup that Crossref allows in titles."""
+_CROSSREF_DATE_FIELDS = ("issued", "published-print", "published-online")
+_CROSSREF_FIELDS = ["DOI", "title", "subtitle", "author", *_CROSSREF_DATE_FIELDS]
+_TITLE_MARKUP = re.compile(r"</?(?:i|b|u|em|strong|sub|sup|scp|tt|mml:\w+)\b[^<>]*>")
+"""Matches the markup that Crossref allows in titles."""
 
 
-def fetch(query: PaperQuery, settings: ResearchSettings) -> tuple[Paper, ...]:
-    """Raises ServiceUnavailable or IdRefused."""
+def fetch_papers(query: PaperQuery, settings: ResearchSettings) -> tuple[Paper, ...]:
+    """Send ``query`` to its service, and return the papers that it finds. Raises ServiceUnavailable or IdRefused."""
     try:
-        query_service = _arxiv if query.service is PaperService.ARXIV else _crossref
+        query_service = _query_arxiv if query.service is PaperService.ARXIV else _query_crossref
         return tuple(query_service(query, settings))
     except IdRefused:
         raise
     except Exception as error:  # noqa: BLE001 the clients raise errors of many types for odd answers
-        response = _response(error)
+        response = _find_http_response(error)
         if response is None:
             address = settings.arxiv if query.service is PaperService.ARXIV else settings.crossref
             raise ServiceUnavailable(
@@ -54,26 +54,33 @@ def fetch(query: PaperQuery, settings: ResearchSettings) -> tuple[Paper, ...]:
             ) from None
         if response.status_code == 404 and query.id and "Resource not found" in response.text:
             return ()
-        wait = _seconds(response.headers.get("retry-after", ""))
-        raise ServiceUnavailable(f"HTTP {response.status_code}", wait) from None
+        wait_seconds = _parse_retry_after(response.headers.get("retry-after", ""))
+        raise ServiceUnavailable(f"HTTP {response.status_code}", wait_seconds) from None
 
 
-def _response(error: BaseException | None) -> Any:
-    """The HTTP response behind an error: habanero's own errors have no headers."""
+def _find_http_response(error: BaseException | None) -> Any:
+    """Return the HTTP response in ``error`` or in the errors that led to it, since habanero's own errors have
+    no headers.
+    """
     while error is not None and getattr(error, "response", None) is None:
         error = error.__context__
     return getattr(error, "response", None)
 
 
-def _seconds(retry_after: str) -> float:
+def _parse_retry_after(retry_after: str) -> float:
+    """Return the seconds to wait that a Retry-After header gives as a number or a date, or 0 if it is invalid."""
     if retry_after.isdecimal():
         return float(retry_after)
     date = parsedate_tz(retry_after)
     return mktime_tz(date) - time.time() if date and date[0] < 10_000 else 0
 
 
-class _Session:
-    """The client's own session has no timeout, and takes an error, a cut feed or a web page for an empty result."""
+class _ArxivSession:
+    """Replaces the HTTP session of the ``arxiv`` client.
+
+    The client's own session has no timeout, and takes an error, a truncated feed or a web page for an empty
+    result.
+    """
 
     def __init__(self, timeout: float) -> None:
         self._timeout = timeout
@@ -90,15 +97,18 @@ class _Session:
         return response
 
 
-def _arxiv(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:
-    """Only letters and digits of people's words are sent, so none of them is an operator."""
+def _query_arxiv(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:
+    """Yield the papers that arXiv finds for ``query``.
+
+    Only the letters and digits of people's words are sent, so none of them acts as a search operator.
+    """
     terms = " OR ".join(f"ti:{word}" for word in extract_keywords(query.title))
     if query.domain:
         terms = f'all:"{" ".join(split_normalized_words(query.domain))}"'
     elif terms:
         names = split_normalized_words(query.authors[0]) if query.authors else []
-        near = f"(au:{names[-1]} AND ({terms}))" if names else f"({terms})"
-        terms = f'ti:"{" ".join(split_normalized_words(query.title))}" OR {near}'
+        loose_terms = f"(au:{names[-1]} AND ({terms}))" if names else f"({terms})"
+        terms = f'ti:"{" ".join(split_normalized_words(query.title))}" OR {loose_terms}'
     elif not query.id:
         return
     ids = query.id.split(",") if query.id else []
@@ -107,23 +117,24 @@ def _arxiv(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:
     client = arxiv.Client(size, num_retries=0)
     client.query_url_format = settings.arxiv + "?{}"
     search = arxiv.Search(terms, ids, start + size)
-    client._session = _Session(settings.timeout)  # noqa: SLF001 see _ArxivSession
-    for one in client.results(search, start):
-        later = re.findall(r"\b(?:19|20)[0-9]{2}\b", f"{one.journal_ref} {one.comment}")
+    client._session = _ArxivSession(settings.timeout)  # noqa: SLF001 see _ArxivSession
+    for result in client.results(search, start):
+        later_years = re.findall(r"\b(?:19|20)[0-9]{2}\b", f"{result.journal_ref} {result.comment}")
         yield Paper(
-            re.sub(r"v[0-9]+$|\.[A-Za-z-]+(?=/)", "", one.get_short_id()),
-            _line(one.title, 300),
-            tuple(_line(author.name, 60) for author in one.authors[:50]),
-            (one.published.year, one.updated.year, *map(int, later)),
+            re.sub(r"v[0-9]+$|\.[A-Za-z-]+(?=/)", "", result.get_short_id()),
+            _clean_single_line(result.title, 300),
+            tuple(_clean_single_line(author.name, 60) for author in result.authors[:50]),
+            (result.published.year, result.updated.year, *map(int, later_years)),
         )
 
 
-def _crossref(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:
+def _query_crossref(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:
+    """Yield the papers that Crossref finds for ``query``, or only the registration agency of a DOI if that is asked."""
     client: Any = Crossref(settings.crossref, mailto=settings.mailto or None, ua_string="ecos")
     client.timeout = settings.timeout
     if query.agency:
         (agency,) = client.registration_agency(quote(query.id))
-        yield Paper(query.id, "", agency=_line(agency, 60))
+        yield Paper(query.id, "", agency=_clean_single_line(agency, 60))
         return
     if query.id:
         works = [client.works(ids=quote(query.id))["message"]]
@@ -135,22 +146,27 @@ def _crossref(query: PaperQuery, settings: ResearchSettings) -> Iterator[Paper]:
             query_bibliographic=terms,
             limit=RESULTS_PER_PAGE,
             offset=query.page * RESULTS_PER_PAGE,
-            select=_FIELDS,
+            select=_CROSSREF_FIELDS,
         )["message"]["items"]
     for work in works[:RESULTS_PER_PAGE]:
         title = ": ".join(part[0] for name in ("title", "subtitle") if (part := work.get(name)))
         names = (
-            one.get("name") or f"{one.get('given', '')} {one.get('family', '')}"
-            for one in work.get("author", ())[:50]
+            author.get("name") or f"{author.get('given', '')} {author.get('family', '')}"
+            for author in work.get("author", ())[:50]
         )
-        dates = (date for name in _DATES for date in work.get(name, {}).get("date-parts", ()))
+        dates = (
+            date
+            for name in _CROSSREF_DATE_FIELDS
+            for date in work.get(name, {}).get("date-parts", ())
+        )
         yield Paper(
             work["DOI"].lower(),
-            _line(_FACE.sub("", html.unescape(title)), 300),
-            tuple(_line(name, 60) for name in names),
+            _clean_single_line(_TITLE_MARKUP.sub("", html.unescape(title)), 300),
+            tuple(_clean_single_line(name, 60) for name in names),
             tuple(int(date[0]) for date in dates if date and date[0]),
         )
 
 
-def _line(text: str, limit: int) -> str:
+def _clean_single_line(text: str, limit: int) -> str:
+    """Return ``text`` as one line of visible characters, shortened to ``limit``."""
     return shortened(visible(" ".join(text.split())).encode(errors="replace").decode(), limit)

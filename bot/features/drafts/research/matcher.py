@@ -1,4 +1,7 @@
-"""Decides which paper a reference means, and what differs. A search alone does not tell: it always has results."""
+"""Decides which paper a reference means, and which of its fields differ.
+
+A search alone does not tell that, since it always has results.
+"""
 
 import re
 from collections.abc import Iterable
@@ -8,12 +11,13 @@ from bot.features.drafts.research.references import Reference
 from bot.frozen import dataclass
 from bot.orchestrator.runtime.library import Paper, extract_keywords, split_normalized_words
 
-WITH_AUTHOR = 0.55
-ALONE = 0.8
-"""The share of words that two titles need in common: if they share an author, and if not."""
+MIN_SIMILARITY_WITH_AUTHOR = 0.55
+"""The share of words that two titles need in common if they have an author in common."""
+MIN_SIMILARITY_WITHOUT_AUTHOR = 0.8
+"""The share of words that two titles need in common if they have no author in common."""
 
 
-class Verdict(StrEnum):
+class ReferenceVerdict(StrEnum):
     FOUND = "found"
     DIFFERS = "differs"
     REGISTERED = "registered"
@@ -23,39 +27,49 @@ class Verdict(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
-    """``differs``: some of title, year and authors."""
+class CheckedReference:
+    """A reference with the verdict of its check, and the paper that was found for it."""
 
     reference: Reference
-    verdict: Verdict
+    verdict: ReferenceVerdict
     paper: Paper | None = None
     differs: tuple[str, ...] = ()
+    """The names of the fields in which the reference and the paper differ, such as title, year and authors."""
 
 
-def compared(reference: Reference, paper: Paper) -> Checked:
+def compare_with_paper(reference: Reference, paper: Paper) -> CheckedReference:
     """Compare a reference with a paper. A field that either lacks does not count as different."""
-    wrong = {
-        "title": reference.title and paper.title and not is_title(reference.title, paper),
+    mismatches = {
+        "title": reference.title and paper.title and not is_title_of_paper(reference.title, paper),
         "year": reference.year and paper.years and reference.year not in paper.years,
-        "authors": paper.authors and not all(_wrote(name, paper) for name in reference.authors),
+        "authors": paper.authors
+        and not all(_is_author_of(name, paper) for name in reference.authors),
     }
-    differs = tuple(name for name, one in wrong.items() if one)
-    return Checked(reference, Verdict.DIFFERS if differs else Verdict.FOUND, paper, differs)
+    differs = tuple(name for name, is_mismatch in mismatches.items() if is_mismatch)
+    return CheckedReference(
+        reference, ReferenceVerdict.DIFFERS if differs else ReferenceVerdict.FOUND, paper, differs
+    )
 
 
-def nearest(reference: Reference, papers: Iterable[Paper]) -> Checked:
-    best = max(papers, key=lambda one: (_score(reference, one), one.id), default=None)
-    if best is None or not _score(reference, best):
-        return Checked(reference, Verdict.NOT_FOUND)
-    return compared(reference, best)
+def match_closest_paper(reference: Reference, papers: Iterable[Paper]) -> CheckedReference:
+    """Compare ``reference`` with the best match among ``papers``. The verdict is "not found" if none is close
+    enough.
+    """
+    best = max(papers, key=lambda paper: (_score_match(reference, paper), paper.id), default=None)
+    if best is None or not _score_match(reference, best):
+        return CheckedReference(reference, ReferenceVerdict.NOT_FOUND)
+    return compare_with_paper(reference, best)
 
 
-def is_title(title: str, paper: Paper) -> bool:
-    """Whether ``title`` is the paper's, with or without its subtitle."""
-    return spelling(title) in (spelling(paper.title), spelling(_main(paper)))
+def is_title_of_paper(title: str, paper: Paper) -> bool:
+    """Return whether ``title`` is the title of ``paper``, with or without its subtitle."""
+    return normalize_title(title) in (
+        normalize_title(paper.title),
+        normalize_title(_get_title_without_subtitle(paper)),
+    )
 
 
-def spelling(title: str) -> str:
+def normalize_title(title: str) -> str:
     """Normalize a title: case, accents, hyphens, a leading article, and British or American spelling."""
     text = re.sub(
         "^(?:the|an?) ", "", " ".join(split_normalized_words(title.replace("&", " and ")))
@@ -63,33 +77,41 @@ def spelling(title: str) -> str:
     return text.replace(" ", "").replace("z", "s").replace("our", "or").replace("ll", "l")
 
 
-def _score(reference: Reference, paper: Paper) -> float:
-    """0 if ``paper`` cannot be meant."""
+def _score_match(reference: Reference, paper: Paper) -> float:
+    """Score how well ``paper`` matches ``reference``. The score is 0 if the reference cannot mean this paper."""
     if reference.authors and not paper.authors:  # such as a chapter with a common title
         return 0
-    shared = any(_wrote(name, paper) for name in reference.authors)
-    ours = _stems(reference.title)
-    theirs = (_stems(paper.title), _stems(_main(paper)))
-    likeness = max(2 * len(ours & one) / (len(ours) + len(one) or 1) for one in theirs)
-    if likeness < (WITH_AUTHOR if shared else ALONE) and not is_title(reference.title, paper):
+    shares_author = any(_is_author_of(name, paper) for name in reference.authors)
+    reference_stems = _extract_word_stems(reference.title)
+    paper_stems = (
+        _extract_word_stems(paper.title),
+        _extract_word_stems(_get_title_without_subtitle(paper)),
+    )
+    similarity = max(
+        2 * len(reference_stems & stems) / (len(reference_stems) + len(stems) or 1)
+        for stems in paper_stems
+    )
+    if similarity < (
+        MIN_SIMILARITY_WITH_AUTHOR if shares_author else MIN_SIMILARITY_WITHOUT_AUTHOR
+    ) and not is_title_of_paper(reference.title, paper):
         return 0
-    whole = spelling(reference.title) == spelling(paper.title)
-    right = 3 - len(compared(reference, paper).differs)
-    return likeness + 0.5 * shared + 0.2 * whole + 0.1 * right
+    is_same_title = normalize_title(reference.title) == normalize_title(paper.title)
+    matching_fields = 3 - len(compare_with_paper(reference, paper).differs)
+    return similarity + 0.5 * shares_author + 0.2 * is_same_title + 0.1 * matching_fields
 
 
-def _main(paper: Paper) -> str:
+def _get_title_without_subtitle(paper: Paper) -> str:
     return re.split(r"[:?] | [—–-] | \(", paper.title)[0]
 
 
-def _stems(title: str) -> set[str]:
+def _extract_word_stems(title: str) -> set[str]:
     return {
         word.removesuffix("s")[:6]
         for word in extract_keywords(re.sub("(?i)(?<=multi)-", "", title))
     }
 
 
-def _wrote(name: str, paper: Paper) -> bool:
+def _is_author_of(name: str, paper: Paper) -> bool:
     return any(
         {*split_normalized_words(name)} <= {*split_normalized_words(author)}
         for author in paper.authors

@@ -16,15 +16,18 @@ from bot.orchestrator.runtime.library import (
 )
 from bot.system.tasks import wait_for
 
-CACHED = 500
-DAY = 86_400
-"""How many answers are kept, and for how many seconds."""
-TRIES = 3
-TIMEOUT = 30
-"""The longest Retry-After that a query waits for, in seconds. With more, the service is unavailable until then."""
+MAX_CACHED_ANSWERS = 500
+"""The maximum number of answers in the cache."""
+SECONDS_PER_DAY = 86_400
+"""An answer stays in the cache for this long, and no pause between requests is longer."""
+MAX_ATTEMPTS = 3
+MAX_RETRY_WAIT_SECONDS = 30
+"""The longest Retry-After that a query waits for. With a longer one, the service is unavailable until then."""
 
 
-class Services:
+class PaperServices:
+    """Sends queries to arXiv and Crossref, with a cache, rate limits and retries."""
+
     def __init__(
         self,
         settings: ResearchSettings,
@@ -35,53 +38,59 @@ class Services:
         self._now = now
         self._sleep = sleep
         self._cache: dict[PaperQuery, tuple[float, tuple[Paper, ...]]] = {}
-        self._turns = {service: asyncio.Lock() for service in PaperService}
-        self._next = dict.fromkeys(PaperService, 0.0)
+        self._locks = {service: asyncio.Lock() for service in PaperService}
+        self._next_request_at = dict.fromkeys(PaperService, 0.0)
 
-    async def ask(self, query: PaperQuery) -> tuple[Paper, ...]:
-        """Raises ServiceUnavailable or IdRefused. Failures are not cached."""
-        async with self._turns[query.service]:
+    async def query_papers(self, query: PaperQuery) -> tuple[Paper, ...]:
+        """Return the papers for ``query``, from the cache if possible.
+
+        Raises ServiceUnavailable or IdRefused. Failures are not cached.
+        """
+        async with self._locks[query.service]:
             now = self._now()
-            self._cache = {key: kept for key, kept in self._cache.items() if kept[0] > now}
+            self._cache = {key: cached for key, cached in self._cache.items() if cached[0] > now}
             if query not in self._cache:
-                papers = await self._tried(query)
-                if len(self._cache) >= CACHED:
+                papers = await self._fetch_with_retry(query)
+                if len(self._cache) >= MAX_CACHED_ANSWERS:
                     del self._cache[next(iter(self._cache))]
-                self._cache[query] = (now + DAY, papers)
+                self._cache[query] = (now + SECONDS_PER_DAY, papers)
             return self._cache[query][1]
 
-    async def _tried(self, query: PaperQuery) -> tuple[Paper, ...]:
+    async def _fetch_with_retry(self, query: PaperQuery) -> tuple[Paper, ...]:
+        """Fetch ``query`` once the service's rate limit allows it, and retry with backoff while the service
+        is unavailable.
+        """
         service = query.service
-        why = ""
-        for attempt in range(TRIES):
-            wait = self._next[service] - self._now()
+        last_failure = ""
+        for attempt in range(MAX_ATTEMPTS):
+            wait = self._next_request_at[service] - self._now()
             pause = REQUEST_INTERVAL_SECONDS[service]
-            if wait > TIMEOUT:
+            if wait > MAX_RETRY_WAIT_SECONDS:
                 raise ServiceUnavailable(f"it asks to wait {wait:.0f} s")
             await self._sleep(max(0, wait))
             try:
-                return await self._fetched(query)
-            except ServiceUnavailable as away:
-                why = str(away)
-                pause = max(min(away.wait, DAY), pause * 2**attempt)
+                return await self._fetch_in_thread(query)
+            except ServiceUnavailable as error:
+                last_failure = str(error)
+                pause = max(min(error.wait, SECONDS_PER_DAY), pause * 2**attempt)
             finally:
-                self._next[service] = self._now() + pause
-        raise ServiceUnavailable(why)
+                self._next_request_at[service] = self._now() + pause
+        raise ServiceUnavailable(last_failure)
 
-    async def _fetched(self, query: PaperQuery) -> tuple[Paper, ...]:
-        """Fetch in a daemon thread: a pool's thread would delay the exit of the process."""
+    async def _fetch_in_thread(self, query: PaperQuery) -> tuple[Paper, ...]:
+        """Fetch ``query`` in a daemon thread, since a pool's thread would delay the exit of the process."""
         answer: Future[tuple[Paper, ...]] = Future()
         answer.set_running_or_notify_cancel()
 
-        def work() -> None:
+        def fetch_into_future() -> None:
             try:
-                from bot.features.drafts.research.clients import fetch  # noqa: PLC0415 most replicas never need it
+                from bot.features.drafts.research.clients import fetch_papers  # noqa: PLC0415 most replicas never need it
 
-                answer.set_result(fetch(query, self._settings))
+                answer.set_result(fetch_papers(query, self._settings))
             except Exception as error:  # noqa: BLE001 raised where it is awaited
                 answer.set_exception(error)
 
-        Thread(target=work, name="research", daemon=True).start()
+        Thread(target=fetch_into_future, name="research", daemon=True).start()
         try:  # the clients' timeouts do not end an answer that comes byte by byte
             return await wait_for(asyncio.wrap_future(answer), 2 * self._settings.timeout)
         except TimeoutError:

@@ -6,22 +6,27 @@ from bot.crews.brief import Brief
 from bot.crews.proposal import Proposal, ProposedIssue
 from bot.features.drafts.facts import DraftApproved
 from bot.features.drafts.inbounds import DraftJudged
-from bot.features.drafts.needs import approved_in
+from bot.features.drafts.needs import list_drafts_being_approved
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.dependencies.approval import check_ticked
+from bot.features.drafts.split.dependencies.approval import check_ticked_dependencies
 from bot.features.drafts.split.facts import (
     SPLITS,
     NewDependency,
     Part,
     SplitApproved,
-    without_local_login,
+    hide_local_login,
 )
 from bot.features.drafts.split.inheritance import inherit_needs
 from bot.features.drafts.split.lookups import find_filed_lines
 from bot.features.drafts.split.texts import Mistake, SplitRefused
-from bot.features.drafts.split.verify import Flaw, Problem, item_named, verify
-from bot.features.drafts.stamps import stamp
-from bot.features.drafts.table import OPEN, Draft
+from bot.features.drafts.split.verify import (
+    Flaw,
+    ProposalProblem,
+    resolve_item_name,
+    verify_proposal,
+)
+from bot.features.drafts.stamps import compute_item_stamp
+from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.github import reader
 from bot.github.objects import Repository
 from bot.orchestrator.inputs.command_answer import DASHBOARD_OPERATOR, OPERATOR
@@ -48,13 +53,13 @@ from bot.text.markdown.blocks import line_at
 from bot.text.relations import grammar
 from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId, UserId
 
-NAMED = 20
-"""Mistakes in one reply."""
+MAX_REPORTED_MISTAKES = 20
+"""The maximum number of mistakes that one reply lists."""
 
 
 @kind("split-read")
 class SplitRead(Detail):
-    """What the version ``body`` of a proposal asks for. ``writable``: its repositories in which ``by`` may write."""
+    """The issues and dependencies that the version ``body`` of a split's proposal asks for, and its mistakes."""
 
     draft: DraftId
     body: TextId
@@ -62,128 +67,166 @@ class SplitRead(Detail):
     mistakes: tuple[Mistake, ...]
     by: UserId
     writable: tuple[RepoId, ...]
+    """Those of the proposal's repositories in which the approver ``by`` may write."""
     dependencies: tuple[NewDependency, ...] = ()
 
 
-def is_stale(draft: Draft, state: State) -> bool:
-    """Only the plan's own text counts. All else is verified at the approval."""
-    own = (one for one in draft.cites if one.item == draft.item)
-    return any(stamp(one.item, draft.item, state) != one.stamp for one in own)
+def is_split_stale(draft: Draft, state: State) -> bool:
+    """Return whether the plan's own text has changed since the split was drafted.
+
+    Nothing else counts here, since all else is verified at the approval.
+    """
+    plan_cites = (cited for cited in draft.cites if cited.item == draft.item)
+    return any(
+        compute_item_stamp(cited.item, draft.item, state) != cited.stamp for cited in plan_cites
+    )
 
 
-def latest(item: IssueId, state: State) -> DraftId | None:
+def get_last_approved_split_draft(item: IssueId, state: State) -> DraftId | None:
     split = SPLITS.of(state).get(item)
     return split.draft if split else None
 
 
-def approve(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] | Message:
-    name = approved.draft
+def approve_split(approved: DraftApproved, situation: Situation) -> tuple[Fact, ...] | Message:
+    """Return the facts that have the issues of an approved split filed, or a message that says why it is refused.
+
+    If the plan is not a master issue yet, the approval makes it one.
+    """
+    draft_id = approved.draft
     by = approved.provenance
-    draft = OPEN.of(situation.known)[name]
-    reads = situation.observed.details.get_all(SplitRead)
-    meant = (one for one in reads if (one.draft, one.body, one.by) == (name, approved.body, by.by))
-    if (found := next(meant, None)) is None:
-        return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=name)
-    forbidden = (one.key for one in found.parts if one.repo not in found.writable)
-    mistakes = [*found.mistakes, *(Mistake(key, "forbidden") for key in forbidden)]
-    foreign = (new for new in found.dependencies if new.link.source.repo not in found.writable)
-    mistakes += (Mistake(new.key, "forbidden-dependency") for new in foreign)
-    for part in found.parts:
-        barred = (item for item in part.holds_up if item.repo not in found.writable)
-        mistakes += (Mistake(part.key, "forbidden-waiting", item) for item in barred)
-    if not (found.parts or found.dependencies or mistakes):
+    draft = OPEN_DRAFTS.of(situation.known)[draft_id]
+    details = situation.observed.details.get_all(SplitRead)
+    matching = (
+        detail
+        for detail in details
+        if (detail.draft, detail.body, detail.by) == (draft_id, approved.body, by.by)
+    )
+    if (proposal := next(matching, None)) is None:
+        return MistakeNoted(MistakeKind.DRAFT_NOT_SHOWN, suggestion=draft_id)
+    forbidden_keys = (part.key for part in proposal.parts if part.repo not in proposal.writable)
+    mistakes = [*proposal.mistakes, *(Mistake(key, "forbidden") for key in forbidden_keys)]
+    forbidden_dependencies = (
+        dependency
+        for dependency in proposal.dependencies
+        if dependency.link.source.repo not in proposal.writable
+    )
+    mistakes += (
+        Mistake(dependency.key, "forbidden-dependency") for dependency in forbidden_dependencies
+    )
+    for part in proposal.parts:
+        forbidden_items = (item for item in part.holds_up if item.repo not in proposal.writable)
+        mistakes += (Mistake(part.key, "forbidden-waiting", item) for item in forbidden_items)
+    if not (proposal.parts or proposal.dependencies or mistakes):
         mistakes.append(Mistake("", "nothing"))
     if by.by != OPERATOR and any(
-        one.invalidates_approval(by.by, approved.at) for one in draft.edits
+        edit.invalidates_approval(by.by, approved.at) for edit in draft.edits
     ):
         mistakes.append(Mistake("", "just-edited"))
-    if (last := SPLITS.of(situation.known).get(draft.item)) is not None and last.underway:
+    if (
+        last_split := SPLITS.of(situation.known).get(draft.item)
+    ) is not None and last_split.underway:
         mistakes.append(Mistake("", "underway"))
     if mistakes:
-        return SplitRefused(name, tuple(mistakes[:NAMED]))
-    approver = without_local_login(by)
+        return SplitRefused(draft_id, tuple(mistakes[:MAX_REPORTED_MISTAKES]))
+    approver = hide_local_login(by)
     split = SplitApproved(
         item=draft.item,
-        draft=name,
+        draft=draft_id,
         body=approved.body,
         provenance=approver,
-        parts=found.parts,
-        dependencies=found.dependencies,
+        parts=proposal.parts,
+        dependencies=proposal.dependencies,
     )
     if draft.item in find_master_issues(situation.known):
         return (split,)
     return split, TrackingChanged(draft.item, tracked=True, provenance=approver)
 
 
-async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
-    found: list[Detail] = []
-    for name in approved_in(asked):
-        draft = OPEN.of(asked.state).get(name)
+async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """Return a ``SplitRead`` for each split that is being approved: its verified content and the approver's rights."""
+    details: list[Detail] = []
+    for draft_id in list_drafts_being_approved(asked):
+        draft = OPEN_DRAFTS.of(asked.state).get(draft_id)
         if draft is None or draft.purpose is not DraftPurpose.SPLIT or draft.body is None:
             continue
         plan = asked.state.items[draft.item]
         entries = PLAN_ENTRIES.of(asked.state).get(draft.item)
         texts = filter(None, (draft.body, plan.title, plan.body, entries and entries.text))
-        words = (await asking.read_texts(TextRequest(tuple(texts), (), grammar()))).contents
-        if draft.body in words:
-            parts, mistakes = _parts(draft.body, draft.item, asked.state, words)
-            where = asked.state.repositories[draft.item.repo].snapshot
-            audience = Audience(asked.state, words.get, "", where)
-            ticked = check_ticked(words[draft.body], parts, draft.item, audience)
+        contents = (await asking.read_texts(TextRequest(tuple(texts), (), grammar()))).contents
+        if draft.body in contents:
+            parts, mistakes = _parse_and_verify_parts(draft.body, draft.item, asked.state, contents)
+            repository = asked.state.repositories[draft.item.repo].snapshot
+            audience = Audience(asked.state, contents.get, "", repository)
+            ticked = check_ticked_dependencies(contents[draft.body], parts, draft.item, audience)
             parts = ticked.parts
             dependencies = ticked.dependencies
-            repos = {part.repo for part in parts} | {new.link.source.repo for new in dependencies}
+            repos = {part.repo for part in parts} | {
+                dependency.link.source.repo for dependency in dependencies
+            }
             repos |= {item.repo for part in parts for item in part.holds_up}
-            by, writable = await _writable(sorted(repos), asked, asking)
-            mistakes += await _check_issues_are_on(parts, asked, asking)
-            named = (*mistakes, *ticked.mistakes)[:NAMED]
-            found.append(
+            by, writable = await _fetch_writable_repos(sorted(repos), asked, asking)
+            mistakes += await _check_issues_enabled(parts, asked, asking)
+            reported_mistakes = (*mistakes, *ticked.mistakes)[:MAX_REPORTED_MISTAKES]
+            details.append(
                 SplitRead(
-                    draft=name,
+                    draft=draft_id,
                     body=draft.body,
                     parts=parts,
-                    mistakes=named,
+                    mistakes=reported_mistakes,
                     by=by,
                     writable=writable,
                     dependencies=dependencies,
                 )
             )
-    return tuple(found), ()
+    return tuple(details), ()
 
 
-def _parts(
-    version: TextId, plan: IssueId, state: State, words: Mapping[TextId, str]
+def _parse_and_verify_parts(
+    version: TextId, plan: IssueId, state: State, contents: Mapping[TextId, str]
 ) -> tuple[tuple[Part, ...], tuple[Mistake, ...]]:
-    read = comment.read(words[version])
-    known = state.items[plan]
-    where = state.repositories[plan.repo].snapshot
-    audience = Audience(state, words.get, "", where)
-    title = words.get(known.title, "") if known.title else ""
-    body = words.get(known.body, "") if known.body else ""
-    about = plan, "", title, where.visibility, audience.language
+    """Parse and verify the ``version`` of a proposal, and return its ticked issues as parts, and its mistakes."""
+    parsed = comment.parse_proposal(contents[version])
+    snapshot = state.items[plan]
+    repository = state.repositories[plan.repo].snapshot
+    audience = Audience(state, contents.get, "", repository)
+    title = contents.get(snapshot.title, "") if snapshot.title else ""
+    body = contents.get(snapshot.body, "") if snapshot.body else ""
+    about = plan, "", title, repository.visibility, audience.language
     brief = Brief(DraftPurpose.SPLIT, *about, (), (), text=body)
-    verified = verify(Proposal(tuple(_proposed(read)), ()), brief, audience, by_model=False)
-    starts = _starts(plan, state, words)
-    issues_by_key = {issue.key: issue for issue in read.issues}
+    verified = verify_proposal(
+        Proposal(tuple(_list_ticked_issues(parsed)), ()), brief, audience, by_model=False
+    )
+    starts = _map_line_numbers_to_starts(plan, state, contents)
+    issues_by_key = {issue.key: issue for issue in parsed.issues}
 
-    def wrong(key: str, what: str, value: str) -> Mistake:
-        at = comment.place_of(value, key, words[version])
-        if at < 0 and value:  # It is inherited from an unticked issue above.
-            at = words[version].find(value)
-        return Mistake(key, what, words=Span(version, at, at + len(value)) if at >= 0 else None)
+    def locate_mistake(key: str, flaw_name: str, value: str) -> Mistake:
+        """Return a mistake that points at the wrong ``value`` in the proposal's text, if it is found there."""
+        offset = comment.find_offset_in_block(value, key, contents[version])
+        if offset < 0 and value:  # It is inherited from an unticked issue above.
+            offset = contents[version].find(value)
+        return Mistake(
+            key,
+            flaw_name,
+            words=Span(version, offset, offset + len(value)) if offset >= 0 else None,
+        )
 
-    def named(problem: Problem) -> list[Mistake]:
-        values = _values(problem, read, audience)
-        found = [wrong(problem.key, what, value) for what, value in values]
-        return found or [Mistake(problem.key, problem.flaw.value, problem.item)]
+    def list_mistakes_for(problem: ProposalProblem) -> list[Mistake]:
+        """Return a mistake for each wrong value behind ``problem``, or else one for the problem as a whole."""
+        values = _list_wrong_values(problem, parsed, audience)
+        located = [locate_mistake(problem.key, flaw_name, value) for flaw_name, value in values]
+        return located or [Mistake(problem.key, problem.flaw.value, problem.item)]
 
     mistakes = (
-        *(Mistake(key, "unreadable") for key in read.unreadable if key not in dict(read.strange)),
-        *(wrong(key, "field", line) for key, line in read.strange),
-        *(mistake for problem in verified.problems for mistake in named(problem)),
         *(
-            wrong(issue.key, "lines", number)
-            for issue in read.issues
+            Mistake(key, "unreadable")
+            for key in parsed.unreadable
+            if key not in dict(parsed.strange)
+        ),
+        *(locate_mistake(key, "field", line) for key, line in parsed.strange),
+        *(mistake for problem in verified.problems for mistake in list_mistakes_for(problem)),
+        *(
+            locate_mistake(issue.key, "lines", number)
+            for issue in parsed.issues
             for number in issue.lines
             if number not in starts
         ),
@@ -198,15 +241,17 @@ def _parts(
                 repo=checked.repo,
                 after=checked.after,
                 waits_for=checked.waits_for,
-                unticked=tuple(sorted(read.unticked.intersection(shown_issue.needs))),
+                unticked=tuple(sorted(parsed.unticked.intersection(shown_issue.needs))),
                 lines=tuple(sorted(line_starts)),
             )
         )
     parts = tuple(parts_in_order)
-    return parts, (*mistakes, *_list_repeats(parts, plan, audience))
+    return parts, (*mistakes, *_list_duplicate_mistakes(parts, plan, audience))
 
 
-def _list_repeats(parts: tuple[Part, ...], plan: IssueId, audience: Audience) -> Iterator[Mistake]:
+def _list_duplicate_mistakes(
+    parts: tuple[Part, ...], plan: IssueId, audience: Audience
+) -> Iterator[Mistake]:
     """Yield a mistake for each part that is for a line which has its issue already."""
     filed = find_filed_lines(plan, audience)
     for part in parts:
@@ -214,54 +259,64 @@ def _list_repeats(parts: tuple[Part, ...], plan: IssueId, audience: Audience) ->
             yield Mistake(part.key, Flaw.DUPLICATE.value, repeated[0])
 
 
-def _values(problem: Problem, read: comment.Read, audience: Audience) -> Iterator[tuple[str, str]]:
-    """The values of fields that cause ``problem``, each with what is wrong."""
-    keys = {*read.unticked, *read.unreadable, *(one.key for one in read.issues)}
-    affected_issues = (one for one in read.issues if one.key == problem.key)
+def _list_wrong_values(
+    problem: ProposalProblem, parsed: comment.Read, audience: Audience
+) -> Iterator[tuple[str, str]]:
+    """Yield each value in the proposal that causes ``problem``, as a pair of the mistake's name and the value."""
+    keys = {*parsed.unticked, *parsed.unreadable, *(issue.key for issue in parsed.issues)}
+    affected_issues = (candidate for candidate in parsed.issues if candidate.key == problem.key)
     for issue in affected_issues:
         if problem.flaw is Flaw.REPOSITORY:
             yield problem.flaw.value, issue.repository
         elif problem.flaw is Flaw.UNKNOWN_ITEM:
-            needs = inherit_needs({issue.key: issue.needs}, read.unticked_needs)[issue.key]
-            unknown = (one for one in needs if not (one in keys or item_named(one, audience)))
-            yield from (("needs", one) for one in unknown)
+            needs = inherit_needs({issue.key: issue.needs}, parsed.unticked_needs)[issue.key]
+            unknown = (
+                need for need in needs if not (need in keys or resolve_item_name(need, audience))
+            )
+            yield from (("needs", need) for need in unknown)
 
 
-def _proposed(read: comment.Read) -> Iterator[ProposedIssue]:
-    """Yield the ticked issues. Each inherits the blockers of the unticked ones that it needs."""
-    absent = read.unticked_needs | dict.fromkeys(read.unreadable, ())
-    inherited = inherit_needs({issue.key: issue.needs for issue in read.issues}, absent)
-    for one in read.issues:
-        needs = inherited[one.key]
+def _list_ticked_issues(parsed: comment.Read) -> Iterator[ProposedIssue]:
+    """Yield the ticked issues of a parsed proposal. Each inherits the blockers of the unticked ones that it needs."""
+    absent = parsed.unticked_needs | dict.fromkeys(parsed.unreadable, ())
+    inherited = inherit_needs({issue.key: issue.needs for issue in parsed.issues}, absent)
+    for issue in parsed.issues:
+        needs = inherited[issue.key]
         yield ProposedIssue(
-            key=one.key,
-            repository=one.repository,
-            title=one.title,
-            body=one.body,
-            skills=one.skills,
+            key=issue.key,
+            repository=issue.repository,
+            title=issue.title,
+            body=issue.body,
+            skills=issue.skills,
             needs=needs,
             quote="",
             lines=(),
         )
 
 
-def _starts(plan: IssueId, state: State, words: Mapping[TextId, str]) -> dict[str, int]:
-    """The starts of the plan's entries, by the number of their line."""
-    if (known := PLAN_ENTRIES.of(state).get(plan)) is None:
+def _map_line_numbers_to_starts(
+    plan: IssueId, state: State, contents: Mapping[TextId, str]
+) -> dict[str, int]:
+    """Map the line number of each entry of ``plan``, as a string, to the offset at which the entry starts."""
+    if (stored_entries := PLAN_ENTRIES.of(state).get(plan)) is None:
         return {}
-    source = words.get(known.text, "")
-    return {str(line_at(source, one.start) + 1): one.start for one in known.entries}
+    source = contents.get(stored_entries.text, "")
+    return {str(line_at(source, entry.start) + 1): entry.start for entry in stored_entries.entries}
 
 
-async def _check_issues_are_on(
+async def _check_issues_enabled(
     parts: tuple[Part, ...], asked: GatherRequest, asking: GatherSources
 ) -> tuple[Mistake, ...]:
     """Return a mistake for each part whose repository has issues turned off now."""
-    homes = (asked.state.repositories[repo] for repo in sorted({part.repo for part in parts}))
+    repositories = (
+        asked.state.repositories[repo] for repo in sorted({part.repo for part in parts})
+    )
     calls = {
-        home.snapshot.id: reader.repository_call(home.installation, home.snapshot.name)
-        for home in homes
-        if home.installation is not None
+        destination.snapshot.id: reader.repository_call(
+            destination.installation, destination.snapshot.name
+        )
+        for destination in repositories
+        if destination.installation is not None
     }
     outcomes = await ask_github(asking, tuple(calls.values()), asked.own)
     turned_off = set()
@@ -272,26 +327,28 @@ async def _check_issues_are_on(
     return tuple(Mistake(part.key, "no-issues") for part in parts if part.repo in turned_off)
 
 
-async def _writable(
+async def _fetch_writable_repos(
     repos: list[RepoId], asked: GatherRequest, asking: GatherSources
 ) -> tuple[UserId, tuple[RepoId, ...]]:
-    """The approver, and those of ``repos`` in which they may write."""
+    """Return the approver's id, and those of ``repos`` in which GitHub lets the approver write."""
     inbound = asked.inbound
     source = get_inbound_source(asked.inbound)
     sender = source.sender if source else DASHBOARD_OPERATOR
-    by = inbound.by if isinstance(inbound, DraftJudged | CommandSubmitted) else sender
-    if by == DASHBOARD_OPERATOR:
+    approver = inbound.by if isinstance(inbound, DraftJudged | CommandSubmitted) else sender
+    if approver == DASHBOARD_OPERATOR:
         return OPERATOR, tuple(repos)
-    homes = (asked.state.repositories[one] for one in repos)
+    repositories = (asked.state.repositories[repo] for repo in repos)
     calls = {
-        home.snapshot.id: reader.permission_call(home.installation, home.snapshot.name, by.login)
-        for home in homes
-        if home.installation is not None
+        repository.snapshot.id: reader.permission_call(
+            repository.installation, repository.snapshot.name, approver.login
+        )
+        for repository in repositories
+        if repository.installation is not None
     }
     outcomes = await ask_github(asking, tuple(calls.values()), asked.own)
-    rights = (reader.read_permission(one, by.id, or_unknown=True) for one in outcomes)
+    rights = (reader.read_permission(outcome, approver.id, or_unknown=True) for outcome in outcomes)
     pairs = zip(calls, rights, strict=True)
-    return by.id, tuple(repo for repo, right in pairs if right.is_at_least(Permission.WRITE))
+    return approver.id, tuple(repo for repo, right in pairs if right.is_at_least(Permission.WRITE))
 
 
-NEEDS = DecisionNeeds(lambda *_: (), ask=_ask)
+NEEDS = DecisionNeeds(lambda *_: (), ask=_read_approved_splits)

@@ -1,7 +1,7 @@
-"""The text of a proposal: how it is written, and how it is read again after people have edited it. Pure.
+"""Renders the text of a split's proposal, and parses it again after people have edited it. Pure.
 
-A line of the checklist has an issue's title, and a block of code under its key has the rest. So a model's words are
-code, in which nothing is markup, a mention or a reference, and they are read back exactly.
+A line of the checklist has an issue's title, and a block of code under its key has the rest. So a model's
+words are code, in which nothing is markup, a mention or a reference, and they are read back exactly.
 """
 
 import re
@@ -13,25 +13,27 @@ from bot.text.markdown.blocks import with_plain_ends
 from bot.text.templates import Macros
 from bot.vocabulary import Language
 
-_BOX = re.compile(r"\s*(?:[-+*]|[0-9]+[.)])\s+\[([ xX])\]\s+(.*)")
-_ROW = re.compile(r"(N[1-9][0-9]?):?\s+(.+)")
-_DEPENDENCY = re.compile(r"(D[1-9][0-9]?):?\s+(.+)")
-_ITEM = re.compile(r"(?<![\w./-])(?:[\w./-]*#[0-9]+|N[1-9][0-9]?(?![\w./#-]*[\w#]))")
-_ENDS = 2
-_CODE = re.compile(r"(`+)(.+)\1")
+_CHECKLIST_LINE = re.compile(r"\s*(?:[-+*]|[0-9]+[.)])\s+\[([ xX])\]\s+(.*)")
+_ISSUE_ROW = re.compile(r"(N[1-9][0-9]?):?\s+(.+)")
+_DEPENDENCY_ROW = re.compile(r"(D[1-9][0-9]?):?\s+(.+)")
+_ITEM_OR_KEY = re.compile(r"(?<![\w./-])(?:[\w./-]*#[0-9]+|N[1-9][0-9]?(?![\w./#-]*[\w#]))")
+_ITEMS_PER_DEPENDENCY = 2
+_INLINE_CODE = re.compile(r"(`+)(.+)\1")
 _HEADING = re.compile(r"#{1,6}\s+(.*)")
-_KEY = re.compile(r"N[1-9][0-9]?\b")
+_ISSUE_KEY = re.compile(r"N[1-9][0-9]?\b")
 _FENCE = re.compile(r" {0,3}(`{3,}(?=[^`]*$)|~{3,})")
-_FIELDS = {
+_FIELD_NAMES = {
     Language.ENGLISH: ("repository", "skills", "needs", "lines"),
     Language.FRENCH: ("dépôt", "compétences", "dépend de", "lignes"),
 }
-_PLACES = {name: place for names in _FIELDS.values() for place, name in enumerate(names)}
+_FIELD_POSITIONS = {
+    name: position for names in _FIELD_NAMES.values() for position, name in enumerate(names)
+}
 
 
 @dataclass(frozen=True, slots=True)
-class Written:
-    """An issue as the proposal shows it. ``lines``: numbers of lines in the plan's description."""
+class WrittenIssue:
+    """An issue as the text of a proposal shows it."""
 
     key: str
     title: str
@@ -39,155 +41,179 @@ class Written:
     skills: tuple[str, ...]
     needs: tuple[str, ...]
     lines: tuple[str, ...]
+    """The numbers of the lines in the plan's description that the issue is for."""
     body: str
 
 
 @dataclass(frozen=True, slots=True)
 class WrittenDependency:
-    """A box for a dependency of an existing issue. ``items``: all items and keys that it names; first what waits."""
+    """A checklist line of a proposal that asks for a dependency of an existing issue."""
 
     key: str
     items: tuple[str, ...]
+    """All items and keys that the line names. The first is the issue that waits."""
     ticked: bool
 
     @property
-    def is_whole(self) -> bool:
-        return len(self.items) == _ENDS
+    def is_well_formed(self) -> bool:
+        """Whether the line names exactly two items: the one that waits, and its blocker."""
+        return len(self.items) == _ITEMS_PER_DEPENDENCY
 
     @property
-    def waits_for_new(self) -> bool:
-        """Whether its blocker is the key of a proposed issue."""
-        return self.is_whole and "#" not in self.items[1]
+    def waits_for_proposed_issue(self) -> bool:
+        """Whether the blocker is the key of a proposed issue rather than an existing item."""
+        return self.is_well_formed and "#" not in self.items[1]
 
 
 @dataclass(frozen=True, slots=True)
 class Read:
-    """``unticked``: the keys of the issues that are not wanted, also those whose line was deleted.
+    """The issues that were parsed from the text of a split's proposal."""
 
-    ``unreadable``: the keys of wanted issues that cannot be read; empty for a ticked line without a key. ``strange``:
-    for such a key, the line of its block that is no field or repeats one. ``unticked_issues``: those of
-    ``unticked`` whose block can be read.
-    """
-
-    issues: tuple[Written, ...]
+    issues: tuple[WrittenIssue, ...]
+    """The ticked issues that could be parsed."""
     unticked: frozenset[str]
+    """The keys of the issues that are not wanted, including those whose checklist line was deleted."""
     unreadable: tuple[str, ...]
+    """The keys of the wanted issues that cannot be parsed. An empty key stands for a ticked line without a key."""
     strange: tuple[tuple[str, str], ...] = ()
-    unticked_issues: tuple[Written, ...] = ()
+    """Pairs of such a key and the line of its block that is not a field, or repeats one."""
+    unticked_issues: tuple[WrittenIssue, ...] = ()
+    """Those issues of ``unticked`` whose block can be parsed."""
 
     @property
     def unticked_needs(self) -> dict[str, tuple[str, ...]]:
-        """What each unticked issue needs; nothing if its block is gone."""
+        """What each unticked issue needs, by its key. An issue whose block is gone needs nothing."""
         stated = {issue.key: issue.needs for issue in self.unticked_issues}
         return {key: stated.get(key, ()) for key in self.unticked}
 
 
-def row(issue: Written, *, ticked: bool) -> str:
+def render_checklist_row(issue: WrittenIssue, *, ticked: bool) -> str:
     return f"- [{'x' if ticked else ' '}] {issue.key} {code(issue.title)}"
 
 
-def block(issue: Written, remarks: Sequence[str], language: Language) -> str:
+def render_issue_block(issue: WrittenIssue, remarks: Sequence[str], language: Language) -> str:
+    """Render the heading of a proposed issue, the ``remarks``, and a code block with its fields and body."""
     values = (issue.repository, *map(", ".join, (issue.skills, issue.needs, issue.lines)))
-    fields = (f"{name}: {one}".strip() for name, one in zip(_FIELDS[language], values, strict=True))
+    fields = (
+        f"{name}: {value}".strip()
+        for name, value in zip(_FIELD_NAMES[language], values, strict=True)
+    )
     content = "\n".join((*fields, "", with_plain_ends(issue.body))).strip()
     return "\n\n".join((f"### {issue.key}", *remarks, fenced(content)))
 
 
-def field_names(language: Language) -> str:
-    return ", ".join(_FIELDS[language])
+def join_field_names(language: Language) -> str:
+    """Return the names of the fields of an issue's block in ``language``, separated by commas."""
+    return ", ".join(_FIELD_NAMES[language])
 
 
-def place_of(words: str, key: str, text: str) -> int:
-    """Where ``words`` are in the block of ``key``; -1 if they are not."""
+def find_offset_in_block(words: str, key: str, text: str) -> int:
+    """Return the offset of the first ``words`` in ``text`` after the heading of the issue ``key``, or -1."""
     heading = re.search(rf"^#+\s+{key}\b", text, re.MULTILINE)
     return text.find(words, heading.end() if heading else 0) if words else -1
 
 
-def how_to_edit(say: Macros, language: Language) -> str:
-    _, _, needs, lines = _FIELDS[language]
-    return say.how_to_edit(needs=needs, lines=lines)
+def render_editing_help(texts: Macros, language: Language) -> str:
+    _, _, needs, lines = _FIELD_NAMES[language]
+    return texts.how_to_edit(needs=needs, lines=lines)
 
 
-def read(text: str) -> Read:
+def parse_proposal(text: str) -> Read:
+    """Parse the ticked and the unticked issues from the text of a proposal, which people may have edited."""
     titles = dict[str, list[str]]()
     blocks = dict[str, list[list[str]]]()
     unticked = dict[str, str]()
     unreadable = list[str]()
-    under = ""
-    for piece in _pieces(text):
+    current_key = ""
+    for piece in _split_lines_and_code_blocks(text):
         if isinstance(piece, list):
-            blocks.setdefault(under, []).append(piece)
+            blocks.setdefault(current_key, []).append(piece)
         elif heading := _HEADING.match(piece):
-            key_match = _KEY.match(heading[1])
-            under = key_match[0] if key_match else ""
-        elif (box := _BOX.match(piece)) and not _DEPENDENCY.match(box[2]):
-            found = _ROW.fullmatch(box[2].strip())
+            key_match = _ISSUE_KEY.match(heading[1])
+            current_key = key_match[0] if key_match else ""
+        elif (box := _CHECKLIST_LINE.match(piece)) and not _DEPENDENCY_ROW.match(box[2]):
+            row_match = _ISSUE_ROW.fullmatch(box[2].strip())
             if box[1] == " ":
-                if found:
-                    unticked[found[1]] = found[2]
-            elif found:
-                titles.setdefault(found[1], []).append(found[2])
+                if row_match:
+                    unticked[row_match[1]] = row_match[2]
+            elif row_match:
+                titles.setdefault(row_match[1], []).append(row_match[2])
             else:
                 unreadable.append("")
-    issues = {key: _issue(key, its, blocks.get(key, [])) for key, its in titles.items()}
-    unreadable += (key for key, issue in issues.items() if not isinstance(issue, Written))
-    unwanted = frozenset({*unticked, *blocks} - {"", *titles})
-    written = tuple(one for one in issues.values() if isinstance(one, Written))
-    strange = tuple((key, one) for key, one in issues.items() if isinstance(one, str))
-    left = (_issue(key, [unticked.get(key, "")], blocks.get(key, [])) for key in sorted(unwanted))
-    unticked_issues = tuple(issue for issue in left if isinstance(issue, Written))
-    return Read(written, unwanted, tuple(dict.fromkeys(unreadable)), strange, unticked_issues)
+    issues = {
+        key: _parse_issue(key, issue_titles, blocks.get(key, []))
+        for key, issue_titles in titles.items()
+    }
+    unreadable += (key for key, issue in issues.items() if not isinstance(issue, WrittenIssue))
+    unwanted_keys = frozenset({*unticked, *blocks} - {"", *titles})
+    ticked_issues = tuple(issue for issue in issues.values() if isinstance(issue, WrittenIssue))
+    bad_lines = tuple((key, problem) for key, problem in issues.items() if isinstance(problem, str))
+    unwanted_issues = (
+        _parse_issue(key, [unticked.get(key, "")], blocks.get(key, []))
+        for key in sorted(unwanted_keys)
+    )
+    unticked_issues = tuple(issue for issue in unwanted_issues if isinstance(issue, WrittenIssue))
+    return Read(
+        ticked_issues, unwanted_keys, tuple(dict.fromkeys(unreadable)), bad_lines, unticked_issues
+    )
 
 
-def read_dependencies(text: str) -> Iterator[WrittenDependency]:
-    for piece in _pieces(text):
-        box = _BOX.match(piece) if isinstance(piece, str) else None
-        if box and (found := _DEPENDENCY.match(box[2])):
-            yield WrittenDependency(found[1], tuple(_ITEM.findall(found[2])), box[1] != " ")
+def parse_dependencies(text: str) -> Iterator[WrittenDependency]:
+    """Yield the checklist lines of a proposal that ask for dependencies, ticked or not."""
+    for piece in _split_lines_and_code_blocks(text):
+        box = _CHECKLIST_LINE.match(piece) if isinstance(piece, str) else None
+        if box and (row_match := _DEPENDENCY_ROW.match(box[2])):
+            yield WrittenDependency(
+                row_match[1], tuple(_ITEM_OR_KEY.findall(row_match[2])), box[1] != " "
+            )
 
 
-def read_ending(text: str) -> str:
-    """Return the sections after the last block of code and the last box: the verdicts, and what is left out."""
+def extract_closing_sections(text: str) -> str:
+    """Return the sections after a proposal's last code block and last checkbox: the verdicts, and what is left out."""
     lines: list[str] = []
-    for piece in _pieces(text):
-        if isinstance(piece, list) or _BOX.match(piece):
+    for piece in _split_lines_and_code_blocks(text):
+        if isinstance(piece, list) or _CHECKLIST_LINE.match(piece):
             lines.clear()
         elif lines or piece.startswith("### "):
             lines.append(piece)
     return "\n".join(lines)
 
 
-def _pieces(text: str) -> Iterator[str | list[str]]:
-    """The lines outside of code, and each block of code as its lines."""
+def _split_lines_and_code_blocks(text: str) -> Iterator[str | list[str]]:
+    """Yield each line outside of code as a string, and each code block as a list of its lines."""
     lines = iter(with_plain_ends(text).split("\n"))
     for line in lines:
         if (fence := _FENCE.match(line)) is None:
             yield line
             continue
         closing = re.compile(rf" {{0,3}}{fence[1]}+[ \t]*")
-        inside = list[str]()
-        for one in lines:
-            if closing.fullmatch(one):
+        code_lines = list[str]()
+        for code_line in lines:
+            if closing.fullmatch(code_line):
                 break
-            inside.append(one)
-        yield inside
+            code_lines.append(code_line)
+        yield code_lines
 
 
-def _issue(key: str, titles: list[str], blocks: list[list[str]]) -> Written | str | None:
-    """``None`` unless it has one line and one block; a fence inside the body makes two. Or a line that is no field."""
+def _parse_issue(key: str, titles: list[str], blocks: list[list[str]]) -> WrittenIssue | str | None:
+    """Parse a proposed issue from its checklist line and its code block.
+
+    Return None unless it has exactly one line and one block; a fence inside the body makes two blocks. If a
+    line at the head of the block is not a field, or repeats one, return that line.
+    """
     if len(titles) != 1 or len(blocks) != 1:
         return None
-    head, body = _cut(blocks[0])
+    head, body = _split_fields_from_body(blocks[0])
     fields: dict[int, tuple[str, ...]] = {}
     for line in head:
         name, colon, value = line.partition(":")
-        place = _PLACES.get(name.strip().casefold())
-        if not colon or place is None or place in fields:
+        position = _FIELD_POSITIONS.get(name.strip().casefold())
+        if not colon or position is None or position in fields:
             return line
-        fields[place] = tuple(filter(None, map(str.strip, value.split(","))))
-    repository, skills, needs, lines = (fields.get(place, ()) for place in range(4))
-    title = quoted[2] if (quoted := _CODE.fullmatch(titles[0])) else titles[0]
-    return Written(
+        fields[position] = tuple(filter(None, map(str.strip, value.split(","))))
+    repository, skills, needs, lines = (fields.get(position, ()) for position in range(4))
+    title = quoted[2] if (quoted := _INLINE_CODE.fullmatch(titles[0])) else titles[0]
+    return WrittenIssue(
         key=key,
         title=" ".join(title.split()),
         repository=", ".join(repository),
@@ -198,7 +224,7 @@ def _issue(key: str, titles: list[str], blocks: list[list[str]]) -> Written | st
     )
 
 
-def _cut(lines: list[str]) -> tuple[list[str], str]:
-    """The lines before the first empty one, and the text after it."""
-    gap = next((place for place, line in enumerate(lines) if not line.strip()), len(lines))
+def _split_fields_from_body(lines: list[str]) -> tuple[list[str], str]:
+    """Return the lines before the first empty one, and the text after it."""
+    gap = next((position for position, line in enumerate(lines) if not line.strip()), len(lines))
     return lines[:gap], "\n".join(lines[gap:]).strip()

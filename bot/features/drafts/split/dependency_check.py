@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from enum import StrEnum
 
 from bot.crews.proposal import MOST_DEPENDENCIES, ProposedDependency
-from bot.features.drafts.split.verify import item_named
+from bot.features.drafts.split.verify import resolve_item_name
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.record.text import Span
@@ -16,24 +16,24 @@ from bot.work.plan import find_contained_work
 from bot.work.status import Work, is_workable
 
 
-class Obstacle(StrEnum):
-    """Why a dependency cannot be linked. Each value is an entry of the macro ``problem``."""
+class DependencyObstacle(StrEnum):
+    """The reason why a dependency cannot be linked. Each value is an entry of the macro ``problem``."""
 
     NOT_OF_PLAN = "not-of-plan"
     CYCLE = "cycle"
     TOO_MANY = "too-many-dependencies"
 
 
-_ADVICE = {
-    Obstacle.NOT_OF_PLAN: "Both must be open issues that are work of the plan, each written with its repository.",
-    Obstacle.CYCLE: "It forms a cycle with other dependencies, or with the plan's own order.",
-    Obstacle.TOO_MANY: f"Propose at most {MOST_DEPENDENCIES} dependencies.",
+_PLANNER_ADVICE = {
+    DependencyObstacle.NOT_OF_PLAN: "Both must be open issues that are work of the plan, each written with its repository.",
+    DependencyObstacle.CYCLE: "It forms a cycle with other dependencies, or with the plan's own order.",
+    DependencyObstacle.TOO_MANY: f"Propose at most {MOST_DEPENDENCIES} dependencies.",
 }
-"""For the planner."""
+"""What the planner is told to do about each obstacle."""
 
 
 class DependencyCheck:
-    """Accepts dependencies one by one, so that together they form no cycle. ``accepted``: those that are new."""
+    """Accepts dependencies among a plan's issues one by one, so that together they form no cycle."""
 
     def __init__(self, plan: IssueId, audience: Audience) -> None:
         self._audience = audience
@@ -41,91 +41,119 @@ class DependencyCheck:
         self._work = Work(audience.state, audience.can_name_repo)
         # The approval makes the plan a master issue, and then more of its entries count.
         self._work.masters |= {plan}
-        self._items = find_contained_work(plan, self._work)
-        self._blockers = defaultdict[IssueId, list[IssueId]](list)
+        self._plan_items = find_contained_work(plan, self._work)
+        self._accepted_blockers = defaultdict[IssueId, list[IssueId]](list)
         self.accepted: list[Link] = []
+        """The accepted dependencies that are new."""
 
-    def list_ordered(self) -> Iterator[tuple[Link, Span]]:
-        """List the dependencies that only the order of a plan gives, each with its words."""
-        for item in self._items:
-            for needed in self._work.find_direct_dependencies(item):
-                if needed.order and self._may_join(item, needed.item):
-                    yield Link(item, Relation.DEPENDS_ON, needed.item), needed.order
+    def list_implied_by_order(self) -> Iterator[tuple[Link, Span]]:
+        """List the dependencies that follow only from the order of a plan, each with the span of the words
+        that imply it.
+        """
+        for item in self._plan_items:
+            for dependency in self._work.find_direct_dependencies(item):
+                if dependency.order and self._can_link(item, dependency.item):
+                    yield Link(item, Relation.DEPENDS_ON, dependency.item), dependency.order
 
-    def find_link(self, waiting: str, blocker: str) -> Link | None:
-        """Find the link between the items with these names. A hidden item is treated like a missing one."""
-        source = item_named(waiting, self._audience)
-        target = item_named(blocker, self._audience)
+    def resolve_link(self, waiting: str, blocker: str) -> Link | None:
+        """Return the link by which the item named ``waiting`` depends on the one named ``blocker``.
+
+        Return None if either is missing. A hidden item is treated like a missing one.
+        """
+        source = resolve_item_name(waiting, self._audience)
+        target = resolve_item_name(blocker, self._audience)
         return Link(source, Relation.DEPENDS_ON, target) if source and target else None
 
-    def accept(self, link: Link | None) -> Obstacle | None:
-        """Accept ``link``, or say why not. One that is stated already, or no longer matters, is passed over."""
-        if link is None or link.source not in self._items or link.target not in self._items:
-            return Obstacle.NOT_OF_PLAN
-        if link in self.accepted or self._is_needless(link):
+    def accept_link(self, link: Link | None) -> DependencyObstacle | None:
+        """Accept the dependency ``link``, or return the obstacle to it.
+
+        A dependency that is stated already, or no longer matters, is skipped without an obstacle.
+        """
+        if (
+            link is None
+            or link.source not in self._plan_items
+            or link.target not in self._plan_items
+        ):
+            return DependencyObstacle.NOT_OF_PLAN
+        if link in self.accepted or self._is_redundant(link):
             return None
-        if not self._may_join(link.source, link.target):
-            return Obstacle.NOT_OF_PLAN
-        if self._closes_cycle(link):
-            return Obstacle.CYCLE
+        if not self._can_link(link.source, link.target):
+            return DependencyObstacle.NOT_OF_PLAN
+        if self._would_close_cycle(link):
+            return DependencyObstacle.CYCLE
         if len(self.accepted) == MOST_DEPENDENCIES:
-            return Obstacle.TOO_MANY
+            return DependencyObstacle.TOO_MANY
         self.accepted.append(link)
-        self._blockers[link.source].append(link.target)
+        self._accepted_blockers[link.source].append(link.target)
         return None
 
-    def accept_new(
+    def accept_dependency_on_new_issue(
         self, waiting: IssueId | None, repo: RepoId, blockers: Iterable[IssueId]
-    ) -> Obstacle | None:
-        """Let ``waiting`` wait for a new issue in ``repo``, or say why not. That one waits for ``blockers``."""
-        if waiting is None or waiting not in self._items or not is_workable(waiting, self._state):
-            return Obstacle.NOT_OF_PLAN
+    ) -> DependencyObstacle | None:
+        """Accept that the issue ``waiting`` depends on a proposed issue in ``repo``, or return the obstacle to it.
+
+        ``blockers`` are the items that the proposed issue itself waits for.
+        """
+        if (
+            waiting is None
+            or waiting not in self._plan_items
+            or not is_workable(waiting, self._state)
+        ):
+            return DependencyObstacle.NOT_OF_PLAN
         if not may_readers_know(self._state, repo, waiting.repo):
-            return Obstacle.NOT_OF_PLAN
+            return DependencyObstacle.NOT_OF_PLAN
         links = [Link(waiting, Relation.DEPENDS_ON, blocker) for blocker in blockers]
-        if any(map(self._closes_cycle, links)):
-            return Obstacle.CYCLE
-        self._blockers[waiting] += (link.target for link in links)
+        if any(map(self._would_close_cycle, links)):
+            return DependencyObstacle.CYCLE
+        self._accepted_blockers[waiting] += (link.target for link in links)
         return None
 
-    def _is_needless(self, link: Link) -> bool:
+    def _is_redundant(self, link: Link) -> bool:
+        """Return whether the dependency is stated already, or one of its two issues has ended."""
         work = self._work
         stated = (
-            needed
-            for needed in work.find_own_and_inherited_dependencies(link.source)
-            if not needed.order
+            dependency
+            for dependency in work.find_own_and_inherited_dependencies(link.source)
+            if not dependency.order
         )
         has_ended = not (work.is_open(link.source) and work.is_open(link.target))
-        return has_ended or any(needed.item == link.target for needed in stated)
+        return has_ended or any(dependency.item == link.target for dependency in stated)
 
-    def _may_join(self, item: IssueId, blocker: IssueId) -> bool:
+    def _can_link(self, item: IssueId, blocker: IssueId) -> bool:
+        """Return whether both issues are workable items of the plan, and ``item`` may be linked to ``blocker``."""
         are_work = all(
-            end in self._items and is_workable(end, self._state) for end in (item, blocker)
+            end in self._plan_items and is_workable(end, self._state) for end in (item, blocker)
         )
         return are_work and may_link_items(self._state, item, blocker)
 
-    def _closes_cycle(self, link: Link) -> bool:
-        """The parts of an issue inherit its blockers, so the blocker may not wait for them either."""
+    def _would_close_cycle(self, link: Link) -> bool:
+        """Return whether adding the dependency ``link`` would form a cycle.
+
+        The parts of an issue inherit its blockers, so the blocker may not wait for those parts either.
+        """
         waiting = {link.source, *find_reachable(link.source, self._work.list_inheriting_parts)}
         return not waiting.isdisjoint(
-            (link.target, *find_reachable(link.target, self._list_awaited))
+            (link.target, *find_reachable(link.target, self._list_blockers))
         )
 
-    def _list_awaited(self, item: IssueId) -> Iterator[IssueId]:
+    def _list_blockers(self, item: IssueId) -> Iterator[IssueId]:
+        """Yield the items that ``item`` waits for, including the blockers accepted for it and for its ancestors."""
         yield from self._work.list_awaited_items(item)
         for holder in (item, *self._work.find_ancestors(item)):
-            yield from self._blockers[holder]
+            yield from self._accepted_blockers[holder]
 
 
 def advise_on_dependencies(
     proposed: Sequence[ProposedDependency], plan: IssueId, audience: Audience
 ) -> Iterator[dict[str, str]]:
-    """Tell the planner which of its dependencies are wrong."""
+    """Yield advice for the planner on each of its proposed dependencies that cannot be linked."""
     if not proposed:
         return
     check = DependencyCheck(plan, audience)
     for dependency in proposed[:MOST_DEPENDENCIES]:
         for blocker in dependency.needs[:MOST_DEPENDENCIES]:
-            if obstacle := check.accept(check.find_link(dependency.item, blocker)):
-                text = f"In dependencies, it cannot need {blocker[:100]}. {_ADVICE[obstacle]}"
+            if obstacle := check.accept_link(check.resolve_link(dependency.item, blocker)):
+                text = (
+                    f"In dependencies, it cannot need {blocker[:100]}. {_PLANNER_ADVICE[obstacle]}"
+                )
                 yield {"key": dependency.item[:100], "text": text}

@@ -1,4 +1,4 @@
-"""What people with rights have written under a plan, as its planner gets it."""
+"""Fetches the comments that people with rights have written under a plan, for the planner of a split."""
 
 from bot.api.comments import Send, fetch_thread
 from bot.api.passage import Passages
@@ -8,13 +8,14 @@ from bot.text.credential_files import mask_credentials
 from bot.text.plain import shortened
 from bot.vocabulary import IssueId
 
-COMMENT_LIMIT = 6_000
-DISCUSSION_LIMIT = 40_000
-"""Code points of one comment, and of all."""
-_SHORTEST_CUT = 200
-"""Less of a comment says nothing."""
-_FRAME = 60
-"""Code points of the author and the date."""
+MAX_COMMENT_CHARS = 6_000
+"""The maximum length of one comment, in code points."""
+MAX_DISCUSSION_CHARS = 40_000
+"""The maximum length of all comments together, in code points."""
+_MIN_TRUNCATED_COMMENT_CHARS = 200
+"""A comment is not truncated to fewer code points than this, since it would say nothing."""
+_COMMENT_OVERHEAD_CHARS = 60
+"""The code points that are counted for a comment's author and date."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,29 +27,31 @@ class PlanComment:
 
 @dataclass(frozen=True, slots=True)
 class Discussion:
-    """``comments``: the oldest first. ``is_whole`` is false if some are missing or cut."""
+    """The comments under a plan that its planner gets."""
 
     comments: tuple[PlanComment, ...] = ()
+    """The comments, oldest first."""
     is_whole: bool = True
+    """False if some comments are missing or truncated."""
 
 
 async def fetch_discussion(plan: IssueId, room: int, passages: Passages, send: Send) -> Discussion:
-    """Fetch the newest comments that fit into ``room`` code points. They stay out of the log."""
+    """Fetch the newest comments under ``plan`` that fit into ``room`` code points. They stay out of the log."""
     thread = await fetch_thread(plan, passages.state, send)
-    room = min(room, DISCUSSION_LIMIT)
-    kept: list[PlanComment] = []
+    room = min(room, MAX_DISCUSSION_CHARS)
+    comments: list[PlanComment] = []
     is_whole = thread.missing is None
     for comment in thread.comments:
         text = await comment.read_decision(passages)
         if text is None:
             continue
         text = mask_credentials(text)
-        limit = min(COMMENT_LIMIT, room)
+        limit = min(MAX_COMMENT_CHARS, room)
         is_whole = is_whole and len(text) <= limit
-        if limit < min(len(text), _SHORTEST_CUT):
+        if limit < min(len(text), _MIN_TRUNCATED_COMMENT_CHARS):
             break
-        kept.append(
+        comments.append(
             PlanComment(comment.author.login, timestamp(comment.at), shortened(text, limit))
         )
-        room -= len(kept[-1].text) + _FRAME
-    return Discussion(tuple(reversed(kept)), is_whole)
+        room -= len(comments[-1].text) + _COMMENT_OVERHEAD_CHARS
+    return Discussion(tuple(reversed(comments)), is_whole)

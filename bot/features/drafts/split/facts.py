@@ -1,4 +1,4 @@
-"""The last approved split of each plan, and the facts that change it."""
+"""Defines the table with the last approved split of each plan, and the facts that change it."""
 
 from collections.abc import Callable, Iterator
 
@@ -16,22 +16,24 @@ from bot.vocabulary import DraftId, Index, Instant, IssueId, Relation, RepoId, T
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """An approved issue; its words are in the proposal, under ``key``. ``item``: what it became on GitHub.
-
-    It depends on the parts ``after`` and on ``waits_for``, and no longer on the ``unticked`` ones. ``lines``: the
-    starts of the plan's entries that it is for. ``holds_up``: the existing issues that depend on it.
-    """
+    """One issue of an approved split. Its title and body are in the proposal, under ``key``."""
 
     key: str
     repo: RepoId
     after: tuple[str, ...] = ()
+    """The keys of the other parts that it depends on."""
     waits_for: tuple[IssueId, ...] = ()
+    """The existing items that it depends on."""
     unticked: tuple[str, ...] = ()
+    """The keys of the unticked issues that it needed, and no longer depends on."""
     lines: tuple[int, ...] = ()
+    """The start offsets of the plan's entries that it is for."""
     item: IssueId | None = None
+    """The issue that it became on GitHub, once it is filed."""
     linked: bool = False
     closed: bool = False
     holds_up: tuple[IssueId, ...] = ()
+    """The existing issues that depend on it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,71 +46,81 @@ class NewDependency:
 
 @dataclass(frozen=True, slots=True)
 class Split:
-    """``by`` approved the proposal ``body``. ``at``: when its last issue was linked, or else when it was approved.
-
-    ``underway``: its issues are being filed, or closed if it is ``undone``.
-    """
+    """The last approved split of a plan, and how far its issues have been filed or closed."""
 
     draft: DraftId
     body: TextId
     by: Provenance
+    """The person who approved the proposal ``body``."""
     at: Instant
+    """The time at which its last issue was linked, or else at which it was approved."""
     parts: tuple[Part, ...]
     undone: Provenance | None = None
+    """The person who undid the split, if anybody did."""
     underway: bool = True
+    """Whether its issues are still being filed, or being closed if it is ``undone``."""
     dependencies: tuple[NewDependency, ...] = ()
 
-    def part(self, key: str) -> Part:
-        return next(one for one in self.parts if one.key == key)
+    def get_part(self, key: str) -> Part:
+        return next(part for part in self.parts if part.key == key)
 
     def list_new_links(self) -> Iterator[Link]:
-        """List the dependencies that it gives to the issues that the plan had already."""
+        """List the dependencies that this split adds to the issues that the plan had already."""
         yield from (dependency.link for dependency in self.dependencies)
         for part in self.parts:
             if part.item is not None:
                 yield from (Link(item, Relation.DEPENDS_ON, part.item) for item in part.holds_up)
 
 
-def without_local_login(by: Provenance) -> Provenance:
-    """Call the person at the terminal "operator", since issues name who approved them."""
+def hide_local_login(by: Provenance) -> Provenance:
+    """Replace the login of the person at the terminal with "operator", since filed issues name who approved them."""
     return replace(by, login=DASHBOARD_OPERATOR.login) if by.by == OPERATOR else by
 
 
-def _moved(split: Split, item: IssueId, to: IssueId) -> Split:
+def _follow_transferred_item(split: Split, item: IssueId, new_item: IssueId) -> Split:
+    """Return ``split`` with each reference to a transferred ``item`` in its parts and dependencies set to
+    ``new_item``.
+    """
+
     def move_link(link: Link) -> Link:
-        source, target = (to if end == item else end for end in (link.source, link.target))
+        source, target = (new_item if end == item else end for end in (link.source, link.target))
         return Link(source, link.relation, target)
 
     def move_part(part: Part) -> Part:
-        holds_up = tuple(to if waiting == item else waiting for waiting in part.holds_up)
-        return replace(part, item=to if part.item == item else part.item, holds_up=holds_up)
+        holds_up = tuple(new_item if waiting == item else waiting for waiting in part.holds_up)
+        return replace(part, item=new_item if part.item == item else part.item, holds_up=holds_up)
 
     parts = tuple(map(move_part, split.parts))
-    dependencies = tuple(replace(new, link=move_link(new.link)) for new in split.dependencies)
+    dependencies = tuple(
+        replace(dependency, link=move_link(dependency.link)) for dependency in split.dependencies
+    )
     moved = replace(split, parts=parts, dependencies=dependencies)
     return split if moved == split else moved
 
 
-SPLITS = FeatureTable("splits", IssueId, Split, moved=_moved)
-PARTS = FeatureTable("split-parts", IssueId, bool, carried=prefer_new_item_row)
-"""The issues of all splits: true once an approval has linked one, false while it is only recognised."""
+SPLITS = FeatureTable("splits", IssueId, Split, moved=_follow_transferred_item)
+SPLIT_ISSUES = FeatureTable("split-parts", IssueId, bool, carried=prefer_new_item_row)
+"""The issues of all splits. The value is true once an approval has linked the issue, and false while it is
+only recognised.
+"""
 
 
 @kind("split-approved")
 class SplitApproved(Fact):
-    """``parts``: each after those that it depends on."""
+    """Records that a split of the plan ``item`` was approved, so that its issues are filed."""
 
     item: IssueId
     draft: DraftId
     body: TextId
     provenance: Provenance
     parts: tuple[Part, ...]
+    """The issues to file, each after those that it depends on."""
     dependencies: tuple[NewDependency, ...] = ()
 
 
 @kind("part-linked")
 class PartLinked(Fact):
-    """The part ``key`` of the split of ``item`` was filed as ``new``, and has its links."""
+    """Records that the part ``key`` of the split of ``item`` was filed as the issue ``new``, and has its links."""
 
     item: IssueId
     key: str
@@ -117,7 +129,9 @@ class PartLinked(Fact):
 
 @kind("part-recognised")
 class PartRecognised(Fact):
-    """ecos once filed ``part`` for the entries at ``lines`` in the description ``text`` of the plan ``item``."""
+    """Records that ecos once filed ``part`` for the entries at ``lines`` in the description ``text`` of the
+    plan ``item``.
+    """
 
     item: IssueId
     part: IssueId
@@ -127,91 +141,102 @@ class PartRecognised(Fact):
 
 @kind("split-undone")
 class SplitUndone(Fact):
+    """Records that a person undid the split of ``item``, so that its issues are closed."""
+
     item: IssueId
     provenance: Provenance
 
 
 @kind("split-ended")
 class SplitEnded(Fact):
-    """No write of the split of ``item`` is pending any more."""
+    """Records that no write of the split of ``item`` is pending any more."""
 
     item: IssueId
 
 
-def change(
-    branch: State, plan: IssueId, key: str, how: Callable[[Part], Part], index: Index
+def update_split_part(
+    branch: State, plan: IssueId, key: str, update: Callable[[Part], Part], index: Index
 ) -> None:
+    """Replace the part ``key`` in the split of ``plan`` with what ``update`` returns for it."""
     if (split := SPLITS.of(branch).get(plan)) is not None:
-        parts = tuple(how(one) if one.key == key else one for one in split.parts)
+        parts = tuple(update(part) if part.key == key else part for part in split.parts)
         SPLITS.put(branch, plan, replace(split, parts=parts), index)
 
 
-def _approve(branch: State, fact: SplitApproved, index: Index, now: Instant) -> None:
-    """The lines are noted before their issues exist, so that they follow edits of the plan from now on."""
+def _fold_split_approved(branch: State, fact: SplitApproved, index: Index, now: Instant) -> None:
+    """Store an approved split, and record which lines of the plan its parts are for.
+
+    The lines are recorded before their issues exist, so that they follow edits of the plan from now on.
+    """
     split = Split(
         fact.draft, fact.body, fact.provenance, now, fact.parts, dependencies=fact.dependencies
     )
     SPLITS.put(branch, fact.item, split, index)
     entries = PLAN_ENTRIES.of(branch).get(fact.item)
-    before = FILED_LINES.of(branch).get(fact.item)
-    new = [FiledLine(start, one.key) for one in fact.parts for start in one.lines]
-    if entries is not None and new:
-        earlier = before.lines if before and before.text == entries.text else ()
-        lines = (*(one for one in earlier if one.item), *new)
+    served = FILED_LINES.of(branch).get(fact.item)
+    new_lines = [FiledLine(start, part.key) for part in fact.parts for start in part.lines]
+    if entries is not None and new_lines:
+        earlier_lines = served.lines if served and served.text == entries.text else ()
+        lines = (*(line for line in earlier_lines if line.item), *new_lines)
         FILED_LINES.put(branch, fact.item, FiledLines(entries.text, lines), index)
 
 
-def _link(branch: State, fact: PartLinked, index: Index, now: Instant) -> None:
+def _fold_part_linked(branch: State, fact: PartLinked, index: Index, now: Instant) -> None:
+    """Mark a part as linked, and record its new issue for the plan's lines that it serves."""
     if (split := SPLITS.of(branch).get(fact.item)) is not None:
         SPLITS.put(branch, fact.item, replace(split, at=now), index)
-    change(branch, fact.item, fact.key, lambda part: replace(part, linked=True), index)
-    PARTS.put(branch, fact.new, True, index)
+    update_split_part(branch, fact.item, fact.key, lambda part: replace(part, linked=True), index)
+    SPLIT_ISSUES.put(branch, fact.new, True, index)
     if (served := FILED_LINES.of(branch).get(fact.item)) is not None:
         lines = tuple(
-            FiledLine(one.start, item=fact.new) if one.key == fact.key else one
-            for one in served.lines
+            FiledLine(line.start, item=fact.new) if line.key == fact.key else line
+            for line in served.lines
         )
         FILED_LINES.put(branch, fact.item, replace(served, lines=lines), index)
 
 
-def _recognise(branch: State, fact: PartRecognised, index: Index, now: Instant) -> None:
-    PARTS.put(branch, fact.part, False, index)
+def _fold_part_recognised(branch: State, fact: PartRecognised, index: Index, now: Instant) -> None:
+    """Record a recognised issue as part of a split, with its lines if the plan's text has not changed since."""
+    SPLIT_ISSUES.put(branch, fact.part, False, index)
     entries = PLAN_ENTRIES.of(branch).get(fact.item)
-    before = FILED_LINES.of(branch).get(fact.item)
+    served = FILED_LINES.of(branch).get(fact.item)
     if entries is not None and entries.text == fact.text and fact.lines:
-        earlier = before.lines if before and before.text == entries.text else ()
-        found = (FiledLine(start, item=fact.part) for start in fact.lines)
-        FILED_LINES.put(branch, fact.item, FiledLines(entries.text, (*earlier, *found)), index)
+        earlier_lines = served.lines if served and served.text == entries.text else ()
+        new_lines = (FiledLine(start, item=fact.part) for start in fact.lines)
+        FILED_LINES.put(
+            branch, fact.item, FiledLines(entries.text, (*earlier_lines, *new_lines)), index
+        )
 
 
-def _undo(branch: State, fact: SplitUndone, index: Index, now: Instant) -> None:
+def _fold_split_undone(branch: State, fact: SplitUndone, index: Index, now: Instant) -> None:
     if (split := SPLITS.of(branch).get(fact.item)) is not None:
         SPLITS.put(branch, fact.item, replace(split, undone=fact.provenance, underway=True), index)
 
 
-def _end(branch: State, fact: SplitEnded, index: Index, now: Instant) -> None:
+def _fold_split_ended(branch: State, fact: SplitEnded, index: Index, now: Instant) -> None:
+    """Mark a split as no longer underway, and forget the lines for which no issue was filed."""
     if (split := SPLITS.of(branch).get(fact.item)) is not None:
         SPLITS.put(branch, fact.item, replace(split, underway=False), index)
     if (served := FILED_LINES.of(branch).get(fact.item)) is not None:
-        filed = tuple(one for one in served.lines if one.item)
-        FILED_LINES.put(branch, fact.item, replace(served, lines=filed), index)
+        filed_lines = tuple(line for line in served.lines if line.item)
+        FILED_LINES.put(branch, fact.item, replace(served, lines=filed_lines), index)
 
 
-def _approved(fact: SplitApproved, log: LogFormatter) -> str:
-    parts = ", ".join(f"{one.key} in {log.format_repository(one.repo)}" for one in fact.parts)
-    links = "".join(f"; {log.format_link(new.link)}" for new in fact.dependencies)
+def _describe_split_approved(fact: SplitApproved, log: LogFormatter) -> str:
+    parts = ", ".join(f"{part.key} in {log.format_repository(part.repo)}" for part in fact.parts)
+    links = "".join(f"; {log.format_link(dependency.link)}" for dependency in fact.dependencies)
     return f"draft {fact.draft} splits {log.format_item(fact.item)} into {parts or 'no new issue'}{links}"
 
 
 FOLDS = (
-    Fold(SplitApproved, _approve),
-    Fold(PartLinked, _link),
-    Fold(PartRecognised, _recognise),
-    Fold(SplitUndone, _undo),
-    Fold(SplitEnded, _end),
+    Fold(SplitApproved, _fold_split_approved),
+    Fold(PartLinked, _fold_part_linked),
+    Fold(PartRecognised, _fold_part_recognised),
+    Fold(SplitUndone, _fold_split_undone),
+    Fold(SplitEnded, _fold_split_ended),
 )
-SENTENCES = (
-    LogDescription(SplitApproved, _approved),
+LOG_DESCRIPTIONS = (
+    LogDescription(SplitApproved, _describe_split_approved),
     LogDescription(
         PartLinked,
         lambda fact, log: (

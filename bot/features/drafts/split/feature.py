@@ -1,4 +1,4 @@
-"""What splits add to the tables of the core, besides what all drafts have."""
+"""Declares the rules, folds, writes and workers that splits add to the core, besides those that all drafts have."""
 
 from bot.features.drafts.split import approval, facts, recognition, rules, served, texts, writes
 from bot.orchestrator.feature import Feature
@@ -6,21 +6,21 @@ from bot.state.feature_tables.plans import FILED_LINES
 
 SPLITTING = Feature(
     folds=(*facts.FOLDS, served.FOLD),
-    tables=(facts.SPLITS, facts.PARTS, FILED_LINES),
-    message_renderers=texts.WORDINGS,
+    tables=(facts.SPLITS, facts.SPLIT_ISSUES, FILED_LINES),
+    message_renderers=texts.MESSAGE_RENDERERS,
     log_descriptions=(
-        *facts.SENTENCES,
-        rules.SENTENCE,
-        recognition.SENTENCE,
-        served.SENTENCE,
-        *writes.SENTENCES,
+        *facts.LOG_DESCRIPTIONS,
+        rules.LOG_DESCRIPTION,
+        recognition.LOG_DESCRIPTION,
+        served.LOG_DESCRIPTION,
+        *writes.LOG_DESCRIPTIONS,
     ),
-    item_explainers=(texts.reasons,),
+    item_explainers=(texts.explain_splits,),
     undo_handlers=(rules.REVERSAL,),
     write_kinds=writes.WRITES,
     receipt_handlers=writes.RECEIPTS,
-    rules=(rules.advanced, served.followed, recognition.link_found_part),
+    rules=(rules.decide_split_advanced, served.decide_lines_moved, recognition.link_found_part),
     decision_inputs=(approval.NEEDS, rules.NEEDS, served.NEEDS, recognition.NEEDS),
     workers=(rules.SplitWatcher, recognition.PartFinder),
-    final_rules=(rules.due,),
+    final_rules=(rules.list_split_actions,),
 )

@@ -1,6 +1,7 @@
-"""What the end of a filed issue says about its split: the plan, its lines, and what the issue depends on. Pure.
+"""Writes and parses what the end of a filed issue says about its split: the plan, its lines, and its blockers. Pure.
 
-The footer names the plan. A hidden line below it has the rest; issues that an earlier release filed lack it.
+The footer names the plan. A hidden line below it has the rest; issues that an earlier release filed lack that
+line.
 """
 
 import re
@@ -19,53 +20,60 @@ _FOOTER = re.compile(
     r"^---\n[^\n#/]+ (?P<owner>[\w.-]+)/(?P<name>[\w.-]+)#(?P<number>[0-9]{1,9})\. [^\n]*`[0-9a-f]{8}`[^\n]*\Z",
     re.MULTILINE,
 )
-_DETAILS = re.compile(
+_HIDDEN_DETAILS = re.compile(
     r"\n\n<!-- ecos:part lines(?P<lines>(?: [0-9a-f]{20})*) needs(?P<needs>(?: [0-9]{1,15}/[0-9]{1,9})*) -->"
 )
 
 
 @dataclass(frozen=True, slots=True)
 class SplitOrigin:
-    """``lines``: digests of the words of the plan's lines that the issue is for."""
+    """What the end of a filed issue says about the split that it comes from."""
 
     plan: IssueRef
     lines: frozenset[str]
+    """The digests of the words of the plan's lines that the issue is for."""
     needs: tuple[IssueId, ...]
 
 
-def write_details(lines: Iterable[str], needs: Iterable[IssueId]) -> str:
-    """Return what follows the footer."""
+def render_hidden_details(lines: Iterable[str], needs: Iterable[IssueId]) -> str:
+    """Render the HTML comment that follows the footer, with the digests of the plan's ``lines`` and the
+    issue's blockers.
+    """
     blockers = (f"{item.repo}/{item.number}" for item in needs)
     words = ("ecos:part", "lines", *sorted(lines), "needs", *blockers)
     return f"\n\n<!-- {' '.join(words)} -->"
 
 
-def without_details(body: str) -> str:
-    return _DETAILS.sub("", body.replace("\r\n", "\n"))
+def strip_hidden_details(body: str) -> str:
+    return _HIDDEN_DETAILS.sub("", body.replace("\r\n", "\n"))
 
 
-def read_origin(body: str) -> SplitOrigin | None:
-    """Read the body of an issue that ecos wrote. Only its end counts, since an agent's words may stand above."""
+def parse_split_origin(body: str) -> SplitOrigin | None:
+    """Parse the split's origin from the body of an issue that ecos wrote, or return None if it has no such footer.
+
+    Only the end of the body counts, since an agent's words may stand above.
+    """
     text = text_of(body.replace("\r\n", "\n"))
-    footer = _FOOTER.search(without_details(text).rstrip())
+    footer = _FOOTER.search(strip_hidden_details(text).rstrip())
     if footer is None:
         return None
     plan = IssueRef(RepoName(footer["owner"], footer["name"]), int(footer["number"]))
-    lines, needs = (_DETAILS.findall(text) or [("", "")])[-1]
+    lines, needs = (_HIDDEN_DETAILS.findall(text) or [("", "")])[-1]
     pairs = (blocker.split("/") for blocker in needs.split())
     blockers = tuple(IssueId(RepoId(int(repo)), int(number)) for repo, number in pairs)
     return SplitOrigin(plan, frozenset(lines.split()), blockers)
 
 
-def find_plan(origin: SplitOrigin, state: State) -> IssueId | None:
-    home = state.resolve_repository_name(origin.plan.repo)
-    if home is None:
+def find_origin_plan(origin: SplitOrigin, state: State) -> IssueId | None:
+    """Return the plan that ``origin`` names, following a transfer, or None if its repository is unknown."""
+    repository = state.resolve_repository_name(origin.plan.repo)
+    if repository is None:
         return None
-    plan = IssueId(home.snapshot.id, origin.plan.number)
+    plan = IssueId(repository.snapshot.id, origin.plan.number)
     return state.moved.get(plan, plan)
 
 
-def digest_lines(description: str) -> dict[int, str]:
-    """Return the digest of each entry's words, by its start."""
+def digest_plan_entries(description: str) -> dict[int, str]:
+    """Return the digest of the words of each entry in ``description``, keyed by the entry's start offset."""
     entries = outline(read(description), grammar(), WORDS_LIMIT)
     return {entry.start: digest(entry.words) for entry in entries}

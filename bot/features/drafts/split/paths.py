@@ -11,98 +11,114 @@ from bot.crews.proposal import LeftOut, Proposal, ProposedIssue, Verdict
 from bot.crews.split.course import Remark
 from bot.github.files.tree import Tree
 
-MOST_FILES = 5
-"""That show one line to be done."""
+MAX_EVIDENCE_FILES = 5
+"""The maximum number of files that count as evidence that one line of the plan is done."""
 
 _PATH = r"(?:(?P<repository>[\w./-]+):(?=[^\W\d]|\.))?(?:\./)?(?P<path>[\w.][\w.@+\[\]/-]*)"
-_PLACE = r"(?::[0-9][0-9-]*|::[\w:]+|#L[0-9L-]+)?"
-_MARK = r"(?P<mark> ?\((?:new|nouveau|nouvelle|à créer)\b[^()\n]{0,20}\))?"
-_FILE = re.compile(_PATH + _PLACE)
-_PIECE = re.compile(
+_LOCATION_SUFFIX = r"(?::[0-9][0-9-]*|::[\w:]+|#L[0-9L-]+)?"
+_NEW_MARK = r"(?P<mark> ?\((?:new|nouveau|nouvelle|à créer)\b[^()\n]{0,20}\))?"
+_FILE_REFERENCE = re.compile(_PATH + _LOCATION_SUFFIX)
+_CODE_OR_PATH = re.compile(
     r"(?s:(?P<fence>```+|~~~+).*?(?:(?P=fence)|\Z))"
-    rf"|(?:`(?P<code>[^`\n]+)`|(?<![^\s(])(?P<bare>[\w.:-]+/[\w./-]*\.\w+)(?![\w/])){_MARK}",
+    rf"|(?:`(?P<code>[^`\n]+)`|(?<![^\s(])(?P<bare>[\w.:-]+/[\w./-]*\.\w+)(?![\w/])){_NEW_MARK}",
     re.IGNORECASE,
 )
-"""A block of code, which is skipped; a span of code; or a path in prose."""
-_SOURCE = re.compile(
+"""Matches a code block, which is skipped, a span of inline code, or a path in prose."""
+_SOURCE_FILE_EXTENSION = re.compile(
     r"[^/]\.(?:py|[jt]sx?|mjs|go|rs|rb|java|kt|cs|cpp|php|sh|ps1|sql|html|css|vue|md|rst|toml|ya?ml)$"
 )
 _EXTENSION = re.compile(r"\.[A-Za-z]\w{0,9}$")
-_HOST = re.compile(r"[\w.-]+\.(?:com|org|net|io|dev)/")
+_HOST_NAME = re.compile(r"[\w.-]+\.(?:com|org|net|io|dev)/")
 
 
 @dataclass(frozen=True, slots=True)
 class CheckedPaths:
-    """``proposal`` has only files that exist, and marks each missing path as new. ``remarks`` are for the planner."""
+    """The result of checking the paths in a proposal against the repositories' files."""
 
     proposal: Proposal
+    """The proposal with only existing files as evidence, and with each missing path marked as new."""
     remarks: tuple[Remark, ...]
+    """The remarks on wrong paths, for the planner."""
 
 
-def list_repositories(proposal: Proposal) -> set[str]:
-    """Return the names of the repositories in which ``proposal`` names paths. The plan's own is the empty name."""
+def list_repositories_with_paths(proposal: Proposal) -> set[str]:
+    """Return the names of the repositories in which ``proposal`` names paths. The empty name means the plan's own."""
     names = set()
     for issue in proposal.issues:
-        for piece in _PIECE.finditer(issue.body):
-            if file := _read_path(piece):
+        for match in _CODE_OR_PATH.finditer(issue.body):
+            if file := _parse_path(match):
                 names.add(file["repository"] or issue.repository)
     for entry in proposal.left_out:
-        names.update(_split_file(name)[0] for name in entry.files[:MOST_FILES])
+        names.update(
+            _split_repository_and_path(name)[0] for name in entry.files[:MAX_EVIDENCE_FILES]
+        )
     return names
 
 
 def check_paths(proposal: Proposal, trees: Mapping[str, Tree], mark: str) -> CheckedPaths:
-    """Check the paths. ``trees``: by the names of :func:`list_repositories`, where ecos may and can list the files."""
-    checker = _Checker(trees, mark, set(_find_marked_paths(proposal)), [])
-    issues = tuple(map(checker.mark_issue, proposal.issues))
+    """Check the paths in ``proposal`` against ``trees``, and put ``mark`` after those that do not exist.
+
+    ``trees`` is keyed by the names from :func:`list_repositories_with_paths`. It has the repositories whose
+    files ecos may and can list.
+    """
+    checker = _PathChecker(trees, mark, set(_find_paths_marked_new(proposal)), [])
+    issues = tuple(map(checker.mark_missing_paths, proposal.issues))
     left_out = tuple(map(checker.keep_existing_files, proposal.left_out))
     checked = replace(proposal, issues=issues, left_out=left_out)
     return CheckedPaths(checked, tuple(checker.remarks))
 
 
 @dataclass(frozen=True, slots=True)
-class _Checker:
-    """``announced``: the paths that some issue marks as new."""
+class _PathChecker:
+    """Corrects the paths in the parts of one proposal, and collects remarks for the planner."""
 
     trees: Mapping[str, Tree]
     mark: str
     announced: set[str]
+    """The paths that some issue of the proposal marks as new."""
     remarks: list[Remark]
 
-    def mark_issue(self, issue: ProposedIssue) -> ProposedIssue:
-        """Return the issue with a mark after the first mention of each missing path, and after no other path."""
-        marked: set[str] = set()
+    def mark_missing_paths(self, issue: ProposedIssue) -> ProposedIssue:
+        """Return ``issue`` with a "new" mark after the first mention of each missing path, and after no
+        existing path.
+        """
+        marked_paths: set[str] = set()
 
-        def correct(piece: re.Match[str]) -> str:
-            file = _read_path(piece)
+        def correct_mark(match: re.Match[str]) -> str:
+            file = _parse_path(match)
             tree = self.trees.get(file["repository"] or issue.repository) if file else None
             if file is None or tree is None or not tree.is_complete:
-                return piece[0]
+                return match[0]
             path = file["path"]
-            unmarked = piece[0].removesuffix(piece["mark"] or "")
-            if not (piece["mark"] or _looks_like_path(path, tree)):
-                return piece[0]
-            if _exists(path, tree, is_exact=bool(piece["mark"])):
-                if piece["mark"]:
+            unmarked = match[0].removesuffix(match["mark"] or "")
+            if not (match["mark"] or _looks_like_path(path, tree)):
+                return match[0]
+            if _path_exists(path, tree, is_exact=bool(match["mark"])):
+                if match["mark"]:
                     advice = f"{path} is marked as new, but exists. Ask only for what it lacks."
                     self.remarks.append(Remark(issue.key, advice))
                 return unmarked
-            if path in marked:
-                return piece[0]
-            marked.add(path)
+            if path in marked_paths:
+                return match[0]
+            marked_paths.add(path)
             if path not in self.announced:
                 advice = f"{path} does not exist. Correct the path, or write (new) after it."
                 self.remarks.append(Remark(issue.key, advice))
             return f"{unmarked} {self.mark}"
 
-        return replace(issue, body=_PIECE.sub(correct, issue.body))
+        return replace(issue, body=_CODE_OR_PATH.sub(correct_mark, issue.body))
 
     def keep_existing_files(self, entry: LeftOut) -> LeftOut:
+        """Return ``entry`` with only those files that exist as evidence that it is done. Other verdicts keep
+        no files.
+        """
         if entry.verdict is not Verdict.DONE:
             return replace(entry, files=())
-        names = entry.files[:MOST_FILES]
+        names = entry.files[:MAX_EVIDENCE_FILES]
         files = [
-            f"{home}:{path}" for home, path in map(_split_file, names) if self._has(home, path)
+            f"{repository}:{path}"
+            for repository, path in map(_split_repository_and_path, names)
+            if self._has_file(repository, path)
         ]
         if not files or len(files) < len(names):
             advice = (
@@ -112,41 +128,43 @@ class _Checker:
             self.remarks.append(Remark(entry.line, advice))
         return replace(entry, files=tuple(dict.fromkeys(name.lstrip(":") for name in files)))
 
-    def _has(self, repository: str, path: str) -> bool:
+    def _has_file(self, repository: str, path: str) -> bool:
         return repository in self.trees and path in self.trees[repository].sizes
 
 
-def _split_file(name: str) -> tuple[str, str]:
+def _split_repository_and_path(name: str) -> tuple[str, str]:
     """Return the repository and the path of ``repository:path``, without a line's number."""
-    repository, _, path = re.sub(f"{_PLACE}$", "", name.strip("` ")).rpartition(":")
+    repository, _, path = re.sub(f"{_LOCATION_SUFFIX}$", "", name.strip("` ")).rpartition(":")
     return repository, path.removeprefix("./")
 
 
-def _read_path(piece: re.Match[str]) -> re.Match[str] | None:
-    """Return the parts of ``piece`` if it may be a path."""
-    file = _FILE.fullmatch(piece["code"] or piece["bare"] or "")
-    if file is None or file["path"].startswith("..") or _HOST.match(file["path"]):
+def _parse_path(match: re.Match[str]) -> re.Match[str] | None:
+    """Parse the text of ``match`` into its repository and path, or return None if it cannot be a path."""
+    file = _FILE_REFERENCE.fullmatch(match["code"] or match["bare"] or "")
+    if file is None or file["path"].startswith("..") or _HOST_NAME.match(file["path"]):
         return None
-    return file if "/" in file["path"] or _SOURCE.search(file["path"]) else None
+    return file if "/" in file["path"] or _SOURCE_FILE_EXTENSION.search(file["path"]) else None
 
 
 def _looks_like_path(path: str, tree: Tree) -> bool:
-    """Tell a path from the likes of ``application/json``: it has an extension, or begins in a folder that exists."""
+    """Return whether ``path`` has an extension or begins in an existing folder, unlike ``application/json``."""
     if _EXTENSION.search(path) or path.endswith("/"):
         return True
-    return _exists(path.partition("/")[0], tree, is_exact=True)
+    return _path_exists(path.partition("/")[0], tree, is_exact=True)
 
 
-def _exists(path: str, tree: Tree, *, is_exact: bool) -> bool:
-    """Tell whether a file or folder has this path. Unless ``is_exact``, its first folders may be left out."""
-    wanted = f"/{path.rstrip('/')}/"
+def _path_exists(path: str, tree: Tree, *, is_exact: bool) -> bool:
+    """Return whether a file or folder in ``tree`` has this path. Unless ``is_exact``, its first folders may
+    be left out.
+    """
+    needle = f"/{path.rstrip('/')}/"
     if is_exact:
-        return any(f"/{file}/".startswith(wanted) for file in tree.sizes)
-    return any(wanted in f"/{file}/" for file in tree.sizes)
+        return any(f"/{file}/".startswith(needle) for file in tree.sizes)
+    return any(needle in f"/{file}/" for file in tree.sizes)
 
 
-def _find_marked_paths(proposal: Proposal) -> Iterator[str]:
+def _find_paths_marked_new(proposal: Proposal) -> Iterator[str]:
     for issue in proposal.issues:
-        for piece in _PIECE.finditer(issue.body):
-            if piece["mark"] and (file := _read_path(piece)):
+        for match in _CODE_OR_PATH.finditer(issue.body):
+            if match["mark"] and (file := _parse_path(match)):
                 yield file["path"]

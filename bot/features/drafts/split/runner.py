@@ -6,14 +6,17 @@ from functools import partial
 from bot.crews import strict_json
 from bot.crews.port import Finished, Step
 from bot.crews.split.course import Part
-from bot.features.drafts.inbounds import BRIEF, LOOKUPS, VERIFIER, CrewReported
+from bot.features.drafts.inbounds import BRIEF_STEP, LOOKUPS_STEP, VERIFIER_STEP, CrewReported
 from bot.features.drafts.split import writer
-from bot.features.drafts.split.dependencies.section import add_dependencies, describe_refused
+from bot.features.drafts.split.dependencies.section import (
+    add_dependency_section,
+    describe_refused_dependencies,
+)
 from bot.features.drafts.split.facts import SPLITS
-from bot.features.drafts.split.lookups import Lookups
-from bot.features.drafts.split.outdated.section import add_outdated
+from bot.features.drafts.split.lookups import SplitLookups
+from bot.features.drafts.split.outdated.section import add_outdated_section
 from bot.features.drafts.split.wish import read_wish
-from bot.features.drafts.stamps import stamped
+from bot.features.drafts.stamps import stamp_items
 from bot.features.drafts.table import Draft
 from bot.features.drafts.writers.draft_runner import DraftRunner
 from bot.features.drafts.writers.draft_writer import NoDraft
@@ -26,37 +29,45 @@ from bot.vocabulary import DraftId
 
 
 class CrewRunner(DraftRunner):
-    """Writes splits too. They share the day's budget with the other drafts, so one runner has them all."""
+    """The ``DraftRunner`` that also writes splits.
+
+    Splits share the day's budget with the other drafts, so one runner writes them all.
+    """
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._lookups: dict[DraftId, Lookups] = {}
+        self._lookups: dict[DraftId, SplitLookups] = {}
 
-    def _writes(self, purpose: DraftPurpose) -> bool:
-        return purpose is DraftPurpose.SPLIT or super()._writes(purpose)
+    def _handles_purpose(self, purpose: DraftPurpose) -> bool:
+        return purpose is DraftPurpose.SPLIT or super()._handles_purpose(purpose)
 
-    def _watch(self) -> Signal:
-        return self._context.watch_state(SPLITS.of, super()._watch())
+    def _watch_requests(self) -> Signal:
+        return self._context.watch_state(SPLITS.of, super()._watch_requests())
 
-    def _may_begin(self, draft: Draft) -> bool:
-        """While the last split is being filed or undone, it is not known which lines have work."""
-        last = SPLITS.of(self._context.state).get(draft.item)
-        return not (draft.purpose is DraftPurpose.SPLIT and last and last.underway)
+    def _may_begin_draft(self, draft: Draft) -> bool:
+        """Return whether the writing of ``draft`` may begin. A split waits while the last one is being filed or undone.
 
-    async def _draft(self, name: DraftId) -> None:
-        draft = self._open(name)
+        Until then it is not known which lines of the plan have work.
+        """
+        last_split = SPLITS.of(self._context.state).get(draft.item)
+        return not (draft.purpose is DraftPurpose.SPLIT and last_split and last_split.underway)
+
+    async def _write_draft(self, name: DraftId) -> None:
+        draft = self._get_unwritten_draft(name)
         if draft is not None and draft.purpose is DraftPurpose.SPLIT:
             try:
-                await self._split(name, draft)
+                await self._write_split(name, draft)
             finally:
                 self._lookups.pop(name, None)
         else:
-            await super()._draft(name)
+            await super()._write_draft(name)
 
-    async def _step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
-        """The planner reads files only in its first step. After that, log which it read."""
-        await super()._step(name, step, booked)
-        draft = self._open(name)
+    async def _log_agent_step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
+        """Log a step of the crew. After the planner's first step, also log which files it read, since it
+        reads none later.
+        """
+        await super()._log_agent_step(name, step, booked)
+        draft = self._get_unwritten_draft(name)
         lookups = self._lookups.get(name)
         if (
             draft
@@ -64,51 +75,71 @@ class CrewRunner(DraftRunner):
             and step.name == Part.PLANNER
             and self._context.limits.model_reads_code
         ):
-            await self._log(name, draft.item, LOOKUPS, lookups.write_readings(), stands=())
+            await self._log_own_step(
+                name, draft.item, LOOKUPS_STEP, lookups.serialize_file_readings(), stands=()
+            )
 
-    async def _split(self, name: DraftId, draft: Draft) -> None:
-        """The last step notes all items that the crew read or the proposal names, so that erasures reach them."""
+    async def _write_split(self, draft_id: DraftId, draft: Draft) -> None:
+        """Write the draft of a split: brief the crew, run it, verify its proposal, and report the text.
+
+        The last step records all items that the crew read or the proposal names, so that erasures reach them.
+        """
         context = self._context
         item = draft.item
-        lookups = self._lookups[name] = Lookups(item, context, self._gather_dependencies)
+        lookups = self._lookups[draft_id] = SplitLookups(item, context, self._gather_dependencies)
         if len(draft.steps) > 1:
-            await lookups.resume(lookups.words(dict(draft.steps).get(LOOKUPS)))
+            await lookups.restore_file_readings(lookups.words(dict(draft.steps).get(LOOKUPS_STEP)))
         if not draft.steps:
             await log_part_matches(item, context)  # The plan may have been edited a moment ago.
-            plan = stamped((item,), item, context.state)
-            if (first := await lookups.brief(DraftPurpose.SPLIT)) is None:
+            plan_stamp = stamp_items((item,), item, context.state)
+            if (new_brief := await lookups.build_brief(DraftPurpose.SPLIT)) is None:
                 raise NoDraft(CrewFault.EMPTY)
-            first = replace(first, wish=read_wish(draft, first, self._audience(item)))
-            stands = (*plan, *stamped((one.item for one in first.work), item, context.state))
-            await self._log(name, item, BRIEF, strict_json.brief_text(first), stands)
-        draft, made = self._briefed(name)
+            new_brief = replace(
+                new_brief, wish=read_wish(draft, new_brief, self._build_audience(item))
+            )
+            stands = (
+                *plan_stamp,
+                *stamp_items((work.item for work in new_brief.work), item, context.state),
+            )
+            await self._log_own_step(
+                draft_id, item, BRIEF_STEP, strict_json.brief_text(new_brief), stands
+            )
+        draft, brief = self._require_draft_and_brief(draft_id)
         finished = Finished((), DraftEngine.TEMPLATE, fault=CrewFault.UNAPPROVED)
         verified = None
-        if made.text:
-            finished = await self._found(name, partial(lookups.answer, made))
+        if brief.text:
+            finished = await self._run_crew(draft_id, partial(lookups.answer_question, brief))
         if finished.proposal is not None:
-            verified = await lookups.verified(finished.proposal, made)
-        draft, _ = self._briefed(name)  # raises if something was erased or hidden meanwhile
-        gaps = lookups.describe_unseen(made)
-        gaps += describe_refused(verified, item, self._audience(item))
-        split = writer.made(made, finished, verified, self._audience(item), gaps)
-        if verified is not None or made.wish is None:  # Only a model can meet a wish.
-            split = add_dependencies(split, verified, draft, self._audience(item))
-            split = add_outdated(split, item, self._audience(item))
-        more = {*lookups.shown, *split.cites} - {one.item for one in draft.stands}
-        flaws = (f"{one.key} {one.flaw}" for one in (verified.problems if verified else ()))
-        stands = (*draft.stands, *stamped(more, item, context.state))
-        await self._log(
-            name,
+            verified = await lookups.verify_model_proposal(finished.proposal, brief)
+        draft, _ = self._require_draft_and_brief(
+            draft_id
+        )  # raises if something was erased or hidden meanwhile
+        caveats = lookups.describe_unseen_sources(brief)
+        caveats += describe_refused_dependencies(verified, item, self._build_audience(item))
+        split = writer.render_proposal(
+            brief, finished, verified, self._build_audience(item), caveats
+        )
+        if verified is not None or brief.wish is None:  # Only a model can meet a wish.
+            split = add_dependency_section(split, verified, draft, self._build_audience(item))
+            split = add_outdated_section(split, item, self._build_audience(item))
+        further_items = {*lookups.shown_items, *split.cites} - {
+            cited.item for cited in draft.stands
+        }
+        flaws = (
+            f"{problem.key} {problem.flaw}" for problem in (verified.problems if verified else ())
+        )
+        stands = (*draft.stands, *stamp_items(further_items, item, context.state))
+        await self._log_own_step(
+            draft_id,
             item,
-            VERIFIER,
+            VERIFIER_STEP,
             ", ".join(flaws) or ("no problems" if verified else "no proposal of a model"),
             stands,
         )
-        texts = () if split.text is None else (self._text(split.text, item),)
-        needs_model = made.wish is not None and verified is None
+        texts = () if split.text is None else (self._make_stored_text(split.text, item),)
+        needs_model = brief.wish is not None and verified is None
         report = CrewReported(
-            name,
+            draft_id,
             item,
             split.engine,
             report=None,
@@ -117,4 +148,4 @@ class CrewRunner(DraftRunner):
             trouble=finished.trouble,
             fault=split.fault or (None if texts or needs_model else CrewFault.EMPTY),
         )
-        await self._report(report, texts)
+        await self._log_report(report, texts)

@@ -1,4 +1,4 @@
-"""Finds the lines that issues were filed for again, after an edit of the plan."""
+"""Follows the lines of a plan that issues were filed for through edits of the plan."""
 
 from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
@@ -27,109 +27,134 @@ from bot.text.outline import outline
 from bot.text.relations import grammar
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
-SIMILAR = 0.5
-"""A new line with this share of the words of a line that is gone is that line, reworded."""
-COMPARED = 50
-"""How many new lines are compared with each line that is gone."""
+MIN_REWORDING_SIMILARITY = 0.5
+"""The share of words that a new line must have in common with a removed line to count as its rewording."""
+MAX_COMPARED_LINES = 50
+"""The maximum number of new lines that are compared with each removed line."""
 
-Moves = tuple[tuple[int, int], ...]
+LineMoves = tuple[tuple[int, int], ...]
+"""Pairs of a line's start offset before an edit and its start offset after the edit."""
 
 
 @kind("served-lines-found")
 class LinesFound(Detail):
-    """``moves``: the starts of lines in the text ``before``, each with its start in ``text``."""
+    """Says where the lines that issues were filed for are after an edit of the plan ``item``."""
 
     item: IssueId
     before: TextId
     text: TextId
-    moves: Moves
+    moves: LineMoves
+    """The start offsets of lines in the text ``before``, each with its start offset in ``text``."""
 
 
 @kind("served-lines-moved")
 class LinesMoved(Fact):
-    """As in ``LinesFound``. The other lines are gone."""
+    """Records where the lines that issues were filed for are in the plan's new ``text``.
+
+    ``moves`` is as in ``LinesFound``. The lines that it lacks are gone.
+    """
 
     item: IssueId
     text: TextId
-    moves: Moves
+    moves: LineMoves
 
 
-async def _ask(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+async def _find_moved_lines(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """Return a ``LinesFound`` for each plan with filed issues whose description the inbound changes."""
     table = FILED_LINES.of(asked.state)
-    found = list[Detail]()
+    details = list[Detail]()
     if not table:
         return (), ()
-    for one in list_incoming_texts(asked.inbound, asked.state, asked.app.user):
-        served = None if one.origin.comment else table.get(one.origin.item)
-        if served is None or one.text is None or one.text == served.text:
+    for incoming in list_incoming_texts(asked.inbound, asked.state, asked.app.user):
+        served = None if incoming.origin.comment else table.get(incoming.origin.item)
+        if served is None or incoming.text is None or incoming.text == served.text:
             continue
-        words = (
-            await asking.read_texts(TextRequest((served.text, one.text), (), grammar()))
+        contents = (
+            await asking.read_texts(TextRequest((served.text, incoming.text), (), grammar()))
         ).contents
         starts = {line.start for line in served.lines}
-        moved = moves(words.get(served.text, ""), words.get(one.text, ""), starts)
-        found.append(LinesFound(one.origin.item, served.text, one.text, tuple(moved)))
-    return tuple(found), ()
+        moved = match_moved_lines(
+            contents.get(served.text, ""), contents.get(incoming.text, ""), starts
+        )
+        details.append(LinesFound(incoming.origin.item, served.text, incoming.text, tuple(moved)))
+    return tuple(details), ()
 
 
-def moves(before: str, after: str, starts: set[int]) -> Iterator[tuple[int, int]]:
-    """Lines with the same words are paired in their order; then each other of ``starts`` gets the most similar."""
+def match_moved_lines(old_text: str, new_text: str, starts: set[int]) -> Iterator[tuple[int, int]]:
+    """Yield the old and the new start offset of each line in ``starts`` that is found again in ``new_text``.
+
+    Lines with the same words are paired in their order. Then each remaining line gets the most similar new
+    line.
+    """
     unpaired: dict[str, list[Entry]] = {}
-    for line in _boxes(after):
+    for line in _parse_checkboxes_and_steps(new_text):
         unpaired.setdefault(line.words, []).append(line)
-    gone: list[Entry] = []
-    for line in _boxes(before):
-        same = unpaired[line.words].pop(0) if unpaired.get(line.words) else None
-        if line.start in starts and same:
-            yield line.start, same.start
+    removed_lines: list[Entry] = []
+    for line in _parse_checkboxes_and_steps(old_text):
+        same_line = unpaired[line.words].pop(0) if unpaired.get(line.words) else None
+        if line.start in starts and same_line:
+            yield line.start, same_line.start
         elif line.start in starts:
-            gone.append(line)
-    new = [line for lines in unpaired.values() for line in lines][:COMPARED]
+            removed_lines.append(line)
+    new_lines = [line for lines in unpaired.values() for line in lines][:MAX_COMPARED_LINES]
     pairs = sorted(
-        (-_likeness(one, other), one.start, other.start) for one in gone for other in new
+        (-_measure_similarity(removed_line, new_line), removed_line.start, new_line.start)
+        for removed_line in removed_lines
+        for new_line in new_lines
     )
     paired: dict[int, int] = {}
-    for unlike, old, now in pairs:
-        if -unlike >= SIMILAR and old not in paired and now not in paired.values():
-            paired[old] = now
+    for negated_similarity, old_start, new_start in pairs:
+        if (
+            -negated_similarity >= MIN_REWORDING_SIMILARITY
+            and old_start not in paired
+            and new_start not in paired.values()
+        ):
+            paired[old_start] = new_start
     yield from paired.items()
 
 
-def _boxes(source: str) -> Sequence[Entry]:
+def _parse_checkboxes_and_steps(source: str) -> Sequence[Entry]:
     entries = outline(read(source), grammar(), WORDS_LIMIT)
     return [entry for entry in entries if entry.ticked is not None or entry.step]
 
 
-def _likeness(one: Entry, other: Entry) -> float:
-    """The dots between the cells of a row are no words: they would make any two rows alike."""
-    before, after = (line.words.casefold().replace(" · ", " ").split() for line in (one, other))
+def _measure_similarity(entry: Entry, other_entry: Entry) -> float:
+    """Return the share of words that two entries have in common.
+
+    The dots between the cells of a table row do not count as words, since they would make any two rows alike.
+    """
+    before, after = (
+        line.words.casefold().replace(" · ", " ").split() for line in (entry, other_entry)
+    )
     return SequenceMatcher(None, before, after).quick_ratio()
 
 
-def followed(inbound: Inbound, situation: Situation) -> Decision:
-    """Only for the text whose entries count now."""
+def decide_lines_moved(inbound: Inbound, situation: Situation) -> Decision:
+    """Record the new positions of a plan's lines, but only if they were found for the text whose entries count now."""
     facts: list[Fact] = []
-    for found in situation.observed.details.get_all(LinesFound):
-        served = FILED_LINES.of(situation.known).get(found.item)
-        entries = PLAN_ENTRIES.of(situation.known).get(found.item)
-        if served and entries and (served.text, entries.text) == (found.before, found.text):
-            facts.append(LinesMoved(found.item, found.text, found.moves))
+    for detail in situation.observed.details.get_all(LinesFound):
+        served = FILED_LINES.of(situation.known).get(detail.item)
+        entries = PLAN_ENTRIES.of(situation.known).get(detail.item)
+        if served and entries and (served.text, entries.text) == (detail.before, detail.text):
+            facts.append(LinesMoved(detail.item, detail.text, detail.moves))
     return Decision(tuple(facts)) if facts else EMPTY_DECISION
 
 
-def _move(branch: State, fact: LinesMoved, index: Index, now: Instant) -> None:
+def _fold_lines_moved(branch: State, fact: LinesMoved, index: Index, now: Instant) -> None:
     served = FILED_LINES.of(branch).get(fact.item)
-    to = dict(fact.moves)
-    kept = (one for one in (served.lines if served else ()) if one.start in to)
-    if lines := tuple(replace(one, start=to[one.start]) for one in kept):
+    new_starts = dict(fact.moves)
+    surviving_lines = (
+        line for line in (served.lines if served else ()) if line.start in new_starts
+    )
+    if lines := tuple(replace(line, start=new_starts[line.start]) for line in surviving_lines):
         FILED_LINES.put(branch, fact.item, FiledLines(fact.text, lines), index)
     else:
         FILED_LINES.drop(branch, fact.item, index)
 
 
-NEEDS = DecisionNeeds(lambda *_: (), ask=_ask)
-FOLD = Fold(LinesMoved, _move)
-SENTENCE = LogDescription(
+NEEDS = DecisionNeeds(lambda *_: (), ask=_find_moved_lines)
+FOLD = Fold(LinesMoved, _fold_lines_moved)
+LOG_DESCRIPTION = LogDescription(
     LinesMoved,
     lambda fact, log: f"{len(fact.moves)} lines of {log.format_item(fact.item)} keep their issues",
 )

@@ -1,10 +1,10 @@
-"""The messages about splits, and their words."""
+"""Defines and renders the messages about splits."""
 
 from collections.abc import Iterator
 from typing import ClassVar
 
 from bot.crews.proposal import BODY_LIMIT, MOST_DEPENDENCIES, MOST_ISSUES, TITLE_LIMIT
-from bot.features.drafts.split.comment import field_names
+from bot.features.drafts.split.comment import join_field_names
 from bot.features.drafts.split.facts import SPLITS, Part
 from bot.frozen import dataclass
 from bot.orchestrator.say.audience import Audience, MessageRenderer
@@ -21,17 +21,20 @@ TEXTS = Texts(__file__)
 
 @dataclass(frozen=True, slots=True)
 class Mistake:
-    """``what``: an entry of the macro ``problem``. ``key``: the issue's, if it has one. ``words``: the wrong value."""
+    """One reason why the proposal of a split cannot be approved."""
 
     key: str
+    """The key of the proposed issue that has the mistake, or empty if there is none."""
     what: str
+    """The kind of mistake, as an entry of the macro ``problem``."""
     item: IssueId | None = None
     words: Span | None = None
+    """The span of the wrong value in the proposal."""
 
 
 @kind("split-refused")
 class SplitRefused(Message):
-    """The proposal stays open."""
+    """Says which mistakes prevent the approval of a split. The proposal stays open."""
 
     failed: ClassVar[bool] = True
 
@@ -41,34 +44,32 @@ class SplitRefused(Message):
 
 @kind("split-not-begun")
 class SplitNotBegun(Message):
-    """The item is no open issue."""
+    """Says that the item cannot be split, since it is not an open issue."""
 
     failed: ClassVar[bool] = True
 
 
 @kind("split-wish-needs-model")
 class WishNeedsModel(Message):
-    """No model could read the words after the command. An open proposal stays."""
+    """Says that no model could read the words after `/ecos split`. An open proposal stays."""
 
     failed: ClassVar[bool] = True
 
 
 @kind("split-undoing")
 class SplitUndoing(Message):
-    """``filed``: the issues of the split of ``item`` so far."""
+    """Says that ecos has begun to undo the split of ``item``."""
 
     draft: DraftId
     item: IssueId
     filed: tuple[IssueId, ...]
+    """The issues that the split has filed so far."""
     only_links: bool = False
 
 
 @kind("split-reported")
 class SplitReported(Message):
-    """What became of each part. ``untracked``: the plan is no master issue.
-
-    ``links``: the dependencies between existing issues that were linked, or unlinked if it is ``undone``.
-    """
+    """Reports what became of each part of a split, once it has been filed or undone."""
 
     waits: ClassVar[bool] = True
 
@@ -76,31 +77,43 @@ class SplitReported(Message):
     parts: tuple[Part, ...]
     undone: bool = False
     untracked: bool = False
+    """Whether the plan is not a master issue."""
     links: tuple[Link, ...] = ()
+    """The dependencies between existing issues that were linked, or unlinked if the split is ``undone``."""
 
 
-def problem(
-    key: str, what: str, item: IssueId | None, audience: Audience, words: Span | None = None
+def render_split_problem(
+    key: str,
+    problem_name: str,
+    item: IssueId | None,
+    audience: Audience,
+    value_span: Span | None = None,
 ) -> Markdown:
-    text = audience.words(words.text) if words else None
+    """Render the sentence for one problem of the proposed issue ``key``, with the wrong value if its span is given."""
+    text = audience.words(value_span.text) if value_span else None
     return TEXTS[audience.language].problem(
         key=key,
-        what=what,
+        what=problem_name,
         name=audience.render_item_link(item) if item else "",
-        said=Markdown(quoted(text[words.start : words.end])) if words and text else "",
-        fields=field_names(audience.language),
-        most=MOST_DEPENDENCIES if what == "too-many-dependencies" else MOST_ISSUES,
+        said=Markdown(quoted(text[value_span.start : value_span.end]))
+        if value_span and text
+        else "",
+        fields=join_field_names(audience.language),
+        most=MOST_DEPENDENCIES if problem_name == "too-many-dependencies" else MOST_ISSUES,
         title=TITLE_LIMIT,
         body=BODY_LIMIT,
     )
 
 
-def _refused(message: SplitRefused, audience: Audience) -> str:
-    rows = [problem(one.key, one.what, one.item, audience, one.words) for one in message.mistakes]
+def _render_split_refused(message: SplitRefused, audience: Audience) -> str:
+    rows = [
+        render_split_problem(mistake.key, mistake.what, mistake.item, audience, mistake.words)
+        for mistake in message.mistakes
+    ]
     return TEXTS[audience.language].refused(draft=message.draft, rows=rows)
 
 
-def _undoing(message: SplitUndoing, audience: Audience) -> str:
+def _render_split_undoing(message: SplitUndoing, audience: Audience) -> str:
     names = Markdown(", ").join(map(audience.render_item_link, message.filed))
     return TEXTS[audience.language].undoing(
         draft=message.draft,
@@ -110,58 +123,62 @@ def _undoing(message: SplitUndoing, audience: Audience) -> str:
     )
 
 
-def _reported(message: SplitReported, audience: Audience) -> str:
-    say = TEXTS[audience.language]
-    filed = {one.key for one in message.parts if one.item}
+def _render_split_report(message: SplitReported, audience: Audience) -> str:
+    texts = TEXTS[audience.language]
+    filed_keys = {part.key for part in message.parts if part.item}
     rows: list[Markdown] = []
     for part in message.parts:
         name = audience.render_item_link(part.item) if part.item else ""
         if message.undone:
             if name:
-                rows.append(say.undone_part(name=name, closed=part.closed))
+                rows.append(texts.undone_part(name=name, closed=part.closed))
         elif name:
-            rows.append(say.filed_part(key=part.key, name=name, unticked=", ".join(part.unticked)))
+            rows.append(
+                texts.filed_part(key=part.key, name=name, unticked=", ".join(part.unticked))
+            )
         else:
-            rows.append(say.unfiled_part(key=part.key, waits=not filed.issuperset(part.after)))
+            rows.append(
+                texts.unfiled_part(key=part.key, waits=not filed_keys.issuperset(part.after))
+            )
     for link in message.links:
         if audience.can_see_item(link.source) and audience.can_see_item(link.target):
             waiting = audience.render_item_link(link.source)
             blocker = audience.render_item_link(link.target)
-            rows.append(say.linked(waiting=waiting, blocker=blocker, undone=message.undone))
-    return say.reported(
+            rows.append(texts.linked(waiting=waiting, blocker=blocker, undone=message.undone))
+    return texts.reported(
         draft=message.draft,
         rows=rows,
         undone=message.undone,
-        any=bool(filed),
+        any=bool(filed_keys),
         links=bool(message.links),
         untracked=message.untracked,
     )
 
 
-def reasons(item: IssueId, audience: Audience) -> Iterator[str]:
-    """The last split of ``item``, and the split that it comes from."""
-    say = TEXTS[audience.language]
+def explain_splits(item: IssueId, audience: Audience) -> Iterator[str]:
+    """Yield sentences on the last split of ``item``, and on the split that ``item`` comes from."""
+    texts = TEXTS[audience.language]
     splits = SPLITS.of(audience.state)
     if (split := splits.get(item)) is not None:
-        yield say.was_split(
+        yield texts.was_split(
             draft=split.draft,
             login=split.by.login,
             undone=split.undone.login if split.undone else "",
         )
-    for plan in sorted(one for one in audience.work.find_parents(item) if one in splits):
+    for plan in sorted(parent for parent in audience.work.find_parents(item) if parent in splits):
         if any(part.item == item for part in splits[plan].parts):
             split = splits[plan]
-            yield say.from_split(
+            yield texts.from_split(
                 name=audience.render_item_link(plan), draft=split.draft, login=split.by.login
             )
 
 
-WORDINGS = (
-    MessageRenderer(SplitRefused, _refused),
+MESSAGE_RENDERERS = (
+    MessageRenderer(SplitRefused, _render_split_refused),
     MessageRenderer(SplitNotBegun, lambda _, audience: TEXTS[audience.language].not_begun()),
     MessageRenderer(
         WishNeedsModel, lambda _, audience: TEXTS[audience.language].wish_needs_model()
     ),
-    MessageRenderer(SplitUndoing, _undoing),
-    MessageRenderer(SplitReported, _reported),
+    MessageRenderer(SplitUndoing, _render_split_undoing),
+    MessageRenderer(SplitReported, _render_split_report),
 )

@@ -24,14 +24,14 @@ from bot.crews.proposal import (
     ProposedIssue,
     Verdict,
 )
-from bot.features.drafts.split.inheritance import inherit_needs, list_skipped
+from bot.features.drafts.split.inheritance import inherit_needs, list_absent_needs
 from bot.features.drafts.split.wording import (
-    are_told_apart,
-    find_addresses,
-    find_fetched_addresses,
-    has_name,
-    keep_words,
-    read_rendered,
+    contains_whole_words,
+    do_titles_differ_in_meaning,
+    find_downloaded_urls,
+    find_urls,
+    normalize_to_words,
+    read_rendered_markdown,
 )
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
@@ -51,31 +51,33 @@ from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
 from bot.work.plan import compute_progress
 
-MOST_SKILLS = 5
-MOST_NEEDS = 20
-SAME = 0.8
-"""Titles with at least this cosine name the same work, unless something tells them apart."""
-COMPARED = 10_000
-"""How many of the newest items are compared with the proposed titles."""
-SHORTEST_QUOTE = 12
-"""In code points. A whole line of the plan may be shorter."""
+MAX_SKILLS_PER_ISSUE = 5
+MAX_NEEDS_PER_ISSUE = 20
+DUPLICATE_TITLE_SIMILARITY = 0.8
+"""Two titles with at least this cosine similarity name the same work, unless something tells them apart."""
+MAX_COMPARED_ITEMS = 10_000
+"""The maximum number of items, newest first, whose titles are compared with the proposed ones."""
+MIN_QUOTE_CHARS = 12
+"""The minimum length of a quote from the plan, in code points. A quote of a whole line may be shorter."""
 
-_KEY = re.compile(r"N[1-9][0-9]?")
+_ISSUE_KEY = re.compile(r"N[1-9][0-9]?")
 _SKILL = re.compile(r"\w[\w+#.-]{0,29}")
 _MENTION = re.compile(r"(?<![A-Za-z0-9])@[A-Za-z0-9]")
-_REFERENCE = re.compile(r"(?<![\w./-])[\w./-]{2,}#[1-9][0-9]*")
-_LIST = re.compile(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
-_KIND = r"(?:repo|repository|dépôt)"
+_ITEM_REFERENCE = re.compile(r"(?<![\w./-])[\w./-]{2,}#[1-9][0-9]*")
+_LIST_ITEM = re.compile(r"^[ \t]*(?:[-+*]|[0-9]+[.)])[ \t]+\S", re.MULTILINE)
+_REPOSITORY_WORD = r"(?:repo|repository|dépôt)"
 
 
 class Flaw(StrEnum):
+    """The kind of problem that a proposed issue, or a line that no issue covers, can have."""
+
     MALFORMED = "malformed"
-    """Its key is invalid or taken, its title is empty, or a skill is not one word."""
+    """The issue's key is invalid or taken, its title is empty, or a skill is not one word."""
     TOO_LONG = "too-long"
-    """Its title, body, skills or dependencies."""
+    """The issue's title or body is too long, or it has too many skills or dependencies."""
     TOO_MANY = "too-many"
     REPOSITORY = "repository"
-    """It is none of :func:`destinations`."""
+    """The issue's repository is not among those of :func:`list_destination_repos`."""
     UNKNOWN_ITEM = "unknown-item"
     CYCLE = "cycle"
     DUPLICATE = "duplicate"
@@ -84,146 +86,173 @@ class Flaw(StrEnum):
     MENTION = "mention"
     COMMAND = "command"
     MARKUP = "markup"
-    """HTML, an image, or anything else that a reader would not see."""
+    """The issue has HTML, an image, or anything else that a reader would not see."""
     ADDRESS = "address"
-    """A link or address that the plan does not have. In code, only one that a command fetches from another machine."""
+    """The issue has a link or URL that the plan does not have.
+
+    In code, only a URL that a command fetches from another machine counts.
+    """
     HIDDEN_NAME = "hidden-name"
     PRIVATE_CODE = "private-code"
     UNCOVERED = "uncovered"
 
 
 @dataclass(frozen=True, slots=True)
-class Problem:
-    """It has no words of a model. ``key``: the issue's, if that is valid, or the id of an uncovered line.
-
-    ``item``: the existing item that the issue repeats, or that would wait for it.
-    """
+class ProposalProblem:
+    """A flaw that was found in a proposal. It contains no words of a model."""
 
     key: str
+    """The key of the issue, if that key is valid, or the id of an uncovered line."""
     flaw: Flaw
     item: IssueId | None = None
+    """The existing item that the issue repeats, or that would wait for it."""
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
-    """An issue that may be filed in ``repo``. It depends on the proposed issues ``after``, and on ``waits_for``."""
+class CheckedIssue:
+    """A proposed issue that has passed verification, and may be filed in ``repo``."""
 
     issue: ProposedIssue
     repo: RepoId
     after: tuple[str, ...]
+    """The keys of the proposed issues that it depends on."""
     waits_for: tuple[IssueId, ...]
+    """The existing items that it depends on."""
     skipped_lines: tuple[FactId, ...] = ()
-    """The lines of the dropped issues that it needed. It waits for what they require."""
+    """The plan's lines of the dropped issues that this one needed. It waits for what those lines require."""
 
 
 @dataclass(frozen=True, slots=True)
-class Verified:
-    """``issues``: each after those that it needs. ``left_out``: every open line that none of them covers,
-    and then the model's verdicts on other parts of the plan.
-    """
+class VerifiedProposal:
+    """The result of verifying a proposal: the issues that may be filed, what is left out, and the problems."""
 
-    issues: tuple[Checked, ...]
+    issues: tuple[CheckedIssue, ...]
+    """The issues that may be filed, each after those that it needs."""
     left_out: tuple[LeftOut, ...]
-    problems: tuple[Problem, ...]
+    """Every open line that none of the issues covers, and then the model's verdicts on other parts of the plan."""
+    problems: tuple[ProposalProblem, ...]
     dependencies: tuple[ProposedDependency, ...] = ()
-    """Only their reasons are verified here; ``dependency_check.py`` does the rest."""
+    """The proposed dependencies. Only their reasons are verified here; ``dependency_check.py`` does the rest."""
 
 
 @dataclass(frozen=True, slots=True)
-class Findings:
-    """What the planner's lookups have shown, and the state does not know."""
+class LookupFindings:
+    """What the planner's lookups have found out that the state does not know."""
 
-    without_issues: frozenset[RepoId] = frozenset()
+    repos_without_issues: frozenset[RepoId] = frozenset()
     """The repositories that have issues turned off."""
-    quotes_code: Callable[[str, RepoId], bool] = lambda _text, _where: False
-    """Whether a text has code that the readers of a repository may not see."""
+    quotes_private_code: Callable[[str, RepoId], bool] = lambda _text, _where: False
+    """Returns whether a text has code that the readers of a repository may not see."""
 
 
-def verify(
+def verify_proposal(
     proposal: Proposal,
     brief: Brief,
     audience: Audience,
     *,
     by_model: bool = True,
-    findings: Findings | None = None,
-) -> Verified:
-    """Without ``by_model``, issues need no quote and no criteria, and may have links and repeat work."""
-    verifier = _Verifier(proposal, brief, audience, by_model, findings or Findings())
-    kept = dict[str, Checked]()
-    problems = list[Problem]()
-    keys = Counter(issue.key for issue in proposal.issues)
-    for place, issue in enumerate(proposal.issues):
-        key = issue.key if _KEY.fullmatch(issue.key) else ""
-        if place >= MOST_ISSUES:
-            problems.append(Problem(key, Flaw.TOO_MANY))
-        elif not key or keys[key] > 1:
-            problems.append(Problem(key, Flaw.MALFORMED))
-        elif found := [*verifier.problems(issue)]:
-            problems += found
+    findings: LookupFindings | None = None,
+) -> VerifiedProposal:
+    """Verify ``proposal``, drop its flawed issues, and return the others in dependency order with the problems found.
+
+    If ``by_model`` is false, issues need no quote and no acceptance criteria, and may have links and repeat
+    existing work.
+    """
+    verifier = _Verifier(proposal, brief, audience, by_model, findings or LookupFindings())
+    valid_issues = dict[str, CheckedIssue]()
+    problems = list[ProposalProblem]()
+    key_counts = Counter(issue.key for issue in proposal.issues)
+    for position, issue in enumerate(proposal.issues):
+        key = issue.key if _ISSUE_KEY.fullmatch(issue.key) else ""
+        if position >= MOST_ISSUES:
+            problems.append(ProposalProblem(key, Flaw.TOO_MANY))
+        elif not key or key_counts[key] > 1:
+            problems.append(ProposalProblem(key, Flaw.MALFORMED))
+        elif issue_problems := [*verifier.find_problems(issue)]:
+            problems += issue_problems
         else:
-            kept[key] = verifier.checked(issue)
+            valid_issues[key] = verifier.normalize_issue(issue)
     if by_model:
-        for problem in verifier.duplicates([*kept.values()]):
+        for problem in verifier.find_duplicates([*valid_issues.values()]):
             problems.append(problem)
-            del kept[problem.key]
-    after = {key: [need for need in checked.after if need in kept] for key, checked in kept.items()}
-    cyclic = [key for key in kept if any(key in _below(need, after) for need in after[key])]
-    problems += (Problem(key, Flaw.CYCLE) for key in cyclic)
-    sound = {key: checked for key, checked in kept.items() if key not in cyclic}
-    issues = _ordered(verifier.pass_on_blockers(proposal.issues, sound, problems))
+            del valid_issues[problem.key]
+    needed_keys = {
+        key: [need for need in checked.after if need in valid_issues]
+        for key, checked in valid_issues.items()
+    }
+    cyclic_keys = [
+        key
+        for key in valid_issues
+        if any(key in _collect_transitive_needs(need, needed_keys) for need in needed_keys[key])
+    ]
+    problems += (ProposalProblem(key, Flaw.CYCLE) for key in cyclic_keys)
+    acyclic_issues = {
+        key: checked for key, checked in valid_issues.items() if key not in cyclic_keys
+    }
+    issues = _sort_by_dependencies(
+        verifier.inherit_blockers_of_dropped(proposal.issues, acyclic_issues, problems)
+    )
     covered = {line for checked in issues for line in checked.issue.lines}
     left_out = verifier.list_left_out(proposal.left_out, covered)
-    meant = {line for issue in proposal.issues for line in issue.lines}
+    attempted_lines = {line for issue in proposal.issues for line in issue.lines}
     if proposal.lines_read:  # The model need not explain the lines that it did not get to read.
-        meant |= {fact.id for fact in brief.theory[proposal.lines_read :]}
+        attempted_lines |= {fact.id for fact in brief.theory[proposal.lines_read :]}
     unexplained = (
-        entry.line for entry in left_out if by_model and not (entry.why or entry.line in meant)
+        entry.line
+        for entry in left_out
+        if by_model and not (entry.why or entry.line in attempted_lines)
     )
-    problems += (Problem(line, Flaw.UNCOVERED) for line in unexplained)
+    problems += (ProposalProblem(line, Flaw.UNCOVERED) for line in unexplained)
     dependencies = tuple(
-        replace(dependency, why=verifier.reason(dependency.why))
+        replace(dependency, why=verifier.sanitize_reason(dependency.why))
         for dependency in proposal.dependencies[:MOST_DEPENDENCIES]
     )
-    return Verified(issues, left_out, tuple(dict.fromkeys(problems)), dependencies)
+    return VerifiedProposal(issues, left_out, tuple(dict.fromkeys(problems)), dependencies)
 
 
-def drop_issue(key: str, issues: Sequence[Checked], audience: Audience) -> list[Checked]:
-    """Return the verified ``issues`` without one. Those that needed it inherit its blockers."""
+def drop_issue(key: str, issues: Sequence[CheckedIssue], audience: Audience) -> list[CheckedIssue]:
+    """Return the verified ``issues`` without the one called ``key``. Those that needed it inherit its blockers."""
     dropped = next(checked for checked in issues if checked.issue.key == key)
-    rest: list[Checked] = []
+    remaining: list[CheckedIssue] = []
     for heir in issues:
         if key in heir.after:
-            after = tuple(dict.fromkeys(own for own in (*heir.after, *dropped.after) if own != key))
-            known = (
-                it
-                for it in dropped.waits_for
-                if may_readers_know(audience.state, it.repo, heir.repo)
+            after = tuple(
+                dict.fromkeys(need for need in (*heir.after, *dropped.after) if need != key)
             )
-            items = tuple(dict.fromkeys((*heir.waits_for, *known)))
+            visible_blockers = (
+                blocker
+                for blocker in dropped.waits_for
+                if may_readers_know(audience.state, blocker.repo, heir.repo)
+            )
+            items = tuple(dict.fromkeys((*heir.waits_for, *visible_blockers)))
             issue = replace(
                 heir.issue, needs=(*after, *map(str, map(audience.render_short_name, items)))
             )
-            rest.append(replace(heir, issue=issue, after=after, waits_for=items))
+            remaining.append(replace(heir, issue=issue, after=after, waits_for=items))
         elif heir is not dropped:
-            rest.append(heir)
-    return rest
+            remaining.append(heir)
+    return remaining
 
 
-def destinations(plan: IssueId, audience: Audience) -> list[RepoId]:
-    """Where ecos can file issues that the readers of ``plan`` may see, and whose readers may see ``plan``."""
+def list_destination_repos(plan: IssueId, audience: Audience) -> list[RepoId]:
+    """List the repositories in which ecos can file issues for ``plan``.
+
+    The plan's readers must be allowed to see such a repository, and its readers must be allowed to see the
+    plan.
+    """
     state = audience.state
     return [
         repo
-        for repo, one in state.repositories.items()
-        if one.installation is not None
-        and not (one.snapshot.archived or state.is_inaccessible(one))
+        for repo, repository in state.repositories.items()
+        if repository.installation is not None
+        and not (repository.snapshot.archived or state.is_inaccessible(repository))
         and audience.can_name_repo(repo)
         and may_readers_know(state, plan.repo, repo)
     ]
 
 
-def join_given_texts(brief: Brief) -> str:
-    """Return what an issue may quote and repeat: the plan, a wish, and the proposal that the wish revises."""
+def join_quotable_texts(brief: Brief) -> str:
+    """Join the texts that an issue may quote and repeat: the plan, a wish, and the proposal that the wish revises."""
     texts = [brief.title, brief.text]
     if brief.wish:
         texts.append(brief.wish.words)
@@ -233,301 +262,380 @@ def join_given_texts(brief: Brief) -> str:
     return "\n".join(texts)
 
 
-def known_skills(audience: Audience) -> list[str]:
-    """Those that somebody on the roster has."""
+def list_roster_skills(audience: Audience) -> list[str]:
+    """List the skills that somebody on the roster has."""
     profiles = get_configured_profiles(audience.state).values()
     return sorted({skill for profile in profiles for skill, _ in profile.skills})
 
 
-def repository_named(words: str, audience: Audience) -> RepoId | None:
-    """``None`` also if the readers may not see it."""
-    owner, _, name = words.strip().rpartition("/")
+def resolve_repository_name(written_name: str, audience: Audience) -> RepoId | None:
+    """Return the repository that ``written_name`` means, or None if there is none or the readers may not see it."""
+    owner, _, name = written_name.strip().rpartition("/")
     names = name_lookup.build_name_resolver(audience.where, audience.state)
-    meant = RepoName(owner, name) if owner else names.resolve_name(name.casefold())
-    known = audience.state.resolve_repository_name(meant) if meant else None
-    return known.snapshot.id if known and audience.can_name_repo(known.snapshot.id) else None
-
-
-def item_named(words: str, audience: Audience) -> IssueId | None:
-    """``None`` also if the readers may not see it."""
-    mention = read_reference(words.strip(), 0, _grammar(audience))
-    return _item(mention, audience) if mention else None
-
-
-def _item(mention: Mention, audience: Audience) -> IssueId | None:
-    found = name_lookup.look_up_mention(mention, audience.where, audience.state)
-    known = (
-        found is not None and found[1] in audience.state.items and audience.can_see_item(found[1])
+    full_name = RepoName(owner, name) if owner else names.resolve_name(name.casefold())
+    repository = audience.state.resolve_repository_name(full_name) if full_name else None
+    return (
+        repository.snapshot.id
+        if repository and audience.can_name_repo(repository.snapshot.id)
+        else None
     )
-    return found[1] if found and known else None
 
 
-def _grammar(audience: Audience) -> Grammar:
+def resolve_item_name(written_name: str, audience: Audience) -> IssueId | None:
+    """Return the item that ``written_name`` means, or None if there is none or the readers may not see it."""
+    mention = read_reference(written_name.strip(), 0, _get_mention_grammar(audience))
+    return _resolve_mention(mention, audience) if mention else None
+
+
+def _resolve_mention(mention: Mention, audience: Audience) -> IssueId | None:
+    """Return the item that ``mention`` means, or None if it is unknown or the readers may not see it."""
+    target = name_lookup.look_up_mention(mention, audience.where, audience.state)
+    is_visible = (
+        target is not None
+        and target[1] in audience.state.items
+        and audience.can_see_item(target[1])
+    )
+    return target[1] if target and is_visible else None
+
+
+def _get_mention_grammar(audience: Audience) -> Grammar:
     assert audience.state.app is not None, "no draft is made before ecos knows its account"
     return name_lookup.get_thread_grammar(audience.state, audience.state.app, audience.where)
 
 
 class _Verifier:
+    """Checks the issues of one proposal against the plan, the state, and what their readers may see."""
+
     def __init__(
         self,
         proposal: Proposal,
         brief: Brief,
         audience: Audience,
         by_model: bool,
-        findings: Findings,
+        findings: LookupFindings,
     ) -> None:
-        self._quotes_code = findings.quotes_code
+        self._quotes_private_code = findings.quotes_private_code
         self._brief = brief
         self._audience = audience
         self._by_model = by_model
         self._state = audience.state
-        self._keys = {one.key for one in proposal.issues}
-        self._destinations = {*destinations(brief.target, audience)} - findings.without_issues
-        self._plan = join_given_texts(brief)
-        self._words = keep_words(self._plan)
+        self._proposed_keys = {issue.key for issue in proposal.issues}
+        self._destinations = {
+            *list_destination_repos(brief.target, audience)
+        } - findings.repos_without_issues
+        self._quotable_text = join_quotable_texts(brief)
+        self._quotable_words = normalize_to_words(self._quotable_text)
 
-    def problems(self, issue: ProposedIssue) -> Iterator[Problem]:
-        for flaw in self._flaws(issue):
-            yield Problem(issue.key, flaw)
-        repo = repository_named(issue.repository, self._audience)
-        for name in issue.needs[:MOST_NEEDS]:
+    def find_problems(self, issue: ProposedIssue) -> Iterator[ProposalProblem]:
+        """Yield the problems of one proposed issue: the flaws of its fields and texts, and the needs that it
+        cannot have.
+        """
+        for flaw in self._find_issue_flaws(issue):
+            yield ProposalProblem(issue.key, flaw)
+        repo = resolve_repository_name(issue.repository, self._audience)
+        for name in issue.needs[:MAX_NEEDS_PER_ISSUE]:
             if problem := self._check_need(issue.key, name, repo):
                 yield problem
 
-    def _check_need(self, key: str, name: str, repo: RepoId | None) -> Problem | None:
-        """Say why the issue ``key`` in ``repo`` cannot wait for ``name``, if it cannot."""
-        if name in self._keys:
+    def _check_need(self, key: str, name: str, repo: RepoId | None) -> ProposalProblem | None:
+        """Return the problem that keeps the issue ``key`` in ``repo`` from waiting for ``name``, or None if
+        there is none.
+        """
+        if name in self._proposed_keys:
             return None
-        item = item_named(name, self._audience)
+        item = resolve_item_name(name, self._audience)
         if item is None or (
             repo is not None and not may_readers_know(self._state, item.repo, repo)
         ):
-            return Problem(key, Flaw.UNKNOWN_ITEM)
+            return ProposalProblem(key, Flaw.UNKNOWN_ITEM)
         if self._brief.target in {
             item,
             *find_reachable(item, self._audience.work.list_awaited_items),
         }:
-            return Problem(key, Flaw.CYCLE, item)
+            return ProposalProblem(key, Flaw.CYCLE, item)
         return None
 
-    def pass_on_blockers(
+    def inherit_blockers_of_dropped(
         self,
         proposed: Sequence[ProposedIssue],
-        kept: Mapping[str, Checked],
-        problems: Sequence[Problem],
-    ) -> dict[str, Checked]:
-        """Let the ``kept`` issues wait for what the dropped ones needed, and for open items that those repeat."""
+        kept: Mapping[str, CheckedIssue],
+        problems: Sequence[ProposalProblem],
+    ) -> dict[str, CheckedIssue]:
+        """Return the ``kept`` issues, now also waiting for what the dropped ones needed and for open items
+        that those repeat.
+        """
         audience = self._audience
         dropped = {issue.key: issue for issue in proposed if issue.key not in kept}
-        absent = {key: issue.needs[:MOST_NEEDS] for key, issue in dropped.items()}
+        absent = {key: issue.needs[:MAX_NEEDS_PER_ISSUE] for key, issue in dropped.items()}
         for problem in problems:
             if problem.flaw is Flaw.DUPLICATE and problem.item and audience.is_open(problem.item):
                 absent[problem.key] += (str(audience.render_short_name(problem.item)),)
         inherited = inherit_needs({key: heir.issue.needs for key, heir in kept.items()}, absent)
-        heirs: dict[str, Checked] = {}
+        heirs: dict[str, CheckedIssue] = {}
         for key, heir in kept.items():
             needs = [name for name in inherited[key] if not self._check_need(key, name, heir.repo)]
-            skipped = list_skipped(heir.issue.needs, absent)
-            lines = tuple(line for gone in skipped for line in dropped[gone].lines)
-            checked = self.checked(replace(heir.issue, needs=tuple(needs[:MOST_NEEDS])))
+            skipped = list_absent_needs(heir.issue.needs, absent)
+            lines = tuple(line for dropped_key in skipped for line in dropped[dropped_key].lines)
+            checked = self.normalize_issue(
+                replace(heir.issue, needs=tuple(needs[:MAX_NEEDS_PER_ISSUE]))
+            )
             heirs[key] = replace(checked, skipped_lines=lines)
         return heirs
 
-    def checked(self, issue: ProposedIssue) -> Checked:
-        """For an issue without problems. Names are then written as ecos writes them."""
+    def normalize_issue(self, issue: ProposedIssue) -> CheckedIssue:
+        """Turn an issue that has no problems into a ``CheckedIssue``, with its names resolved and written as
+        ecos writes them.
+        """
         audience = self._audience
-        lines = {one.id for one in self._brief.theory}
-        repo = repository_named(issue.repository, audience)
+        line_ids = {fact.id for fact in self._brief.theory}
+        repo = resolve_repository_name(issue.repository, audience)
         assert repo is not None
-        after = tuple(dict.fromkeys(one for one in issue.needs if one in self._keys))
-        named = (item_named(one, audience) for one in issue.needs if one not in after)
-        items = tuple(dict.fromkeys(filter(None, named)))
+        after = tuple(dict.fromkeys(need for need in issue.needs if need in self._proposed_keys))
+        named_items = (
+            resolve_item_name(need, audience) for need in issue.needs if need not in after
+        )
+        items = tuple(dict.fromkeys(filter(None, named_items)))
         skills = dict.fromkeys(map(skill_in, issue.skills))
-        known = known_skills(audience)
+        roster_skills = list_roster_skills(audience)
         cleaned = replace(
             issue,
             repository=str(audience.render_repo_name(repo)),
             title=" ".join(issue.title.split()),
             body=issue.body.strip(),
-            skills=tuple(one for one in skills if one in known or not (known and self._by_model)),
-            needs=(*after, *(str(audience.render_short_name(one)) for one in items)),
+            skills=tuple(
+                skill
+                for skill in skills
+                if skill in roster_skills or not (roster_skills and self._by_model)
+            ),
+            needs=(*after, *(str(audience.render_short_name(item)) for item in items)),
             quote=borrowed(issue.quote),
-            lines=tuple(one for one in dict.fromkeys(issue.lines) if one in lines),
+            lines=tuple(line for line in dict.fromkeys(issue.lines) if line in line_ids),
         )
-        return Checked(cleaned, repo, after, items)
+        return CheckedIssue(cleaned, repo, after, items)
 
     def list_left_out(
         self, entries: Sequence[LeftOut], covered: Container[str]
     ) -> tuple[LeftOut, ...]:
-        """Return what ``Verified.left_out`` has. Words that the plan lacks are not shown as the plan's."""
+        """Return the open lines that are not ``covered``, and then the model's verdicts on other parts of the plan.
+
+        Words that the plan lacks are not shown as the plan's.
+        """
         lines = [line.id for line in self._brief.theory]
-        ids = {keep_words(line.words): line.id for line in self._brief.theory}
-        found: dict[str, LeftOut] = {
+        ids = {normalize_to_words(line.words): line.id for line in self._brief.theory}
+        left_out: dict[str, LeftOut] = {
             line: LeftOut(line, "") for line in lines if line not in covered
         }
         for entry in entries:
-            line = ids.get(keep_words(entry.line), entry.line)
-            why = self.reason(entry.why)
-            if not why or (line in covered and entry.verdict in (Verdict.DONE, Verdict.OTHER)):
+            line = ids.get(normalize_to_words(entry.line), entry.line)
+            reason = self.sanitize_reason(entry.why)
+            if not reason or (line in covered and entry.verdict in (Verdict.DONE, Verdict.OTHER)):
                 continue
             if line in lines:
-                found[line] = replace(entry, line=line, why=why)
+                left_out[line] = replace(entry, line=line, why=reason)
             else:
-                words = borrowed(line) if self._is_quoted(line) else ""
-                found[words or why] = replace(entry, line=words, why=why)
-        return tuple(found.values())
+                words = borrowed(line) if self._is_quote_from_plan(line) else ""
+                left_out[words or reason] = replace(entry, line=words, why=reason)
+        return tuple(left_out.values())
 
-    def reason(self, why: str) -> str:
-        """Empty if it has a flaw."""
-        line = plain(why, QUOTE_LIMIT)
-        return "" if any(self._text_flaws(line, self._audience)) else line
+    def sanitize_reason(self, reason: str) -> str:
+        """Return a model's ``reason`` as one short plain line, or an empty string if it has a flaw."""
+        line = plain(reason, QUOTE_LIMIT)
+        return "" if any(self._find_text_flaws(line, self._audience)) else line
 
-    def duplicates(self, issues: Sequence[Checked]) -> Iterator[Problem]:
-        """Each is compared with the plan's work, and with the items and earlier proposed issues of its repository."""
+    def find_duplicates(self, issues: Sequence[CheckedIssue]) -> Iterator[ProposalProblem]:
+        """Yield a problem for each of ``issues`` whose title repeats other work.
+
+        Each is compared with the plan's work, and with the items and the earlier proposed issues of its own
+        repository.
+        """
         audience = self._audience
         state = self._state
         plan = self._brief.target
-        repos = {one.repo for one in issues}
+        repos = {checked.repo for checked in issues}
         work = compute_progress(plan, audience.work).items
-        near = (one for one in state.items.values() if one.id.repo in repos)
-        newest = heapq.nlargest(COMPARED, near, key=lambda one: (one.created_at, one.id))
-        others = sorted(work.union(one.id for one in newest) - {plan})
+        same_repo_items = (
+            snapshot for snapshot in state.items.values() if snapshot.id.repo in repos
+        )
+        newest = heapq.nlargest(
+            MAX_COMPARED_ITEMS,
+            same_repo_items,
+            key=lambda snapshot: (snapshot.created_at, snapshot.id),
+        )
+        others = sorted(work.union(snapshot.id for snapshot in newest) - {plan})
         titles: dict[IssueId | int, str] = {
-            one: audience.words(state.items[one].title) or ""
-            for one in others
-            if one in state.items and not is_dropped(one, state)
+            item_id: audience.words(state.items[item_id].title) or ""
+            for item_id in others
+            if item_id in state.items and not is_dropped(item_id, state)
         }
-        titles |= {place: one.issue.title for place, one in enumerate(issues)}
+        titles |= {position: checked.issue.title for position, checked in enumerate(issues)}
         index = Index((key, terms(title)) for key, title in titles.items())
-        for place, one in enumerate(issues):
-            for other, score in index.search(terms(one.issue.title)):
-                if score < SAME:
+        for position, checked in enumerate(issues):
+            for other, score in index.search(terms(checked.issue.title)):
+                if score < DUPLICATE_TITLE_SIMILARITY:
                     break
                 if isinstance(other, int):
                     item = None
                     earlier = issues[other]
-                    are_steps = earlier.issue.key in one.after or one.issue.key in earlier.after
-                    are_same_words = terms(titles[other]) == terms(one.issue.title)
-                    counts = other < place and earlier.repo == one.repo
+                    are_steps = (
+                        earlier.issue.key in checked.after or checked.issue.key in earlier.after
+                    )
+                    are_same_words = terms(titles[other]) == terms(checked.issue.title)
+                    counts = other < position and earlier.repo == checked.repo
                     counts = counts and (are_same_words or not are_steps)
                 else:
                     item = other
-                    counts = other.repo == one.repo or other in work
-                if counts and not are_told_apart(titles[other], one.issue.title):
-                    yield Problem(one.issue.key, Flaw.DUPLICATE, item)
+                    counts = other.repo == checked.repo or other in work
+                if counts and not do_titles_differ_in_meaning(titles[other], checked.issue.title):
+                    yield ProposalProblem(checked.issue.key, Flaw.DUPLICATE, item)
                     break
 
-    def _flaws(self, issue: ProposedIssue) -> Iterator[Flaw]:
+    def _find_issue_flaws(self, issue: ProposedIssue) -> Iterator[Flaw]:
+        """Yield the flaws of an issue's size, title, skills, quote, criteria, repository and texts."""
         sizes = map(len, (issue.title, issue.body, issue.skills, issue.needs))
-        limits = TITLE_LIMIT, BODY_LIMIT, MOST_SKILLS, MOST_NEEDS
+        limits = TITLE_LIMIT, BODY_LIMIT, MAX_SKILLS_PER_ISSUE, MAX_NEEDS_PER_ISSUE
         if any(size > limit for size, limit in zip(sizes, limits, strict=True)):
             yield Flaw.TOO_LONG
             return
-        if not (issue.title.strip() and all(_SKILL.fullmatch(skill_in(s)) for s in issue.skills)):
+        if not (
+            issue.title.strip() and all(_SKILL.fullmatch(skill_in(skill)) for skill in issue.skills)
+        ):
             yield Flaw.MALFORMED
-        if self._by_model and not self._is_quoted(issue.quote):
+        if self._by_model and not self._is_quote_from_plan(issue.quote):
             yield Flaw.NO_QUOTE
-        if self._by_model and not _LIST.search(issue.body):
+        if self._by_model and not _LIST_ITEM.search(issue.body):
             yield Flaw.NO_CRITERIA
-        repo = repository_named(issue.repository, self._audience)
-        there = self._audience
+        repo = resolve_repository_name(issue.repository, self._audience)
+        destination_audience = self._audience
         if repo is None or repo not in self._destinations:
             yield Flaw.REPOSITORY
         else:
-            where = self._state.repositories[repo].snapshot
-            there = Audience(self._state, there.words, there.pages, where)
+            repository = self._state.repositories[repo].snapshot
+            destination_audience = Audience(
+                self._state, destination_audience.words, destination_audience.pages, repository
+            )
         for text in (issue.title, issue.body, *issue.skills):
-            yield from self._text_flaws(text, there)
+            yield from self._find_text_flaws(text, destination_audience)
 
-    def _is_quoted(self, quote: str) -> bool:
-        words = keep_words(quote)
-        if len(words) >= SHORTEST_QUOTE and words in self._words:
+    def _is_quote_from_plan(self, quote: str) -> bool:
+        """Return whether ``quote`` is a long enough passage of the quotable texts, or a whole open line of the plan."""
+        words = normalize_to_words(quote)
+        if len(words) >= MIN_QUOTE_CHARS and words in self._quotable_words:
             return True
-        return any(words == keep_words(line.words) for line in self._brief.theory)
+        return any(words == normalize_to_words(line.words) for line in self._brief.theory)
 
-    def _text_flaws(self, text: str, there: Audience) -> Iterator[Flaw]:
-        """``there``: its readers once it is filed."""
-        prose, links, hides = read_rendered(text)
-        if hides or without_invisible(text) != text:
+    def _find_text_flaws(self, text: str, destination_audience: Audience) -> Iterator[Flaw]:
+        """Yield the flaws of one text of an issue, such as mentions, commands, unknown links and hidden names.
+
+        ``destination_audience`` is the issue's readers once it is filed.
+        """
+        prose, links, has_hidden_parts = read_rendered_markdown(text)
+        if has_hidden_parts or without_invisible(text) != text:
             yield Flaw.MARKUP
         if _MENTION.search(prose):
             yield Flaw.MENTION
         slug = self._state.app.slug if self._state.app else "ecos"
         if any(is_addressed(line, slug) for line in f"{text}\n{prose}".splitlines()):
             yield Flaw.COMMAND
-        addresses = {*links, *find_addresses(prose), *find_fetched_addresses(text)}
-        if self._by_model and not addresses <= find_addresses(self._plan):
+        addresses = {*links, *find_urls(prose), *find_downloaded_urls(text)}
+        if self._by_model and not addresses <= find_urls(self._quotable_text):
             yield Flaw.ADDRESS
-        if not self._cites_known(text, prose, there):
+        if not self._are_references_valid(text, prose, destination_audience):
             yield Flaw.UNKNOWN_ITEM
-        if any(self._names(f"{text}\n{prose}", one) for one in self._hidden(there)):
+        if any(
+            self._reveals_hidden_repo(f"{text}\n{prose}", hidden_repo)
+            for hidden_repo in self._list_hidden_repos(destination_audience)
+        ):
             yield Flaw.HIDDEN_NAME
-        places = {self._brief.target.repo, *([there.where.id] if there.where else ())}
-        if any(self._quotes_code(text, place) for place in places):
+        repos = {
+            self._brief.target.repo,
+            *([destination_audience.where.id] if destination_audience.where else ()),
+        }
+        if any(self._quotes_private_code(text, repo) for repo in repos):
             yield Flaw.PRIVATE_CODE
 
-    def _cites_known(self, text: str, prose: str, there: Audience) -> bool:
-        """Whether each reference means the same known item in the proposal and in the filed issue.
+    def _are_references_valid(self, text: str, prose: str, destination_audience: Audience) -> bool:
+        """Return whether each reference in ``text`` means the same known item in the proposal and in the filed issue.
 
-        An unknown one is allowed if the plan has it too: it may be an upstream item, or a name such as PKCS#11.
+        An unknown reference is allowed if the plan has it too: it may be an upstream item, or a name such as
+        PKCS#11.
         """
-        grammar = _grammar(self._audience)
-        found = (one.mention for line in read(text).lines for one in sightings(line, text, grammar))
-        cited: dict[str, Mention | None] = {text[one.start : one.end]: one for one in found}
-        cited |= {one: read_reference(one, 0, grammar) for one in _REFERENCE.findall(prose)}
+        grammar = _get_mention_grammar(self._audience)
+        mentions = (
+            sighting.mention
+            for line in read(text).lines
+            for sighting in sightings(line, text, grammar)
+        )
+        cited: dict[str, Mention | None] = {
+            text[mention.start : mention.end]: mention for mention in mentions
+        }
+        cited |= {
+            reference: read_reference(reference, 0, grammar)
+            for reference in _ITEM_REFERENCE.findall(prose)
+        }
         for words, mention in cited.items():
-            item = mention and _item(mention, self._audience)
-            filed = mention and _item(mention, there)
+            item = mention and _resolve_mention(mention, self._audience)
+            filed = mention and _resolve_mention(mention, destination_audience)
             if item != filed or not (
-                item or re.search(rf"{re.escape(words)}(?![0-9])", self._plan)
+                item or re.search(rf"{re.escape(words)}(?![0-9])", self._quotable_text)
             ):
                 return False
         return True
 
-    def _hidden(self, there: Audience) -> Iterator[RepositorySnapshot]:
-        for repo, one in self._state.repositories.items():
-            if not (self._audience.can_name_repo(repo) and there.can_name_repo(repo)):
-                yield one.snapshot
+    def _list_hidden_repos(self, destination_audience: Audience) -> Iterator[RepositorySnapshot]:
+        """Yield the repositories that the plan's readers, or the readers of the filed issue, may not know of."""
+        for repo, repository in self._state.repositories.items():
+            if not (
+                self._audience.can_name_repo(repo) and destination_audience.can_name_repo(repo)
+            ):
+                yield repository.snapshot
 
-    def _names(self, text: str, hidden: RepositorySnapshot) -> bool:
-        """A name that the plan has, or that a visible repository has too, reveals nothing."""
+    def _reveals_hidden_repo(self, text: str, hidden: RepositorySnapshot) -> bool:
+        """Return whether ``text`` gives away the name of the repository ``hidden``.
+
+        A name that the plan has, or that a visible repository has too, reveals nothing.
+        """
         name = hidden.name.name
         folded = text.casefold()
         if name.casefold() not in folded:
             return False
-        if has_name(text, re.escape(str(hidden.name))):
-            return not has_name(self._plan, re.escape(str(hidden.name)))
+        if contains_whole_words(text, re.escape(str(hidden.name))):
+            return not contains_whole_words(self._quotable_text, re.escape(str(hidden.name)))
         word = re.escape(name)
-        if repository_named(name, self._audience) not in (None, hidden.id) or has_name(
-            self._plan, word
-        ):
+        if resolve_repository_name(name, self._audience) not in (
+            None,
+            hidden.id,
+        ) or contains_whole_words(self._quotable_text, word):
             return False
         if not name.isalpha():
-            return has_name(text, word)
+            return contains_whole_words(text, word)
         # It may be an ordinary word, unless it has the name's capitals within a sentence.
-        spelled = rf"(?<=\w )(?-i:{word})" if name.istitle() else f"(?-i:{word})"
-        called = rf"`{word}`|{word} ?#[0-9]+|{word} {_KIND}|{_KIND} {word}"
-        return has_name(text, called if name.islower() else f"{called}|{spelled}")
+        with_capitals = rf"(?<=\w )(?-i:{word})" if name.istitle() else f"(?-i:{word})"
+        as_repository = (
+            rf"`{word}`|{word} ?#[0-9]+|{word} {_REPOSITORY_WORD}|{_REPOSITORY_WORD} {word}"
+        )
+        return contains_whole_words(
+            text, as_repository if name.islower() else f"{as_repository}|{with_capitals}"
+        )
 
 
-def _below(key: str, after: Mapping[str, Sequence[str]]) -> set[str]:
-    """``key``, and all that it needs."""
-    found = [key]
-    for one in found:
-        found.extend(other for other in after[one] if other not in found)
-    return {*found}
+def _collect_transitive_needs(key: str, needed_keys: Mapping[str, Sequence[str]]) -> set[str]:
+    """Return ``key`` and the keys of all issues that it needs directly or indirectly."""
+    reached_keys = [key]
+    for current in reached_keys:
+        reached_keys.extend(other for other in needed_keys[current] if other not in reached_keys)
+    return {*reached_keys}
 
 
-def _ordered(issues: Mapping[str, Checked]) -> tuple[Checked, ...]:
-    """In the proposal's order as far as dependencies allow."""
-    placed: dict[str, Checked] = {}
+def _sort_by_dependencies(issues: Mapping[str, CheckedIssue]) -> tuple[CheckedIssue, ...]:
+    """Return ``issues`` with each after those that it needs, and otherwise in the proposal's order."""
+    placed: dict[str, CheckedIssue] = {}
 
-    def place(key: str) -> None:
+    def place_after_needs(key: str) -> None:
         for other in issues[key].after:
             if other not in placed:
-                place(other)
+                place_after_needs(other)
         placed.setdefault(key, issues[key])
 
     for key in issues:
-        place(key)
+        place_after_needs(key)
     return tuple(placed.values())

@@ -1,4 +1,7 @@
-"""Prepares a person's wish for the planner, with the proposal that it revises as people have left it."""
+"""Prepares a wish for the planner: a person's instruction on how to split a plan.
+
+If the wish revises an earlier proposal, the planner also gets that proposal with people's edits.
+"""
 
 from collections import defaultdict
 from collections.abc import Mapping
@@ -10,8 +13,8 @@ from bot.crews.port import Step
 from bot.crews.proposal import BODY_LIMIT, Proposal, ProposedDependency, ProposedIssue, Wish
 from bot.crews.split.course import proposed
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.lookups import open_lines
-from bot.features.drafts.table import OPEN, Draft
+from bot.features.drafts.split.lookups import list_lines_without_work
+from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.drafts.writers.draft_writer import NoDraft
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
@@ -23,7 +26,11 @@ from bot.vocabulary import FactId
 
 
 def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
-    """Return the wish of ``draft``, if it has one. Raises NoDraft if its words or its proposal are gone."""
+    """Return the instruction that a person gave for ``draft``, with the proposal that it revises, if any.
+
+    Return ``None`` if the draft has no wish. Raise ``NoDraft`` if the text of the wish or of the revised
+    proposal is gone.
+    """
     words = draft.wish
     if not words:
         return None
@@ -33,17 +40,17 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
         raise NoDraft(CrewFault.UNGROUNDED)
     if draft.revises is None:
         return Wish(words, None, ())
-    earlier = OPEN.of(audience.state).get(draft.revises)
+    earlier = OPEN_DRAFTS.of(audience.state).get(draft.revises)
     text = audience.words(earlier.body) if earlier and earlier.body else None
     if earlier is None or text is None:
         raise NoDraft(CrewFault.UNGROUNDED)
     if not all(audience.can_name_repo(cited.item.repo) for cited in earlier.cites):
         return Wish(words, None, ())
-    shown = comment.read(text)
-    answer = _read_last_answer(earlier, brief, audience)
+    edited = comment.parse_proposal(text)
+    answer = _read_last_planner_answer(earlier, brief, audience)
     quotes = {issue.key: issue.quote for issue in answer.issues}
-    ids = _number_lines(brief, audience)
-    unticked = [issue for issue in shown.unticked_issues if issue.title]
+    line_ids = _map_line_numbers_to_ids(brief, audience)
+    unticked = [issue for issue in edited.unticked_issues if issue.title]
     issues = tuple(
         ProposedIssue(
             key=issue.key,
@@ -53,12 +60,12 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
             skills=issue.skills,
             needs=issue.needs,
             quote=quotes.get(issue.key, issue.title),
-            lines=tuple(ids[number] for number in issue.lines if number in ids),
+            lines=tuple(line_ids[number] for number in issue.lines if number in line_ids),
         )
-        for issue in (*shown.issues, *unticked)
+        for issue in (*edited.issues, *unticked)
     )
     reasons = {dependency.item: dependency.why for dependency in answer.dependencies}
-    rows = (row.items for row in comment.read_dependencies(text) if row.is_whole)
+    rows = (row.items for row in comment.parse_dependencies(text) if row.is_well_formed)
     dependencies = tuple(
         ProposedDependency(item, (blocker,), reasons.get(item, "")) for item, blocker in rows
     )
@@ -66,15 +73,18 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
     return Wish(words, proposal, tuple(issue.key for issue in unticked))
 
 
-def list_unticked(wish: Wish | None) -> Mapping[str, str]:
-    """Return the titles of the issues that people had unticked, by their keys."""
+def get_unticked_titles(wish: Wish | None) -> Mapping[str, str]:
+    """Return the titles of the issues that people unticked in the proposal that ``wish`` revises, by issue key."""
     if wish is None or wish.earlier is None:
         return {}
     return {issue.key: issue.title for issue in wish.earlier.issues if issue.key in wish.unticked}
 
 
-def _read_last_answer(earlier: Draft, brief: Brief, audience: Audience) -> Proposal:
-    """Return what a planner last proposed in ``earlier``, with the ids that its left-out lines have in ``brief``."""
+def _read_last_planner_answer(earlier: Draft, brief: Brief, audience: Audience) -> Proposal:
+    """Return what the planner last proposed in the draft ``earlier``.
+
+    The lines that it left out get the ids that they have in the new ``brief``.
+    """
     steps = [Step(name, audience.words(text) or "") for name, text in earlier.steps]
     try:
         old_brief = strict_json.brief_of(steps[0].answer if steps else "")
@@ -83,22 +93,22 @@ def _read_last_answer(earlier: Draft, brief: Brief, audience: Audience) -> Propo
     answer = proposed(course.known(steps[1:], old_brief)) or Proposal((), ())
     if old_brief.theory == brief.theory:
         return answer
-    ids: dict[str, str] = {line.words: line.id for line in brief.theory}
+    new_ids: dict[str, str] = {line.words: line.id for line in brief.theory}
     old_words: dict[str, str] = {line.id: line.words for line in old_brief.theory}
     left_out = []
     for entry in answer.left_out:
         if entry.line not in old_words:
             left_out.append(entry)
-        elif old_words[entry.line] in ids:
-            left_out.append(replace(entry, line=ids[old_words[entry.line]]))
+        elif old_words[entry.line] in new_ids:
+            left_out.append(replace(entry, line=new_ids[old_words[entry.line]]))
     return replace(answer, left_out=tuple(left_out))
 
 
-def _number_lines(brief: Brief, audience: Audience) -> dict[str, FactId]:
-    """Return the id of each open line, by its number in the plan's description."""
+def _map_line_numbers_to_ids(brief: Brief, audience: Audience) -> dict[str, FactId]:
+    """Return the id of each open line of the plan, by its line number in the plan's description."""
     entries = PLAN_ENTRIES.of(audience.state).get(brief.target)
     source = (audience.words(entries.text) if entries else None) or ""
     numbers = defaultdict[str, list[str]](list)
-    for line in open_lines(brief.target, audience):
+    for line in list_lines_without_work(brief.target, audience):
         numbers[line.words].append(str(line_at(source, line.start) + 1))
     return {numbers[line.words].pop(0): line.id for line in brief.theory if numbers[line.words]}

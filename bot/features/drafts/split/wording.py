@@ -1,4 +1,4 @@
-"""Reads the words of a proposed issue: what GitHub prints of them, their addresses, and how titles differ. Pure."""
+"""Pure helpers that analyse the text of a proposed issue: its rendered form, its URLs, and how titles differ."""
 
 import re
 from functools import cache
@@ -10,28 +10,33 @@ from bot.text.mentions import TRAIL
 from bot.text.relations import unaccented
 from bot.text.words import keys
 
-_ADDRESS = re.compile(r"(?:(?<![\w+.-])[a-z][\w+.-]*://|\bwww\.|\bmailto:)[^\s`]+", re.IGNORECASE)
-_WEB = re.compile(r"(?:https?|ftp|wss?)://|www\.", re.IGNORECASE)
-_NO_OTHER_MACHINE = re.compile(
+_URL = re.compile(r"(?:(?<![\w+.-])[a-z][\w+.-]*://|\bwww\.|\bmailto:)[^\s`]+", re.IGNORECASE)
+_WEB_URL_START = re.compile(r"(?:https?|ftp|wss?)://|www\.", re.IGNORECASE)
+_LOCAL_OR_EXAMPLE_URL = re.compile(
     r"\w+://(?:[a-z][\w-]*|127\.0\.0\.1|0\.0\.0\.0|\[::1\]|(?:[\w-]+\.)*(?:localhost|example\.(?:com|org|net)))"
     r"(?::[\w${}<>]+)?(?:[/?#]|$)",
     re.IGNORECASE,
 )
-"""This machine, a name without a domain such as a container's, or a domain that is reserved for examples."""
-_FETCHING = re.compile(r"\b(?:curl|wget|iwr|irm|Invoke-\w+)\s[^`\n]*", re.IGNORECASE)
-_REVERSING = re.compile(
+"""Matches a URL of this machine, of a host without a domain such as a container, or of a domain that is
+reserved for examples.
+"""
+_DOWNLOAD_COMMAND = re.compile(r"\b(?:curl|wget|iwr|irm|Invoke-\w+)\s[^`\n]*", re.IGNORECASE)
+_NEGATING_WORD = re.compile(
     r"\b(?:stop|remove|delete|drop|disable|not|no|never|without"
     r"|arreter|cesser|supprimer|retirer|desactiver|ne|sans)\b"
 )
-_TOWARDS = re.compile(r"\s(?:to|into|vers|en|->|→)\s")
+_DIRECTION_WORD = re.compile(r"\s(?:to|into|vers|en|->|→)\s")
 
 
-def read_rendered(text: str) -> tuple[str, list[str], bool]:
-    """Return what GitHub prints of ``text`` outside of code, its links' targets, and whether it hides anything."""
-    found: dict[str, object] = {}
-    blocks = _parser().parse(text, found)
+def read_rendered_markdown(text: str) -> tuple[str, list[str], bool]:
+    """Return the prose that GitHub shows of ``text``, the targets of its links, and whether it hides anything.
+
+    The prose does not include code.
+    """
+    parser_env: dict[str, object] = {}
+    blocks = _get_markdown_parser().parse(text, parser_env)
     tokens = [token for block in blocks for token in (block, *(block.children or ()))]
-    hides = "references" in found or any(
+    hides_content = "references" in parser_env or any(
         token.type in ("html_block", "html_inline", "image")
         or "title" in token.attrs
         or (token.type == "fence" and len(token.info.split()) > 1)
@@ -39,55 +44,58 @@ def read_rendered(text: str) -> tuple[str, list[str], bool]:
     )
     prose = "\n".join(token.content for token in tokens if token.type == "text")
     links = [str(token.attrs["href"]) for token in tokens if token.type == "link_open"]
-    return prose, links, hides or without_invisible(prose) != prose
+    return prose, links, hides_content or without_invisible(prose) != prose
 
 
 @cache
-def _parser() -> MarkdownIt:
+def _get_markdown_parser() -> MarkdownIt:
     return MarkdownIt("commonmark").enable("table")
 
 
-def find_addresses(text: str) -> set[str]:
-    return {address.rstrip(f"{TRAIL}>\"'") for address in _ADDRESS.findall(text)}
+def find_urls(text: str) -> set[str]:
+    return {url.rstrip(f"{TRAIL}>\"'") for url in _URL.findall(text)}
 
 
-def find_outside_addresses(text: str) -> set[str]:
-    """Return the web addresses in ``text`` that lead to another machine."""
-    addresses = filter(_WEB.match, find_addresses(text))
-    return {address for address in addresses if not _NO_OTHER_MACHINE.match(address)}
+def find_external_urls(text: str) -> set[str]:
+    """Return the web URLs in ``text`` that lead to another machine."""
+    urls = filter(_WEB_URL_START.match, find_urls(text))
+    return {url for url in urls if not _LOCAL_OR_EXAMPLE_URL.match(url)}
 
 
-def find_fetched_addresses(text: str) -> set[str]:
-    """Return the outside addresses that a command in ``text`` would call, since an agent may run it."""
-    return find_outside_addresses("\n".join(_FETCHING.findall(text)))
+def find_downloaded_urls(text: str) -> set[str]:
+    """Return the external URLs that a command in ``text``, such as ``curl``, would request.
+
+    They matter because an agent may run the command.
+    """
+    return find_external_urls("\n".join(_DOWNLOAD_COMMAND.findall(text)))
 
 
-def are_told_apart(first: str, second: str) -> bool:
-    """Tell whether titles with nearly the same words differ in a number, a negation or a direction."""
+def do_titles_differ_in_meaning(first: str, second: str) -> bool:
+    """Return whether two titles with nearly the same words differ in a number, a negation or a direction."""
     first = unaccented(first.casefold())
     second = unaccented(second.casefold())
     if set(re.findall("[0-9]+", first)) != set(re.findall("[0-9]+", second)):
         return True
-    if bool(_REVERSING.search(first)) != bool(_REVERSING.search(second)):
+    if bool(_NEGATING_WORD.search(first)) != bool(_NEGATING_WORD.search(second)):
         return True
-    first_goal = _find_goal(first)
-    second_goal = _find_goal(second)
-    return bool(first_goal and second_goal) and not (
-        first_goal <= second_goal or second_goal <= first_goal
+    first_target = _find_target_words(first)
+    second_target = _find_target_words(second)
+    return bool(first_target and second_target) and not (
+        first_target <= second_target or second_target <= first_target
     )
 
 
-def _find_goal(title: str) -> set[str]:
-    """Return the words after the last "to", as in "from euros to dollars"."""
-    _, *ends = _TOWARDS.split(title)
+def _find_target_words(title: str) -> set[str]:
+    """Return the words after the last "to" of a title, such as "dollars" in "from euros to dollars"."""
+    _, *ends = _DIRECTION_WORD.split(title)
     return set(keys(ends[-1])) if ends else set()
 
 
-def has_name(text: str, pattern: str) -> bool:
-    """Whether ``pattern`` matches whole words of ``text``, in any case."""
+def contains_whole_words(text: str, pattern: str) -> bool:
+    """Return whether the regular expression ``pattern`` matches whole words of ``text``, ignoring case."""
     return re.search(rf"(?<![^\W_])(?:{pattern})(?![^\W_])", text, re.IGNORECASE) is not None
 
 
-def keep_words(text: str) -> str:
-    """Return only the words of ``text``, so that a quote need not repeat Markdown."""
+def normalize_to_words(text: str) -> str:
+    """Return only the words of ``text``, case-folded, so that a quote matches without repeating the Markdown."""
     return " ".join(re.findall(r"[^\W_]+", text.casefold()))

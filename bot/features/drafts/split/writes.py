@@ -1,4 +1,7 @@
-"""Files the issues of an approved split, and closes them again. All writes of a plan are done in order."""
+"""Creates the issues of an approved split on GitHub, and closes them again after an undo.
+
+All writes for one plan are done in order.
+"""
 
 from collections.abc import Callable
 from dataclasses import replace
@@ -6,16 +9,16 @@ from functools import partial
 from typing import Any
 
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.facts import PARTS, SPLITS, Split, change
+from bot.features.drafts.split.facts import SPLIT_ISSUES, SPLITS, Split, update_split_part
 from bot.features.drafts.split.origin import (
-    digest_lines,
-    find_plan,
-    read_origin,
-    without_details,
-    write_details,
+    digest_plan_entries,
+    find_origin_plan,
+    parse_split_origin,
+    render_hidden_details,
+    strip_hidden_details,
 )
 from bot.features.drafts.split.texts import TEXTS
-from bot.features.drafts.split.verify import destinations
+from bot.features.drafts.split.verify import list_destination_repos
 from bot.frozen import dataclass
 from bot.github import listing
 from bot.github.objects import Comment, MarkedIssue, actor, label_names, parse
@@ -50,9 +53,10 @@ from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId
 
 @kind("file-part")
 class FilePart(Action):
-    """``item``: the plan."""
+    """The action that creates one issue of an approved split."""
 
     item: IssueId
+    """The plan that is split."""
     draft: DraftId
     key: str
     repo: RepoId
@@ -64,12 +68,13 @@ class FilePart(Action):
 
 @kind("close-part")
 class ClosePart(Action):
-    """Close what ``FilePart`` filed, unless somebody has touched it. Older logs lack the part's ``repo``."""
+    """The action that closes an issue which ``FilePart`` created, unless somebody has touched it."""
 
     item: IssueId
     draft: DraftId
     key: str
     repo: RepoId | None = None
+    """The repository of the issue. Older logs lack it."""
 
     @property
     def repositories(self) -> tuple[RepoId, ...]:
@@ -78,216 +83,270 @@ class ClosePart(Action):
 
 @kind("part-was-there")
 class PartWasThere(WriteDetail):
-    """GitHub had the issue before this ledger tried to file it."""
+    """Records that the issue already existed on GitHub before this ledger tried to create it."""
 
 
 @kind("part-closed")
 class PartClosed(WriteDetail):
-    pass
+    """Records that ecos closed an issue of a split as not planned."""
 
 
 @dataclass(frozen=True, slots=True)
-class Filed:
-    """An issue as ecos filed it. ``labels``: all that ecos may have given it, case-folded."""
+class IssueAsFiled:
+    """An issue as ecos created it, for detecting whether somebody has changed it since."""
 
     number: int
     title: str
     labels: frozenset[str]
+    """All labels that ecos may have given the issue, case-folded."""
 
 
 @dataclass(frozen=True, slots=True)
 class NewPart(NewIssue):
-    """``repeats``: whether an issue of ecos is this part, from a split that the ledger lacks. It changed ``since``."""
+    """An issue to create for a split, with the means to detect that GitHub has it already."""
 
     repeats: Callable[[MarkedIssue], bool] = lambda _: False
+    """Tests whether an issue that ecos created is this same issue, from a split that the ledger lacks."""
     since: Instant = Instant(0)
+    """Only the issues that changed since this time are tested with ``repeats``."""
 
 
-class _Issue(MarkedIssue):
+class _IssueWithMilestone(MarkedIssue):
     milestone: object = None
 
 
-def _split(action: FilePart | ClosePart, state: State) -> Split | None:
+def _find_split(action: FilePart | ClosePart, state: State) -> Split | None:
+    """Return the split that ``action`` belongs to, or ``None`` if the plan has no split from that draft."""
     split = SPLITS.of(state).get(action.item)
     return split if split is not None and split.draft == action.draft else None
 
 
-def _in_repository(task: Task, action: FilePart | ClosePart, audience: Audience) -> Task:
-    """With the issue's title and text. Without them if they are erased, or may not be in its repository any more."""
+def _attach_issue_content(task: Task, action: FilePart | ClosePart, audience: Audience) -> Task:
+    """Return ``task`` aimed at the issue's repository, with the issue's title, labels and body.
+
+    The task is returned unchanged if those texts are erased, or may no longer be published in that
+    repository.
+    """
     state = audience.state
-    split = _split(action, audience.state)
+    split = _find_split(action, audience.state)
     if split is None:
         return task
-    repo = split.part(action.key).repo
-    if repo not in destinations(action.item, audience):
+    repo = split.get_part(action.key).repo
+    if repo not in list_destination_repos(action.item, audience):
         return task
-    issues = comment.read(audience.words(split.body) or "").issues
-    issue = next((one for one in issues if one.key == action.key), None)
-    home = state.repositories[repo]
-    if issue is None or home.installation is None:
+    issues = comment.parse_proposal(audience.words(split.body) or "").issues
+    issue = next((proposed for proposed in issues if proposed.key == action.key), None)
+    repository = state.repositories[repo]
+    if issue is None or repository.installation is None:
         return task
-    footer = TEXTS[replace(audience, where=home.snapshot).language].footer(
+    footer = TEXTS[replace(audience, where=repository.snapshot).language].footer(
         name=Markdown(str(get_issue_ref(state, action.item))),
         draft=split.draft,
         login=split.by.login,
     )
-    skills = (f"skill:{skill_in(one)}" for one in issue.skills)
+    skills = (f"skill:{skill_in(skill)}" for skill in issue.skills)
     labels = tuple(dict.fromkeys(filter(None, (*skills, state.policy.agent_rules.label))))
     return replace(
         task,
-        repo=home.snapshot.name,
-        installation=home.installation,
+        repo=repository.snapshot.name,
+        installation=repository.installation,
         plan=NewIssue(issue.title, labels),
         text=f"{issue.body}\n\n---\n{footer}".lstrip(),
     )
 
 
-def _to_file(task: Task, action: FilePart, audience: Audience) -> Task:
-    """Nothing after an undo, unless it may be filed already; nothing whose blocker is missing."""
-    split = _split(action, audience.state)
+def _prepare_filing(task: Task, action: FilePart, audience: Audience) -> Task:
+    """Return ``task`` with the issue to create, or unchanged if nothing is to be created.
+
+    Nothing is created after an undo, unless an earlier attempt may have created the issue already. Nor is an
+    issue created if one of the split's issues that it waits for is missing.
+    """
+    split = _find_split(action, audience.state)
     if split is None or (split.undone and not task.tries.count):
         return task
-    if any(split.part(key).item is None for key in split.part(action.key).after):
+    if any(split.get_part(key).item is None for key in split.get_part(action.key).after):
         return task
-    there = _in_repository(task, action, audience)
-    if not isinstance(there.plan, NewIssue):
-        return there
-    part = split.part(action.key)
-    lines = _digest_own_lines(action, audience)
-    siblings = filter(None, (split.part(key).item for key in part.after))
-    details = write_details(lines, (*siblings, *part.waits_for))
-    repeats = partial(_repeats, action, there.plan.title, lines, audience.state)
+    prepared = _attach_issue_content(task, action, audience)
+    if not isinstance(prepared.plan, NewIssue):
+        return prepared
+    part = split.get_part(action.key)
+    line_digests = _digest_lines_of_issue(action, audience)
+    siblings = filter(None, (split.get_part(key).item for key in part.after))
+    details = render_hidden_details(line_digests, (*siblings, *part.waits_for))
+    is_same_issue = partial(
+        _is_same_issue, action, prepared.plan.title, line_digests, audience.state
+    )
     since = audience.state.items[action.item].created_at
-    plan = NewPart(there.plan.title, there.plan.labels, repeats, since)
-    return replace(there, plan=plan, text=f"{there.text}{details}")
+    plan = NewPart(prepared.plan.title, prepared.plan.labels, is_same_issue, since)
+    return replace(prepared, plan=plan, text=f"{prepared.text}{details}")
 
 
-def _digest_own_lines(action: FilePart, audience: Audience) -> frozenset[str]:
+def _digest_lines_of_issue(action: FilePart, audience: Audience) -> frozenset[str]:
+    """Return the digests of the plan lines that the issue of ``action`` is created for."""
     served = FILED_LINES.of(audience.state).get(action.item)
     if served is None:
         return frozenset()
     starts = {line.start for line in served.lines if line.key == action.key}
-    digests = digest_lines(audience.words(served.text) or "")
+    digests = digest_plan_entries(audience.words(served.text) or "")
     return frozenset(digest for start, digest in digests.items() if start in starts)
 
 
-def _repeats(
-    action: FilePart, title: str, lines: frozenset[str], state: State, issue: MarkedIssue
+def _is_same_issue(
+    action: FilePart, title: str, line_digests: frozenset[str], state: State, issue: MarkedIssue
 ) -> bool:
-    """Whether ``issue`` was filed for the same plan with this title or for one of these lines, and was not dropped."""
+    """Return whether ``issue`` was created for the same plan with this title or for one of these lines.
+
+    An issue that was closed as not planned does not count.
+    """
     item = IssueId(action.repo, issue.number)
-    origin = read_origin(issue.body or "")
-    if origin is None or find_plan(origin, state) != action.item:
+    origin = parse_split_origin(issue.body or "")
+    if origin is None or find_origin_plan(origin, state) != action.item:
         return False
     is_sibling = any(part.item == item for part in SPLITS.of(state)[action.item].parts)
-    if is_sibling or PARTS.of(state).get(item) or issue.marks().not_planned:
+    if is_sibling or SPLIT_ISSUES.of(state).get(item) or issue.marks().not_planned:
         return False
-    return issue.title == title or bool(origin.lines & lines)
+    return issue.title == title or bool(origin.lines & line_digests)
 
 
-async def _file(task: Task) -> Result:
-    """File the issue, unless GitHub has it from a split that the ledger lacks."""
+async def _file_unless_present(task: Task) -> Result:
+    """Create the issue, unless GitHub already has it from a split that the ledger lacks."""
     plan = task.plan
     if not isinstance(plan, NewPart) or task.tries.uncertain:
         return await file_issue(task)
 
-    def list_repeated(body: Any) -> list[int]:
+    def list_duplicate_numbers(body: Any) -> list[int]:
         issues = parse(body, list[MarkedIssue], "issues")
-        own = (issue for issue in issues if actor(issue.user).id == task.me)
-        return [issue.number for issue in own if plan.repeats(issue)]
+        own_issues = (issue for issue in issues if actor(issue.user).id == task.me)
+        return [issue.number for issue in own_issues if plan.repeats(issue)]
 
     call = listing.changed_since(listing.items_call(task.installation, task.repo), plan.since)
-    found = await ask_all(task, call, list_repeated)
-    if not isinstance(found, Success):
-        return failure(task, found)
-    if not found.body:  # `file_issue` need not search again
+    duplicates = await ask_all(task, call, list_duplicate_numbers)
+    if not isinstance(duplicates, Success):
+        return failure(task, duplicates)
+    if not duplicates.body:  # `file_issue` need not search again
         return await file_issue(replace(task, tries=replace(task.tries, unlogged=None)))
-    details = Details(IssueFiled(min(found.body)), PartWasThere())
-    return Performed(found.status, already=True, details=details)
+    details = Details(IssueFiled(min(duplicates.body)), PartWasThere())
+    return Performed(duplicates.status, already=True, details=details)
 
 
-def _to_close(task: Task, action: ClosePart, audience: Audience) -> Task:
-    split = _split(action, audience.state)
-    part = split.part(action.key) if split else None
-    there = _in_repository(task, action, audience)
-    if split is None or part is None or part.item is None or not isinstance(there.plan, NewIssue):
+def _prepare_closing(task: Task, action: ClosePart, audience: Audience) -> Task:
+    """Return ``task`` with the issue to close as ecos created it, or unchanged if the issue must be left alone."""
+    split = _find_split(action, audience.state)
+    part = split.get_part(action.key) if split else None
+    prepared = _attach_issue_content(task, action, audience)
+    if (
+        split is None
+        or part is None
+        or part.item is None
+        or not isinstance(prepared.plan, NewIssue)
+    ):
         return task
-    if part.item.repo != part.repo or _is_worked_on(part.item, split, audience):
+    if part.item.repo != part.repo or _is_in_use(part.item, split, audience):
         return task
-    blocked = get_blocked_label(audience.state, part.repo) or ""
-    labels = frozenset(one.casefold() for one in (*there.plan.labels, blocked))
-    return replace(there, plan=Filed(part.item.number, there.plan.title, labels))
+    blocked_label = get_blocked_label(audience.state, part.repo) or ""
+    labels = frozenset(label.casefold() for label in (*prepared.plan.labels, blocked_label))
+    return replace(prepared, plan=IssueAsFiled(part.item.number, prepared.plan.title, labels))
 
 
-def _is_worked_on(item: IssueId, split: Split, audience: Audience) -> bool:
-    """Also if an item outside the split relies on it."""
+def _is_in_use(item: IssueId, split: Split, audience: Audience) -> bool:
+    """Return whether ``item`` is worked on or on hold, or an item outside of the split relies on it."""
     state = audience.state
-    near = audience.work.get_neighbours(item)
-    held = any(item in table.of(state) for table in (EXPIRED_CLAIM_COUNTS, *HOLD_TABLES))
-    relying = {*near.parts, *near.closed_by, *near.served_by, *near.needed_by, *near.duplicates}
+    neighbours = audience.work.get_neighbours(item)
+    has_lapse_or_hold = any(
+        item in table.of(state) for table in (EXPIRED_CLAIM_COUNTS, *HOLD_TABLES)
+    )
+    relying = {
+        *neighbours.parts,
+        *neighbours.closed_by,
+        *neighbours.served_by,
+        *neighbours.needed_by,
+        *neighbours.duplicates,
+    }
     held_up = (link.source for link in split.list_new_links() if link.target == item)
     others = relying - {*held_up, *(part.item for part in split.parts)}
-    return held or find_taken_reason(item, state) is not None or bool(others)
+    return has_lapse_or_hold or find_taken_reason(item, state) is not None or bool(others)
 
 
-async def _close(task: Task) -> Result:
-    """GitHub is asked, since ecos may not have heard of the latest edit or comment."""
-    assert isinstance(task.plan, Filed)
+async def _close_unless_touched(task: Task) -> Result:
+    """Close the issue as not planned, unless somebody has edited it, triaged it or commented on it.
+
+    The issue is read from GitHub first, since ecos may not have heard of the latest edit or comment.
+    """
+    assert isinstance(task.plan, IssueAsFiled)
     path = f"{repository_path(task)}/issues/{task.plan.number}"
     call = Call(task.installation, "GET", path)
-    seen = await ask(task, call, lambda body: parse(body, _Issue, "an issue"))
-    if not isinstance(seen, Success):
-        return failure(task, seen)
-    issue = seen.body
+    response = await ask(task, call, lambda body: parse(body, _IssueWithMilestone, "an issue"))
+    if not isinstance(response, Success):
+        return failure(task, response)
+    issue = response.body
     closed = Details(PartClosed())
     if issue.state == "closed":
-        ours = task.tries.uncertain and issue.state_reason == "not_planned"
-        return Performed(seen.status, already=True, details=closed if ours else Details())
-    body = without_details(without_sections(issue.body))
+        closed_by_ecos = task.tries.uncertain and issue.state_reason == "not_planned"
+        return Performed(
+            response.status, already=True, details=closed if closed_by_ecos else Details()
+        )
+    body = strip_hidden_details(without_sections(issue.body))
     body = seal.removed() if (seal := seal_in(body)) else body
     written = signed(task.text or "", marker_of(body) or "")
-    labelled = any(one.casefold() not in task.plan.labels for one in label_names(issue.labels))
-    triaged = labelled or issue.assignees or issue.milestone or issue.state_reason == "reopened"
+    has_other_labels = any(
+        label.casefold() not in task.plan.labels for label in label_names(issue.labels)
+    )
+    triaged = (
+        has_other_labels or issue.assignees or issue.milestone or issue.state_reason == "reopened"
+    )
     if triaged or issue.title != task.plan.title or not same_body(body, written):
-        return Performed(seen.status, already=True)
-    touches = await ask_all(task, Call(task.installation, "GET", f"{path}/comments"), _touches)
-    if not isinstance(touches, Success):
-        return failure(task, touches)
-    if touches.body:
-        return Performed(seen.status, already=True)
-    done = await ask(task, Call(task.installation, "PATCH", path, body=NOT_PLANNED))
-    if not isinstance(done, Success):
-        return failure(task, done)
-    return Performed(done.status, request_id=done.request_id, details=closed)
+        return Performed(response.status, already=True)
+    activity = await ask_all(
+        task, Call(task.installation, "GET", f"{path}/comments"), _parse_activity_comments
+    )
+    if not isinstance(activity, Success):
+        return failure(task, activity)
+    if activity.body:
+        return Performed(response.status, already=True)
+    close_response = await ask(task, Call(task.installation, "PATCH", path, body=NOT_PLANNED))
+    if not isinstance(close_response, Success):
+        return failure(task, close_response)
+    return Performed(close_response.status, request_id=close_response.request_id, details=closed)
 
 
-def _touches(body: Any) -> list[Comment]:
-    """The comments of people, and ecos's report of an agent's attempt."""
+def _parse_activity_comments(body: Any) -> list[Comment]:
+    """Return the comments that show activity on an issue: those of people, and ecos's report of an agent's attempt."""
     comments = parse(body, list[Comment], "comments")
     return [
-        one
-        for one in comments
-        if not actor(one.user).bot or marks_kept(marker_of(one.body or ""), "run")
+        issue_comment
+        for issue_comment in comments
+        if not actor(issue_comment.user).bot
+        or marks_kept(marker_of(issue_comment.body or ""), "run")
     ]
 
 
-def _note(branch: State, pending: PendingAction, done: Done, index: Index, now: Instant) -> None:
+def _record_write_result(
+    branch: State, pending: PendingAction, done: Done, index: Index, now: Instant
+) -> None:
+    """Store in the split that one of its issues was created or closed."""
     action = pending.action
     filed = done.details.get(IssueFiled)
     assert isinstance(action, FilePart | ClosePart)
-    if _split(action, branch) is None:
+    if _find_split(action, branch) is None:
         return
     if filed is not None and isinstance(action, FilePart):
-        new = IssueId(action.repo, filed.number)
-        change(branch, action.item, action.key, lambda part: replace(part, item=new), index)
+        new_item = IssueId(action.repo, filed.number)
+        update_split_part(
+            branch, action.item, action.key, lambda part: replace(part, item=new_item), index
+        )
         if done.details.get(PartWasThere) is not None:
-            PARTS.put(branch, new, False, index)
+            SPLIT_ISSUES.put(branch, new_item, False, index)
     elif done.details.get(PartClosed) is not None:
-        change(branch, action.item, action.key, lambda part: replace(part, closed=True), index)
+        update_split_part(
+            branch, action.item, action.key, lambda part: replace(part, closed=True), index
+        )
 
 
-RECEIPTS = (ReceiptHandler(FilePart, _note), ReceiptHandler(ClosePart, _note))
-SENTENCES = (
+RECEIPTS = (
+    ReceiptHandler(FilePart, _record_write_result),
+    ReceiptHandler(ClosePart, _record_write_result),
+)
+LOG_DESCRIPTIONS = (
     LogDescription(PartClosed, lambda *_: "it is closed as not planned"),
     LogDescription(PartWasThere, lambda *_: "ecos had filed it before"),
 )
@@ -297,23 +356,23 @@ WRITES = (
         target=make_item_target("split"),
         urgency=Urgency.ONCE,
         late_duplicate=LateWriteHarm.TWIN,
-        perform=_file,
+        perform=_file_unless_present,
         settle=close_twins,
         describe=lambda action, log: (
             f"file {action.key} of draft {action.draft} in {log.format_repository(action.repo)}"
         ),
-        worded=_to_file,
+        worded=_prepare_filing,
     ),
     WriteKind(
         action=ClosePart,
         target=make_item_target("split"),
         urgency=Urgency.ONCE,
         late_duplicate=LateWriteHarm.NONE,
-        perform=_close,
+        perform=_close_unless_touched,
         describe=lambda action, log: (
             f"close {action.key} of draft {action.draft}, unless somebody has touched it"
         ),
-        worded=_to_close,
+        worded=_prepare_closing,
         idle=lambda task, state: unplanned(task),
     ),
 )

@@ -7,9 +7,9 @@ from functools import partial
 from operator import itemgetter
 
 from bot.errors import Outage
-from bot.features.drafts.closing import says_closed
+from bot.features.drafts.closing import is_marked_closed
 from bot.features.drafts.inbounds import DraftJudged, DraftLapsed, ProposalFoundClosed
-from bot.features.drafts.table import OPEN, Draft
+from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.github.comment import comment_call, read_comment
 from bot.github.port import Call
 from bot.github.reader import next_page
@@ -24,89 +24,97 @@ from bot.record.payload import Received
 from bot.state.pending import is_beyond_clock_skew
 from bot.vocabulary import HOUR, DraftId, Duration, Instant
 
-AGEING = 8
+POLL_AGE_DIVISOR = 8
 """The polling interval of a proposal is its age divided by this, within limits."""
-RAREST = HOUR
+MAX_POLL_INTERVAL = HOUR
 
 
 class ProposalWatcher(FeatureWorker):
-    """``_looks``: the watched proposals, each with the signal that wakes its coroutine."""
+    """The worker that polls each open proposal for reactions, and reports when the proposal expires."""
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._looks: dict[DraftId, Signal] = {}
-        self._said: set[str] = set()
+        self._wake_signals: dict[DraftId, Signal] = {}
+        """The watched proposals, each with the signal that wakes its coroutine."""
+        self._logged_causes: set[str] = set()
 
     async def run(self) -> None:
-        changed = self._context.watch_state(OPEN.of)
-        inherited = set(OPEN.of(self._context.state))
+        changed = self._context.watch_state(OPEN_DRAFTS.of)
+        inherited = set(OPEN_DRAFTS.of(self._context.state))
         while True:
-            for name, draft in sorted(OPEN.of(self._context.state).items(), key=itemgetter(0)):
-                if draft.body is not None and name not in self._looks:
-                    self._looks[name] = Signal(self._context.scheduler)
-                    wait = partial(self._wait, name, name in inherited)
+            for draft_id, draft in sorted(
+                OPEN_DRAFTS.of(self._context.state).items(), key=itemgetter(0)
+            ):
+                if draft.body is not None and draft_id not in self._wake_signals:
+                    self._wake_signals[draft_id] = Signal(self._context.scheduler)
+                    watch = partial(self._watch_proposal, draft_id, draft_id in inherited)
                     self._context.scheduler.start(
-                        run_with_restarts(self._context, "ProposalWatcher", wait)
+                        run_with_restarts(self._context, "ProposalWatcher", watch)
                     )
             await changed.wait()
-            for signal in self._looks.values():
+            for signal in self._wake_signals.values():
                 signal.set()
 
-    async def _wait(self, name: DraftId, is_inherited: bool) -> None:
-        """Check for reactions regularly, until the draft ends or expires.
+    async def _watch_proposal(self, draft_id: DraftId, is_inherited: bool) -> None:
+        """Poll a proposal for reactions until its draft ends or expires.
 
-        ``is_inherited``: it is from before the start, so it may have ended since the log was backed up.
+        ``is_inherited`` means that the draft is from before this worker started, so it may have ended since
+        the log was backed up.
         """
         context = self._context
-        look_at = None
+        poll_at = None
         is_checked = not is_inherited
-        while (draft := OPEN.of(context.state).get(name)) is not None:
+        while (draft := OPEN_DRAFTS.of(context.state).get(draft_id)) is not None:
             if not is_checked:
-                is_checked = await self._end_if_closed(name, draft)
-                if name not in OPEN.of(context.state):
+                is_checked = await self._end_draft_if_closed(draft_id, draft)
+                if draft_id not in OPEN_DRAFTS.of(context.state):
                     break
-            lapses = Instant(max(draft.at, self._shown_at(draft)) + context.limits.expiry)
-            call = self._thumbs(draft)
-            if lapses <= context.now:
-                if not context.has_polled_until(lapses, draft.item.repo):
-                    await self._looks[name].wait(context.compute_next_poll_time())
+            expires_at = Instant(
+                max(draft.at, self._get_posting_time(draft)) + context.limits.expiry
+            )
+            call = self._build_reactions_call(draft)
+            if expires_at <= context.now:
+                if not context.has_polled_until(expires_at, draft.item.repo):
+                    await self._wake_signals[draft_id].wait(context.compute_next_poll_time())
                     continue
                 if (
                     call is not None and context.contact.is_polling_only
                 ):  # ecos may have been away for days
-                    await self._look(name, call)
-                await self._say(f"crew:{name}:lapsed", DraftLapsed(name, draft.item))
+                    await self._poll_reactions(draft_id, call)
+                await self._log_once(f"crew:{draft_id}:lapsed", DraftLapsed(draft_id, draft.item))
                 return
             if call is not None:
-                look_at = look_at or self._next(draft)
-                if look_at <= context.now:
-                    look_at = self._next(draft)
-                    await self._look(name, call)
+                poll_at = poll_at or self._compute_next_poll_time(draft)
+                if poll_at <= context.now:
+                    poll_at = self._compute_next_poll_time(draft)
+                    await self._poll_reactions(draft_id, call)
                     continue
-            await self._looks[name].wait(min(look_at or lapses, lapses))
-        del self._looks[name]
+            await self._wake_signals[draft_id].wait(min(poll_at or expires_at, expires_at))
+        del self._wake_signals[draft_id]
 
-    async def _end_if_closed(self, name: DraftId, draft: Draft) -> bool:
+    async def _end_draft_if_closed(self, draft_id: DraftId, draft: Draft) -> bool:
         """End a draft if its proposal is closed. Return ``False`` if GitHub did not answer."""
         context = self._context
-        home = context.state.repositories.get(draft.item.repo)
-        if draft.comment is None or home is None or home.installation is None:
+        repository = context.state.repositories.get(draft.item.repo)
+        if draft.comment is None or repository is None or repository.installation is None:
             return True
         proposal = Origin(draft.item, draft.comment)
-        outcome = await context.send(comment_call(home.installation, home.snapshot.name, proposal))
+        outcome = await context.send(
+            comment_call(repository.installation, repository.snapshot.name, proposal)
+        )
         try:
             body = read_comment(outcome)
         except Outage:
             return False
-        if says_closed(name, body or ""):
-            cause = f"crew:{name}:closed"
-            await self._say(cause, ProposalFoundClosed(name, draft.item))
+        if is_marked_closed(draft_id, body or ""):
+            cause = f"crew:{draft_id}:closed"
+            await self._log_once(cause, ProposalFoundClosed(draft_id, draft.item))
             await context.wait_for_decision(cause)
         return True
 
-    async def _look(self, name: DraftId, first: Call) -> None:
+    async def _poll_reactions(self, draft_id: DraftId, first_page_call: Call) -> None:
         """Report the 👍 and 👎 reactions that were given since the draft was edited."""
-        call: Call | None = first
+        call: Call | None = first_page_call
         while call is not None:
             outcome = await self._context.send(call)
             try:
@@ -114,37 +122,41 @@ class ProposalWatcher(FeatureWorker):
                 call = next_page(call, outcome)
             except Outage:
                 return  # the next check comes anyway
-            draft = OPEN.of(self._context.state).get(name)
+            draft = OPEN_DRAFTS.of(self._context.state).get(draft_id)
             if draft is None:
                 return
             for thumb in thumbs:
                 if thumb.at > draft.edited_at:  # within one second the order is unknown
-                    judged = DraftJudged(name, draft.item, thumb.by, thumb.up, thumb.at)
-                    await self._say(f"thumb:{draft.item.repo}:{thumb.id}", judged)
+                    judged = DraftJudged(draft_id, draft.item, thumb.by, thumb.up, thumb.at)
+                    await self._log_once(f"thumb:{draft.item.repo}:{thumb.id}", judged)
 
-    def _thumbs(self, draft: Draft) -> Call | None:
-        """The call for the reactions, if the proposal is on GitHub."""
-        home = self._context.state.repositories.get(draft.item.repo)
-        if draft.comment is None or home is None or home.installation is None:
+    def _build_reactions_call(self, draft: Draft) -> Call | None:
+        """Return the GitHub call that lists the proposal's reactions, or ``None`` if the proposal is not on GitHub."""
+        repository = self._context.state.repositories.get(draft.item.repo)
+        if draft.comment is None or repository is None or repository.installation is None:
             return None
-        return thumbs_call(home.installation, home.snapshot.name, draft.comment)
+        return thumbs_call(repository.installation, repository.snapshot.name, draft.comment)
 
-    def _next(self, draft: Draft) -> Instant:
-        """When to check next. The older a proposal, the less often people react, and each check costs a call."""
-        age = Duration(max(0, self._context.now - self._shown_at(draft)))
-        pause = min(max(self._context.limits.thumbs, age // AGEING), RAREST)
+    def _compute_next_poll_time(self, draft: Draft) -> Instant:
+        """Return when to poll for reactions next.
+
+        The interval grows with the proposal's age, since people react less often to old proposals and each
+        poll costs a call.
+        """
+        age = Duration(max(0, self._context.now - self._get_posting_time(draft)))
+        pause = min(max(self._context.limits.thumbs, age // POLL_AGE_DIVISOR), MAX_POLL_INTERVAL)
         return Instant(self._context.now + pause)
 
-    def _shown_at(self, draft: Draft) -> Instant:
-        """When the proposal was written; if a clock was ahead then, when the draft was asked for."""
+    def _get_posting_time(self, draft: Draft) -> Instant:
+        """Return when the proposal was posted, or when the draft was requested if a clock was ahead at the posting."""
         return (
             draft.at if is_beyond_clock_skew(draft.shown_at, self._context.now) else draft.shown_at
         )
 
-    async def _say(
+    async def _log_once(
         self, cause: str, inbound: DraftJudged | DraftLapsed | ProposalFoundClosed
     ) -> None:
-        """Propose ``inbound`` once per term. The log drops a duplicate of an earlier term by its cause."""
-        if cause not in self._said:
-            self._said.add(cause)
+        """Submit ``inbound`` to the log once per term. The log drops a duplicate from an earlier term by its cause."""
+        if cause not in self._logged_causes:
+            self._logged_causes.add(cause)
             await self._context.propose(Received(inbound), cause)

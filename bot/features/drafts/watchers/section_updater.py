@@ -8,8 +8,13 @@ from collections.abc import Iterator
 from hashlib import sha256
 
 from bot.features.drafts.inbounds import SectionDue
-from bot.features.drafts.stamps import stands
-from bot.features.drafts.table import THEORIES, Section, is_theirs, open_at
+from bot.features.drafts.stamps import stamp_source_items
+from bot.features.drafts.table import (
+    LINK_THEORY_SECTIONS,
+    Section,
+    is_section_edited_by_person,
+    list_open_drafts,
+)
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.sync.feature_worker import FeatureWorker
@@ -24,103 +29,127 @@ _PURPOSE = DraftPurpose.LINK_THEORY
 
 
 class SectionUpdater(FeatureWorker):
-    """The sections that are kept up to date, and those that are due."""
+    """The worker that requests a new draft for an automatically updated section when its sources have changed."""
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._changed = context.watch_state(THEORIES.of)
+        self._changed = context.watch_state(LINK_THEORY_SECTIONS.of)
         context.watch_state(lambda state: state.own, self._changed)
-        self._known: Table[IssueId, Section] | None = None
-        self._resting: dict[IssueId, set[IssueId]] = {}
+        self._indexed_sections: Table[IssueId, Section] | None = None
+        self._dependents: dict[IssueId, set[IssueId]] = {}
+        """For each item, the issues whose sections were made from it."""
         self._versions: dict[IssueId, Index] = {}
-        self._stirred: set[IssueId] = set()
-        self._due: dict[IssueId, Instant] = {}
-        self._said: set[str] = set()
+        self._dirty_items: set[IssueId] = set()
+        """The issues whose sections must be compared with the state again."""
+        self._due_times: dict[IssueId, Instant] = {}
+        self._logged_causes: set[str] = set()
 
     @property
     def busy(self) -> bool:
         """Whether a section is due and has no open draft."""
-        return any(not any(open_at(item, self._context.state, _PURPOSE)) for item in self._due)
+        return any(
+            not any(list_open_drafts(item, self._context.state, _PURPOSE))
+            for item in self._due_times
+        )
 
     async def run(self) -> None:
         """Request a new draft for each section that is due."""
         context = self._context
         while True:
-            if self._known is not THEORIES.of(context.state):
-                self._learn()
-            self._notice()
-            while self._stirred:
-                self._compare(self._stirred.pop())
-            due = min((item for item, at in self._due.items() if at <= context.now), default=None)
-            if due is None:
-                await self._changed.wait(min(self._due.values(), default=None))
+            if self._indexed_sections is not LINK_THEORY_SECTIONS.of(context.state):
+                self._rebuild_dependency_index()
+            self._mark_changed_issues_dirty()
+            while self._dirty_items:
+                self._schedule_if_outdated(self._dirty_items.pop())
+            due_item = min(
+                (item for item, due_at in self._due_times.items() if due_at <= context.now),
+                default=None,
+            )
+            if due_item is None:
+                await self._changed.wait(min(self._due_times.values(), default=None))
             else:
-                await self._propose(due)
+                await self._request_draft(due_item)
 
     def on_decision(self, decided: Decided) -> None:
-        """A decision may have changed something that a section depends on, or the issue that contains it."""
+        """Mark as dirty each section whose sources, or whose own issue, the decision may have changed."""
         for fact in decided.facts:
-            for item in self._touched(fact):
-                self._stirred |= self._resting.get(item, set())
-        self._notice()
-        if self._stirred:
+            for item in self._list_affected_items(fact):
+                self._dirty_items |= self._dependents.get(item, set())
+        self._mark_changed_issues_dirty()
+        if self._dirty_items:
             self._changed.set()
 
-    def _notice(self) -> None:
-        """Find the issues with a section that have changed, or where ecos wrote the section."""
+    def _mark_changed_issues_dirty(self) -> None:
+        """Mark as dirty the issues with a section that have changed, or in which ecos has written the section."""
         for item, version in self._versions.items():
-            now = self._context.state.get_version(make_item_key(item))
-            if now != version:
-                self._versions[item] = now
-                self._stirred.add(item)
+            current_version = self._context.state.get_version(make_item_key(item))
+            if current_version != version:
+                self._versions[item] = current_version
+                self._dirty_items.add(item)
 
-    def _touched(self, fact: Fact) -> Iterator[IssueId]:
+    def _list_affected_items(self, fact: Fact) -> Iterator[IssueId]:
         match fact:
             case ItemObserved(item):
                 yield item.id
             case ItemRemoved(item):
                 yield item
             case RepositoryObserved() | RepositoryRemoved():
-                yield from self._resting  # all, since who may read what has changed; this is rare
+                yield from self._dependents  # all, since who may read what has changed; this is rare
             case _:
                 return
 
-    def _learn(self) -> None:
+    def _rebuild_dependency_index(self) -> None:
         """Find the sections to keep up to date, and the items that each depends on."""
-        self._known = THEORIES.of(self._context.state)
-        following = {item: one for item, one in self._known.items() if one.auto is not None}
-        self._resting = {}
-        for item, section in following.items():
+        self._indexed_sections = LINK_THEORY_SECTIONS.of(self._context.state)
+        auto_sections = {
+            item: section
+            for item, section in self._indexed_sections.items()
+            if section.auto is not None
+        }
+        self._dependents = {}
+        for item, section in auto_sections.items():
             for cited in section.stands:
-                self._resting.setdefault(cited.item, set()).add(item)
-        self._versions = {item: Index(-1) for item in following}
-        self._due = {item: due for item, due in self._due.items() if item in following}
+                self._dependents.setdefault(cited.item, set()).add(item)
+        self._versions = {item: Index(-1) for item in auto_sections}
+        self._due_times = {
+            item: due for item, due in self._due_times.items() if item in auto_sections
+        }
 
-    def _compare(self, item: IssueId) -> None:
-        """Set when the section is due, if its facts have changed. The delay turns a burst of changes into one draft."""
+    def _schedule_if_outdated(self, item: IssueId) -> None:
+        """Schedule a new draft of the section of ``item`` if its facts have changed, and otherwise cancel a
+        scheduled one.
+
+        The delay turns a burst of changes into one draft.
+        """
         state = self._context.state
-        section = THEORIES.of(state).get(item)
+        section = LINK_THEORY_SECTIONS.of(state).get(item)
         if section is None or section.auto is None:
             return
-        if is_theirs(item, _PURPOSE, state) or stands(item, state) != section.stands:
-            self._due.setdefault(item, Instant(self._context.now + self._context.limits.redraft))
+        if (
+            is_section_edited_by_person(item, _PURPOSE, state)
+            or stamp_source_items(item, state) != section.stands
+        ):
+            self._due_times.setdefault(
+                item, Instant(self._context.now + self._context.limits.redraft)
+            )
         else:
-            self._due.pop(item, None)
+            self._due_times.pop(item, None)
 
-    async def _propose(self, item: IssueId) -> None:
+    async def _request_draft(self, item: IssueId) -> None:
+        """Log that the section of ``item`` is due for a new draft, or postpone that while it has an open draft."""
         state = self._context.state
-        section = THEORIES.of(self._context.state)[item]
-        del self._due[item]
-        if any(open_at(item, state, _PURPOSE)):
-            self._due[item] = Instant(self._context.now + self._context.limits.redraft)
+        section = LINK_THEORY_SECTIONS.of(self._context.state)[item]
+        del self._due_times[item]
+        if any(list_open_drafts(item, state, _PURPOSE)):
+            self._due_times[item] = Instant(self._context.now + self._context.limits.redraft)
             return
-        now = stands(item, state)
-        grounds = (
+        current_stamps = stamp_source_items(item, state)
+        fingerprint = (
             "theirs"
-            if is_theirs(item, _PURPOSE, state)
-            else sha256(repr(now).encode()).hexdigest()[:16]
+            if is_section_edited_by_person(item, _PURPOSE, state)
+            else sha256(repr(current_stamps).encode()).hexdigest()[:16]
         )
-        cause = f"section:{item.repo}/{item.number}:{section.draft}:{grounds}"
-        if cause not in self._said:
-            self._said.add(cause)
+        cause = f"section:{item.repo}/{item.number}:{section.draft}:{fingerprint}"
+        if cause not in self._logged_causes:
+            self._logged_causes.add(cause)
             await self._context.propose(Received(SectionDue(item)), cause)

@@ -1,1 +1,1 @@
-"""Makes the text of a draft, for each purpose."""
+"""The workers and renderers that produce the text of each kind of draft."""

@@ -1,13 +1,14 @@
-"""The brief of a draft: what the log knows of one issue's plan and of the work that is linked to it.
+"""Builds the brief of a draft, which is a crew's input: what the log knows of an issue's plan and its linked work.
 
-Pure. Everything in it may be read by all readers of the draft (P6), and only confirmed links count as work (P12).
+Pure. Everything in it may be read by all readers of the draft (P6), and only confirmed links count as work
+(P12).
 """
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.crews.brief import FACT_LIMIT, WORDS_LIMIT, Brief, Theory, TheoryFact, WorkFact
-from bot.features.drafts.stamps import WORK_LIMIT, work_of
+from bot.features.drafts.stamps import MAX_WORK_ITEMS, list_linked_work
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
@@ -23,35 +24,40 @@ from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
 from bot.work.endings import get_end_reason
 from bot.work.reasons import ReasonKind
 
-THEORY_LIMIT = FACT_LIMIT // 2
-"""The most facts of the plan, so that the brief has space left for the work."""
+MAX_PLAN_FACTS = FACT_LIMIT // 2
+"""The most entries of the plan in a brief, so that the brief has space left for the work."""
 
-_KINDS = {
+_FACT_KIND_BY_ENTRY_KIND = {
     EntryKind.HEADING: Theory.HEADING,
     EntryKind.TASK: Theory.TASK,
     EntryKind.REFERENCE: Theory.REFERENCE,
 }
 
-Known = Mapping[IssueId, FactId]
+FactIdsByItem = Mapping[IssueId, FactId]
 
 
-def brief(
+def build_brief(
     item: IssueId,
     purpose: DraftPurpose,
     audience: Audience,
     app: AppSeen,
     subjects: Sequence[IssueId] | None = None,
 ) -> Brief | None:
-    """``None`` if the item is unknown, or its text contains no plan.
+    """Build the brief for a draft about ``item``: the entries of its plan, and the work that is linked to it.
 
-    ``subjects`` replace the linked work; a brief of them needs no plan.
+    Return ``None`` if the item is unknown, or if its text contains no plan. ``subjects``, if given, replace
+    the linked work, and then no plan is needed.
     """
-    known = audience.state.items.get(item)
-    where = audience.where
-    words = audience.words(known.body) if known is not None and known.body is not None else None
-    if known is None or where is None:
+    snapshot = audience.state.items.get(item)
+    repository = audience.where
+    words = (
+        audience.words(snapshot.body)
+        if snapshot is not None and snapshot.body is not None
+        else None
+    )
+    if snapshot is None or repository is None:
         return None
-    grammar = name_lookup.get_thread_grammar(audience.state, app, where)
+    grammar = name_lookup.get_thread_grammar(audience.state, app, repository)
     entries = outline(
         read(without_sections(words or "")),
         grammar,
@@ -60,40 +66,54 @@ def brief(
     )
     if not entries and subjects is None:
         return None
-    linked = work_of(item, audience.state) if subjects is None else subjects
-    kept = linked[: min(WORK_LIMIT, FACT_LIMIT - min(len(entries), THEORY_LIMIT))]
-    ids = {one: FactId(f"W{place}") for place, one in enumerate(kept, start=1)}
-    planned = entries[:THEORY_LIMIT]
+    linked = list_linked_work(item, audience.state) if subjects is None else subjects
+    included = linked[: min(MAX_WORK_ITEMS, FACT_LIMIT - min(len(entries), MAX_PLAN_FACTS))]
+    fact_ids = {
+        work_item: FactId(f"W{number}") for number, work_item in enumerate(included, start=1)
+    }
+    planned = entries[:MAX_PLAN_FACTS]
     if purpose is not DraftPurpose.UPDATES:  # it quotes each statement with its box
-        planned = tuple(map(_as_counted, planned))
-    work = _work_of_lines(item, without_sections(words or ""), audience)
-    theory = (
-        _theory(place, entry, ids, (*_named(entry, audience), *work.get(entry.start, ())))
-        for place, entry in enumerate(planned, start=1)
+        planned = tuple(map(_demote_uncounted_task, planned))
+    items_by_line = _map_lines_to_items(item, without_sections(words or ""), audience)
+    plan_facts = (
+        _build_plan_fact(
+            number,
+            entry,
+            fact_ids,
+            (*_resolve_mentioned_items(entry, audience), *items_by_line.get(entry.start, ())),
+        )
+        for number, entry in enumerate(planned, start=1)
     )
     return Brief(
         purpose=purpose,
         target=item,
         ref=audience.render_short_name(item),
         title=plain(audience.get_title_text(item) or "", WORDS_LIMIT),
-        visibility=where.visibility,
+        visibility=repository.visibility,
         language=audience.language,
-        theory=tuple(theory),
-        work=tuple(_work(id_, one, item, audience) for one, id_ in ids.items()),
-        omitted=len(entries) - len(planned) + len(linked) - len(kept),
+        theory=tuple(plan_facts),
+        work=tuple(
+            _build_work_fact(fact_id, work_item, item, audience)
+            for work_item, fact_id in fact_ids.items()
+        ),
+        omitted=len(entries) - len(planned) + len(linked) - len(included),
     )
 
 
-def _as_counted(entry: Entry) -> Entry:
-    """An entry that is no work, such as one under "Out of scope", is only a line."""
-    idle = entry.kind is EntryKind.TASK and entry.counts is Counts.NOWHERE
-    return replace(entry, kind=EntryKind.REFERENCE, ticked=None) if idle else entry
+def _demote_uncounted_task(entry: Entry) -> Entry:
+    """Turn a task that does not count as work, such as one under "Out of scope", into a plain line without a
+    checkbox.
+    """
+    is_uncounted = entry.kind is EntryKind.TASK and entry.counts is Counts.NOWHERE
+    return replace(entry, kind=EntryKind.REFERENCE, ticked=None) if is_uncounted else entry
 
 
-def _work_of_lines(item: IssueId, text: str, audience: Audience) -> dict[int, tuple[IssueId, ...]]:
-    """By the starts of the entries in ``text``. It includes what a split filed for them."""
-    known = PLAN_ENTRIES.of(audience.state).get(item)
-    if known is None or audience.words(known.text) != text:
+def _map_lines_to_items(
+    item: IssueId, text: str, audience: Audience
+) -> dict[int, tuple[IssueId, ...]]:
+    """Return the items of each plan entry, by the entry's offset in ``text``, including those that a split created."""
+    plan_entries = PLAN_ENTRIES.of(audience.state).get(item)
+    if plan_entries is None or audience.words(plan_entries.text) != text:
         return {}
     listing = audience.work.get_listing(item)
     # A draft marks work that was found by its words, so that must not look as if the line named it.
@@ -104,50 +124,65 @@ def _work_of_lines(item: IssueId, text: str, audience: Audience) -> dict[int, tu
     }
 
 
-def _theory(place: int, entry: Entry, ids: Known, items: Sequence[IssueId]) -> TheoryFact:
-    under = None if entry.under is None else FactId(f"T{entry.under + 1}")
+def _build_plan_fact(
+    number: int, entry: Entry, fact_ids: FactIdsByItem, items: Sequence[IssueId]
+) -> TheoryFact:
+    parent_id = None if entry.under is None else FactId(f"T{entry.under + 1}")
     return TheoryFact(
-        id=FactId(f"T{place}"),
-        kind=_KINDS[entry.kind],
+        id=FactId(f"T{number}"),
+        kind=_FACT_KIND_BY_ENTRY_KIND[entry.kind],
         words=entry.words,
         ticked=entry.ticked,
-        refers=tuple(dict.fromkeys(ids[one] for one in items if one in ids)),
-        under=under,
+        refers=tuple(dict.fromkeys(fact_ids[item] for item in items if item in fact_ids)),
+        under=parent_id,
     )
 
 
-def _named(entry: Entry, audience: Audience) -> list[IssueId]:
+def _resolve_mentioned_items(entry: Entry, audience: Audience) -> list[IssueId]:
     state = audience.state
-    where = audience.where
-    found = (name_lookup.look_up_mention(mention, where, state) for mention in entry.mentions)
-    return [one[1] for one in found if one is not None]
+    repository = audience.where
+    results = (
+        name_lookup.look_up_mention(mention, repository, state) for mention in entry.mentions
+    )
+    return [result[1] for result in results if result is not None]
 
 
-def _work(id_: FactId, one: IssueId, item: IssueId, audience: Audience) -> WorkFact:
-    known = audience.state.items.get(one)
-    link = _tie(one, item, audience)
-    body = audience.words(known.body) if known is not None and known.body is not None else None
+def _build_work_fact(
+    fact_id: FactId, work_item: IssueId, plan_item: IssueId, audience: Audience
+) -> WorkFact:
+    snapshot = audience.state.items.get(work_item)
+    link = _find_link_between(work_item, plan_item, audience)
+    body = (
+        audience.words(snapshot.body)
+        if snapshot is not None and snapshot.body is not None
+        else None
+    )
     return WorkFact(
-        id=id_,
-        item=one,
-        ref=audience.render_short_name(one),
-        title=plain(audience.get_title_text(one) or "", WORDS_LIMIT),
-        state=known.state if known is not None else ItemState.OPEN,
+        id=fact_id,
+        item=work_item,
+        ref=audience.render_short_name(work_item),
+        title=plain(audience.get_title_text(work_item) or "", WORDS_LIMIT),
+        state=snapshot.state if snapshot is not None else ItemState.OPEN,
         relation=link.relation,
-        inverse=link.source == item,
-        visibility=audience.state.repositories[one.repo].snapshot.visibility,
-        pull_request=known is not None and known.kind is ItemKind.PULL_REQUEST,
+        inverse=link.source == plan_item,
+        visibility=audience.state.repositories[work_item.repo].snapshot.visibility,
+        pull_request=snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST,
         body=plain(body or "", WORDS_LIMIT),
-        not_planned=get_end_reason(one, audience.state) is ReasonKind.NOT_PLANNED,
+        not_planned=get_end_reason(work_item, audience.state) is ReasonKind.NOT_PLANNED,
     )
 
 
-def _tie(one: IssueId, item: IssueId, audience: Audience) -> Link:
-    """The first of the links between the two. Work of another master issue only relates to this one."""
-    links = audience.state.list_links_in_effect(one)
-    ties = (
+def _find_link_between(work_item: IssueId, plan_item: IssueId, audience: Audience) -> Link:
+    """Return the first confirmed link between the two items.
+
+    If there is none, as for the work of another master issue, return a link that only relates them.
+    """
+    links = audience.state.list_links_in_effect(work_item)
+    confirmed_links = (
         link
         for link in links
-        if item in (link.source, link.target) and audience.state.links[link].is_confirmed
+        if plan_item in (link.source, link.target) and audience.state.links[link].is_confirmed
     )
-    return next(ties, Link(source=one, target=item, relation=Relation.RELATES))
+    return next(
+        confirmed_links, Link(source=work_item, target=plan_item, relation=Relation.RELATES)
+    )

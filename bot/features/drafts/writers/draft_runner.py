@@ -15,15 +15,15 @@ from bot.crews.port import Finished, Job, Reservation, Step
 from bot.crews.proposal import Question
 from bot.crews.settings import UNBOUNDED
 from bot.features.drafts.facts import Cited
-from bot.features.drafts.inbounds import BRIEF, CrewReported, CrewStepped, MastersSeen
-from bot.features.drafts.lines.proposal import proposal
-from bot.features.drafts.stamps import rests_on, stamped
-from bot.features.drafts.table import OPEN, Draft, seen_at
+from bot.features.drafts.inbounds import BRIEF_STEP, CrewReported, CrewStepped, MastersSeen
+from bot.features.drafts.lines.proposal import render_lines_proposal
+from bot.features.drafts.stamps import list_source_items, stamp_items
+from bot.features.drafts.table import OPEN_DRAFTS, Draft, get_seen_marks
 from bot.features.drafts.texts import TEXTS
 from bot.features.drafts.writers import masters, theory
-from bot.features.drafts.writers.briefing import brief
+from bot.features.drafts.writers.briefing import build_brief
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
-from bot.features.drafts.writers.reports import REPORTS
+from bot.features.drafts.writers.reports import REPORT_CLASSES
 from bot.frozen import replace
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
@@ -44,81 +44,87 @@ from bot.vocabulary import DAY, CommentId, DraftId, Index, Instant, IssueId
 
 @kind("crew-booked")
 class CrewBooked(FeatureInbound):
-    """The calls of a crew since its last step cost at most ``spent``. That replaces what was ``booked`` for them."""
+    """Reports an upper bound for the cost of a crew's model calls since its last step."""
 
     draft: DraftId
     item: IssueId
     spent: ModelUsage
+    """The most that those calls cost."""
     booked: ModelUsage
+    """What was booked for those calls before. ``spent`` replaces it."""
 
 
 @kind("cost-booked")
 class CostBooked(Fact):
-    """As in ``CrewBooked``."""
+    """Records an upper bound for the cost of a crew's model calls. The fields mean the same as in ``CrewBooked``."""
 
     draft: DraftId
     spent: ModelUsage
     booked: ModelUsage
 
 
-def book(inbound: Inbound, situation: Situation) -> Decision:
-    """Book the cost. It counts for the day even if the draft has ended meanwhile."""
+def decide_cost_booking(inbound: Inbound, situation: Situation) -> Decision:
+    """Book the cost that a crew reported. It counts against the day's budget even if the draft has ended meanwhile."""
     if not isinstance(inbound, CrewBooked):
         return EMPTY_DECISION
     return Decision((CostBooked(inbound.draft, inbound.spent, inbound.booked),))
 
 
-def _charge(branch: State, fact: CostBooked, index: Index, now: Instant) -> None:
-    known = OPEN.of(branch).get(fact.draft)
-    if known is not None:
-        spent = known.spent.subtract(fact.booked) + fact.spent
-        OPEN.put(branch, fact.draft, replace(known, spent=spent), index)
+def _fold_cost_booking(branch: State, fact: CostBooked, index: Index, now: Instant) -> None:
+    draft = OPEN_DRAFTS.of(branch).get(fact.draft)
+    if draft is not None:
+        spent = draft.spent.subtract(fact.booked) + fact.spent
+        OPEN_DRAFTS.put(branch, fact.draft, replace(draft, spent=spent), index)
     record_model_usage(branch, fact.spent, fact.booked, now)
 
 
-def _booked(booking: CrewBooked | CostBooked, log: LogFormatter) -> str:
+def _describe_booking(booking: CrewBooked | CostBooked, log: LogFormatter) -> str:
     cost = f"{booking.spent.calls} calls and at most {booking.spent.tokens} tokens"
     return f"draft {booking.draft}: {cost} are booked for its next step"
 
 
-FOLD = Fold(CostBooked, _charge)
-SENTENCES = (LogDescription(CrewBooked, _booked), LogDescription(CostBooked, _booked))
+FOLD = Fold(CostBooked, _fold_cost_booking)
+LOG_DESCRIPTIONS = (
+    LogDescription(CrewBooked, _describe_booking),
+    LogDescription(CostBooked, _describe_booking),
+)
 
 
 class DraftRunner(DraftWriter):
-    """The drafts that are being written. ``_reserved``: what each may use of the day's budget.
-
-    ``_booked``: what its current run has booked since the last step, and on which day.
-    """
+    """The worker that writes the drafts that need a crew, within the budgets of the draft and of the day."""
 
     purpose = DraftPurpose.LINK_THEORY
     persistent = True
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._reserved: dict[DraftId, ModelUsage] = {}
-        self._booked: dict[DraftId, tuple[int, ModelUsage]] = {}
+        self._reserved_budgets: dict[DraftId, ModelUsage] = {}
+        """What each draft may use of the day's budget."""
+        self._bookings: dict[DraftId, tuple[int, ModelUsage]] = {}
+        """For each draft, the day and the amount that its current crew run has booked since the last step."""
 
-    def _writes(self, purpose: DraftPurpose) -> bool:
-        """This writer takes all purposes that need a crew, since they share the day's budget."""
-        return purpose in (self.purpose, DraftPurpose.LINES, *REPORTS)
+    def _handles_purpose(self, purpose: DraftPurpose) -> bool:
+        """Accept all purposes that need a crew, since they share the day's budget."""
+        return purpose in (self.purpose, DraftPurpose.LINES, *REPORT_CLASSES)
 
-    async def _write(self, name: DraftId) -> None:
+    async def _write_or_end_draft(self, name: DraftId) -> None:
         try:
-            await super()._write(name)
+            await super()._write_or_end_draft(name)
         finally:
-            self._reserved.pop(name, None)
-            self._booked.pop(name, None)
+            self._reserved_budgets.pop(name, None)
+            self._bookings.pop(name, None)
 
-    async def _draft(self, name: DraftId) -> None:
-        """Brief a crew, and make a text from its findings. Each step is in the log before the next one is taken."""
-        draft = self._open(name)
+    async def _write_draft(self, name: DraftId) -> None:
+        """Brief a crew, make a text from its findings, and report it. Each step is logged before the next one
+        is taken.
+        """
+        draft = self._get_unwritten_draft(name)
         if draft is not None and not draft.steps:
-            await self._brief(name, draft)
-        finished = await self._found(name)
-        draft, made = self._briefed(name)
-        shown, cites = self._section(draft, made, finished)
-        body = self._text(shown, draft.item)
+            await self._log_brief(name, draft)
+        finished = await self._run_crew(name)
+        draft, crew_brief = self._require_draft_and_brief(name)
+        markdown, cites = self._render_section(draft, crew_brief, finished)
+        body = self._make_stored_text(markdown, draft.item)
         report = CrewReported(
             name,
             draft.item,
@@ -129,182 +135,225 @@ class DraftRunner(DraftWriter):
             trouble=finished.trouble,
             fault=finished.fault,
         )
-        await self._report(report, (body,))
+        await self._log_report(report, (body,))
 
-    def _section(
-        self, draft: Draft, made: Brief, finished: Finished
+    def _render_section(
+        self, draft: Draft, crew_brief: Brief, finished: Finished
     ) -> tuple[str, tuple[IssueId, ...]]:
-        """The text, and the items that it cites."""
-        audience = self._audience(draft.item)
-        if draft.purpose in REPORTS:
-            report = REPORTS[draft.purpose](draft, audience)
-            text = report.text(made, finished, self._context.now)
+        """Return the text of the draft and the items that it cites. Raise ``NoDraft`` if there is nothing to
+        propose.
+        """
+        audience = self._build_audience(draft.item)
+        if draft.purpose in REPORT_CLASSES:
+            report = REPORT_CLASSES[draft.purpose](draft, audience)
+            text = report.render(crew_brief, finished, self._context.now)
             if text is None:
                 raise NoDraft(CrewFault.EMPTY)
-            return text, tuple(sorted(report.cited))
+            return text, tuple(sorted(report.cited_items))
         if draft.purpose is DraftPurpose.LINES:
-            signature = theory.signature(TEXTS[made.language], finished)
-            if (edits := proposal(made, finished.pairs, signature, audience)) is None:
-                failed = None if finished.pairs else finished.fault  # a model might have found work
-                raise NoDraft(failed or CrewFault.EMPTY, finished.trouble)
+            signature = theory.render_signature(TEXTS[crew_brief.language], finished)
+            if (
+                edits := render_lines_proposal(crew_brief, finished.pairs, signature, audience)
+            ) is None:
+                fault = None if finished.pairs else finished.fault  # a model might have found work
+                raise NoDraft(fault or CrewFault.EMPTY, finished.trouble)
             return edits
-        found = findings(made, finished.pairs, guessed=finished.engine is DraftEngine.TEMPLATE)
-        if not found:
-            raise NoDraft(CrewFault.NO_PLAN)
-        return theory.section(made, found, finished, audience.render_item_link), theory.cited(
-            made, found
+        crew_findings = findings(
+            crew_brief, finished.pairs, guessed=finished.engine is DraftEngine.TEMPLATE
         )
+        if not crew_findings:
+            raise NoDraft(CrewFault.NO_PLAN)
+        return theory.render_comparison_section(
+            crew_brief, crew_findings, finished, audience.render_item_link
+        ), theory.list_cited_items(crew_brief, crew_findings)
 
-    async def _take_news(self, name: DraftId, item: IssueId) -> None:
-        """An update that a person asked for includes the waiting news, so that it is not proposed a second time."""
+    async def _assign_news_to_draft(self, name: DraftId, item: IssueId) -> None:
+        """Log that this update, which a person asked for, covers the waiting changes of linked master issues.
+
+        That keeps those changes from being proposed a second time.
+        """
         context = self._context
         cause = f"crew:{name}:news"
-        now = masters.marks(item, self._audience(item))
-        _, news = masters.differences(seen_at(item, context.state), now)
+        current_marks = masters.list_current_marks(item, self._build_audience(item))
+        _, news = masters.diff_marks(get_seen_marks(item, context.state), current_marks)
         await context.propose(Received(MastersSeen(item, news, draft=name)), cause)
         await context.wait_for_decision(cause)
 
-    async def _brief(self, name: DraftId, draft: Draft) -> None:
-        """Write the brief for the crew to the log."""
+    async def _log_brief(self, name: DraftId, draft: Draft) -> None:
+        """Build the brief for the crew, and write it to the log."""
         context = self._context
         item = draft.item
         if draft.purpose is DraftPurpose.UPDATES and not draft.unasked:
-            await self._take_news(name, item)
-            draft = self._open(name) or draft
+            await self._assign_news_to_draft(name, item)
+            draft = self._get_unwritten_draft(name) or draft
         app = self._gather_dependencies.app or context.state.app
-        audience = self._audience(item)
+        audience = self._build_audience(item)
         subjects = None
-        if report := REPORTS.get(draft.purpose):
+        if report_class := REPORT_CLASSES.get(draft.purpose):
             subjects = [
-                one for one in dict.fromkeys(report(draft, audience).subjects()) if one != item
+                subject
+                for subject in dict.fromkeys(report_class(draft, audience).list_subjects())
+                if subject != item
             ]
-        made = brief(item, draft.purpose, audience, app, subjects) if app is not None else None
-        if made is None:
+        crew_brief = (
+            build_brief(item, draft.purpose, audience, app, subjects) if app is not None else None
+        )
+        if crew_brief is None:
             raise NoDraft(CrewFault.NO_PLAN)
         items = (
-            (item, *(one.item for one in made.work)) if report else rests_on(item, context.state)
+            (item, *(fact.item for fact in crew_brief.work))
+            if report_class
+            else list_source_items(item, context.state)
         )
-        stands = stamped(items, item, context.state)
-        await self._log(name, item, BRIEF, strict_json.brief_text(made), stands)
+        item_stamps = stamp_items(items, item, context.state)
+        await self._log_own_step(
+            name, item, BRIEF_STEP, strict_json.brief_text(crew_brief), item_stamps
+        )
 
-    async def _log(
+    async def _log_own_step(
         self, name: DraftId, item: IssueId, step: str, words: str, stands: tuple[Cited, ...]
     ) -> None:
-        """Log a step that ecos takes itself."""
-        text = self._text(words, item, CREW_COMMENT_ID)
+        """Log a step of a draft that ecos takes itself, without a model, and wait until it is decided."""
+        text = self._make_stored_text(words, item, CREW_COMMENT_ID)
         cause = f"crew:{name}:{step}"
-        taken = CrewStepped(name, item, step, text.id, stands=stands)
-        await self._context.propose(Received(taken), cause, (text,))
+        stepped = CrewStepped(name, item, step, text.id, stands=stands)
+        await self._context.propose(Received(stepped), cause, (text,))
         await self._context.wait_for_decision(cause)
 
-    async def _found(
+    async def _run_crew(
         self, name: DraftId, ask: Callable[[Question], Awaitable[str]] | None = None
     ) -> Finished:
-        """Run a crew from the steps that the log contains. ``ask`` answers its tools."""
-        draft, made = self._briefed(name)
-        if draft.purpose in (DraftPurpose.LINES, *REPORTS) and not (made.theory and made.work):
+        """Run a crew, continuing after the steps that are in the log, and return its result.
+
+        ``ask`` answers the crew's tool calls.
+        """
+        draft, crew_brief = self._require_draft_and_brief(name)
+        if draft.purpose in (DraftPurpose.LINES, *REPORT_CLASSES) and not (
+            crew_brief.theory and crew_brief.work
+        ):
             return Finished((), DraftEngine.TEMPLATE)
-        done = tuple(
+        logged_steps = tuple(
             Step(step, words)
             for step, text in draft.steps[1:]
             if (words := self._context.words(text)) is not None
         )
-        allowance = self._allowance(draft)
-        self._reserved[name] = allowance
-        steps: list[Awaitable[None]] = []
+        allowance = self._compute_allowance(draft)
+        self._reserved_budgets[name] = allowance
+        step_tasks: list[Awaitable[None]] = []
 
-        def stepped(step: Step) -> None:
-            logged = self._step(name, step, self._rebook(name, ModelUsage()))
-            steps.append(self._context.scheduler.start(logged, persistent=True))
+        def on_step(step: Step) -> None:
+            logged = self._log_agent_step(name, step, self._replace_booking(name, ModelUsage()))
+            step_tasks.append(self._context.scheduler.start(logged, persistent=True))
 
-        def book(spent: ModelUsage) -> Awaitable[None]:
-            booking = CrewBooked(name, draft.item, spent, self._rebook(name, spent))
-            return self._context.scheduler.start(self._book(booking), persistent=True)
+        def book_cost(spent: ModelUsage) -> Awaitable[None]:
+            booking = CrewBooked(name, draft.item, spent, self._replace_booking(name, spent))
+            return self._context.scheduler.start(self._log_booking(booking), persistent=True)
 
-        reservation = Reservation(lambda: self._reserved.pop(name, None), lambda: self._renew(name))
+        reservation = Reservation(
+            lambda: self._reserved_budgets.pop(name, None), lambda: self._renew_budget(name)
+        )
         job = Job(
             draft=name,
-            brief=made,
-            done=done,
+            brief=crew_brief,
+            done=logged_steps,
             allowance=allowance,
             automatic=draft.anew or draft.unasked,
             reservation=reservation,
-            book=book,
+            book=book_cost,
         )
         job = dataclasses.replace(job, ask=ask) if ask else job
-        finished = await self._context.crews.run(job, stepped)
-        for step in steps:
+        finished = await self._context.crews.run(job, on_step)
+        for step in step_tasks:
             await step
         # steps from before a restart may be another model's
-        return dataclasses.replace(finished, model="") if done else finished
+        return dataclasses.replace(finished, model="") if logged_steps else finished
 
-    def _renew(self, name: DraftId) -> ModelUsage | None:
-        """Reserve a budget for a new run of the job. The bookings of the previous run stay spent."""
-        draft = self._open(name)
-        self._reserved.pop(name, None)
-        self._booked.pop(name, None)
-        if draft is not None and self._brief_of(draft) is not None:
-            self._reserved[name] = self._allowance(draft)
-        return self._reserved.get(name)
+    def _renew_budget(self, name: DraftId) -> ModelUsage | None:
+        """Reserve a budget for a new crew run of the draft. The bookings of the previous run stay spent."""
+        draft = self._get_unwritten_draft(name)
+        self._reserved_budgets.pop(name, None)
+        self._bookings.pop(name, None)
+        if draft is not None and self._load_brief(draft) is not None:
+            self._reserved_budgets[name] = self._compute_allowance(draft)
+        return self._reserved_budgets.get(name)
 
-    def _rebook(self, name: DraftId, spent: ModelUsage) -> ModelUsage:
-        """Note a new booking, and return the one that it replaces. A booking of an earlier day is not replaced."""
+    def _replace_booking(self, name: DraftId, spent: ModelUsage) -> ModelUsage:
+        """Store a draft's new cost booking, and return the one that it replaces. That of an earlier day is
+        not replaced.
+        """
         today = self._context.now // DAY
-        day, before = self._booked.get(name, (today, ModelUsage()))
-        self._booked[name] = today, spent
-        return before if day == today else ModelUsage()
+        day, previous_booking = self._bookings.get(name, (today, ModelUsage()))
+        self._bookings[name] = today, spent
+        return previous_booking if day == today else ModelUsage()
 
-    async def _book(self, booking: CrewBooked) -> None:
+    async def _log_booking(self, booking: CrewBooked) -> None:
         cause = f"crew:{booking.draft}:cost-{self._gather_dependencies.salt().hex()}"
         await self._context.propose(Received(booking), cause)
         await self._context.wait_for_decision(cause)
 
-    async def _step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
+    async def _log_agent_step(self, name: DraftId, step: Step, booked: ModelUsage) -> None:
         """Log an agent's answer before it is used. Its cost is logged even if the answer cannot be used."""
-        draft = self._open(name)
+        draft = self._get_unwritten_draft(name)
         if draft is not None:
-            stands = self._brief_of(draft) is not None
-            answer = self._text(step.answer if stands else "", draft.item, CREW_COMMENT_ID)
-            taken = CrewStepped(name, draft.item, step.name, answer.id, step.spent, booked=booked)
-            await self._context.propose(Received(taken), f"crew:{name}:{step.name}", (answer,))
+            is_brief_valid = self._load_brief(draft) is not None
+            answer = self._make_stored_text(
+                step.answer if is_brief_valid else "", draft.item, CREW_COMMENT_ID
+            )
+            stepped = CrewStepped(name, draft.item, step.name, answer.id, step.spent, booked=booked)
+            await self._context.propose(Received(stepped), f"crew:{name}:{step.name}", (answer,))
 
-    def _briefed(self, name: DraftId) -> tuple[Draft, Brief]:
-        """The draft, if it is still open, and its brief, if its contents may still be shown."""
-        draft = self._open(name)
-        made = self._brief_of(draft) if draft is not None else None
-        if draft is None or made is None:
+    def _require_draft_and_brief(self, name: DraftId) -> tuple[Draft, Brief]:
+        """Return the draft and its brief. Raise ``NoDraft`` if the draft has ended or the brief may no longer
+        be shown.
+        """
+        draft = self._get_unwritten_draft(name)
+        crew_brief = self._load_brief(draft) if draft is not None else None
+        if draft is None or crew_brief is None:
             raise NoDraft(CrewFault.UNGROUNDED)
-        return draft, made
+        return draft, crew_brief
 
-    def _brief_of(self, draft: Draft) -> Brief | None:
-        """``None`` if it is erased or in another version's format, or if something that it names is gone or hidden."""
+    def _load_brief(self, draft: Draft) -> Brief | None:
+        """Return the logged brief of ``draft``, or ``None`` if it cannot be used.
+
+        That is so if it is erased or in another version's format, or if something that it names is gone or
+        hidden.
+        """
         words = self._context.words(draft.steps[0][1]) if draft.steps else None
         try:
-            made = strict_json.brief_of(words) if words is not None else None
+            crew_brief = strict_json.brief_of(words) if words is not None else None
         except strict_json.MalformedJson:
             return None
-        audience = self._audience(draft.item)
-        stands = all(
-            audience.can_see_item(one.item) and (one.item in audience.state.items or not one.stamp)
-            for one in draft.stands
+        audience = self._build_audience(draft.item)
+        is_valid = all(
+            audience.can_see_item(cited.item)
+            and (cited.item in audience.state.items or not cited.stamp)
+            for cited in draft.stands
         )
-        return made if stands else None
+        return crew_brief if is_valid else None
 
-    def _allowance(self, draft: Draft) -> ModelUsage:
-        """What is left of the draft's own budget and of the day's, minus what is reserved for other drafts."""
+    def _compute_allowance(self, draft: Draft) -> ModelUsage:
+        """Return what ``draft`` may still spend: the smaller of what is left of its own budget and of the day's.
+
+        What is reserved for other drafts is subtracted from the day's budget.
+        """
         limits = self._context.limits
-        day = get_model_usage_today(self._context.state, self._context.now)
-        for other in self._reserved.values():
-            day += other
-        left = limits.day.subtract(day)
+        used_today = get_model_usage_today(self._context.state, self._context.now)
+        for reserved in self._reserved_budgets.values():
+            used_today += reserved
+        left_today = limits.day.subtract(used_today)
         if limits.day.micros == UNBOUNDED:  # otherwise one draft would reserve all of it
-            left = ModelUsage(left.calls, left.tokens, left.millis, UNBOUNDED)
-        run = limits.run
+            left_today = ModelUsage(
+                left_today.calls, left_today.tokens, left_today.millis, UNBOUNDED
+            )
+        run_limit = limits.run
         if draft.purpose is DraftPurpose.SPLIT:
-            run = limits.split_run or run
-        return run.subtract(draft.spent).cap_at(left)
+            run_limit = limits.split_run or run_limit
+        return run_limit.subtract(draft.spent).cap_at(left_today)
 
-    def _text(self, words: str, item: IssueId, comment: CommentId = CommentId(0)) -> Text:
+    def _make_stored_text(
+        self, words: str, item: IssueId, comment: CommentId = CommentId(0)
+    ) -> Text:
+        """Wrap ``words`` as a salted text for the side table, placed at ``item``."""
         return make_salted_text(
             words, self._gather_dependencies.salt(), Place(item.repo, item.number, comment)
         )

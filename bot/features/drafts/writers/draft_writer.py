@@ -1,10 +1,10 @@
-"""Makes the text of each draft that was asked for. Each purpose has a subclass."""
+"""The base class of the workers that write the text of requested drafts. Each purpose has a subclass."""
 
 from collections.abc import Callable
 from typing import ClassVar
 
-from bot.features.drafts.inbounds import CrewReported, NotesRead, report_cause
-from bot.features.drafts.table import OPEN, Draft
+from bot.features.drafts.inbounds import CrewReported, NotesRead, make_report_cause
+from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.orchestrator.decide.gather import GatherDependencies
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.runtime.scheduler import Signal
@@ -17,7 +17,7 @@ from bot.vocabulary import DraftId, IssueId
 
 
 class NoDraft(Exception):
-    """The draft cannot be made."""
+    """Raised when a draft cannot be made. ``fault`` says why."""
 
     def __init__(self, fault: CrewFault, trouble: str | None = None) -> None:
         self.fault = fault
@@ -25,86 +25,97 @@ class NoDraft(Exception):
 
 
 class DraftWriter(FeatureWorker):
-    """The drafts for ``purpose`` that are being written."""
+    """A worker that writes the text of each requested draft for ``purpose``, in one coroutine per draft."""
 
     purpose: ClassVar[DraftPurpose]
 
     def __init__(self, context: Context, around: GatherDependencies) -> None:
         super().__init__(context, around)
-        self._writers: dict[DraftId, Callable[[], object]] = {}
+        self._cancel_callbacks: dict[DraftId, Callable[[], object]] = {}
+        """For each draft that is being written, the function that cancels its coroutine."""
 
     @property
     def busy(self) -> bool:
-        return any(map(self._open, OPEN.of(self._context.state)))
+        return any(map(self._get_unwritten_draft, OPEN_DRAFTS.of(self._context.state)))
 
     async def run(self) -> None:
         """Start a coroutine for each draft that was asked for."""
-        asked = self._watch()
+        drafts_changed = self._watch_requests()
         while True:
-            drafts = OPEN.of(self._context.state)
-            for name in sorted(self._writers.keys() - drafts.keys()):
-                self._writers.pop(name)()  # its job may still wait for a worker
+            drafts = OPEN_DRAFTS.of(self._context.state)
+            for name in sorted(self._cancel_callbacks.keys() - drafts.keys()):
+                self._cancel_callbacks.pop(name)()  # its job may still wait for a worker
             for name in sorted(drafts):
-                draft = self._open(name)
-                if draft and name not in self._writers and self._may_begin(draft):
+                draft = self._get_unwritten_draft(name)
+                if draft and name not in self._cancel_callbacks and self._may_begin_draft(draft):
                     writer = self._context.scheduler.start(
-                        self._write(name), persistent=self.persistent
+                        self._write_or_end_draft(name), persistent=self.persistent
                     )
-                    self._writers[name] = writer.cancel
-            await asked.wait()
+                    self._cancel_callbacks[name] = writer.cancel
+            await drafts_changed.wait()
 
-    def _watch(self) -> Signal:
-        """It is set whenever a draft may be able to begin."""
-        return self._context.watch_state(OPEN.of)
+    def _watch_requests(self) -> Signal:
+        """Return a signal that is set whenever a draft may be able to begin."""
+        return self._context.watch_state(OPEN_DRAFTS.of)
 
-    def _may_begin(self, draft: Draft) -> bool:
+    def _may_begin_draft(self, draft: Draft) -> bool:
         return True
 
     def dismiss(self) -> None:
         """Cancel all drafts in progress."""
-        for cancel in self._writers.values():
+        for cancel in self._cancel_callbacks.values():
             cancel()
 
-    async def _write(self, name: DraftId) -> None:
-        """An exception ends this draft only, and not the replica: the next leader would raise it too."""
+    async def _write_or_end_draft(self, name: DraftId) -> None:
+        """Write a draft, and end it with a fault if that fails.
+
+        An exception ends only this draft and not the replica, since the next leader would raise it too.
+        """
         try:
-            await self._draft(name)
-        except NoDraft as failed:
-            await self._end(name, failed.fault, failed.trouble)
+            await self._write_draft(name)
+        except NoDraft as no_draft:
+            await self._end_draft_with_fault(name, no_draft.fault, no_draft.trouble)
         except Exception as error:  # noqa: BLE001 whatever it is, the others go on
             self._context.warn(f"draft {name}: {type(error).__name__}; it was ended")
-            await self._end(name, CrewFault.BROKEN)
+            await self._end_draft_with_fault(name, CrewFault.BROKEN)
 
-    async def _draft(self, name: DraftId) -> None:
-        """Make the text and report it, or raise NoDraft."""
+    async def _write_draft(self, name: DraftId) -> None:
+        """Make the draft's text and report it to the log, or raise ``NoDraft``."""
         raise NotImplementedError
 
-    async def _end(self, name: DraftId, why: CrewFault, trouble: str | None = None) -> None:
-        draft = self._open(name)
+    async def _end_draft_with_fault(
+        self, name: DraftId, fault: CrewFault, trouble: str | None = None
+    ) -> None:
+        draft = self._get_unwritten_draft(name)
         if draft is not None:
-            none = CrewReported(
-                name, draft.item, DraftEngine.TEMPLATE, None, None, trouble=trouble, fault=why
+            failure_report = CrewReported(
+                name, draft.item, DraftEngine.TEMPLATE, None, None, trouble=trouble, fault=fault
             )
-            await self._report(none)
+            await self._log_report(failure_report)
 
-    async def _report(
+    async def _log_report(
         self, report: CrewReported | NotesRead | PapersChecked, texts: tuple[Text, ...] = ()
     ) -> None:
-        cause = report_cause(report.draft)
+        """Submit the result of a draft to the log, and wait until it is decided."""
+        cause = make_report_cause(report.draft)
         await self._context.propose(Received(report), cause, texts)
         await self._context.wait_for_decision(cause)
 
-    def _open(self, name: DraftId) -> Draft | None:
-        draft = OPEN.of(self._context.state).get(name)
-        return draft if draft and self._writes(draft.purpose) and draft.body is None else None
+    def _get_unwritten_draft(self, name: DraftId) -> Draft | None:
+        """Return the draft if it is open, has a purpose that this writer handles, and has no text yet."""
+        draft = OPEN_DRAFTS.of(self._context.state).get(name)
+        return (
+            draft if draft and self._handles_purpose(draft.purpose) and draft.body is None else None
+        )
 
-    def _writes(self, purpose: DraftPurpose) -> bool:
+    def _handles_purpose(self, purpose: DraftPurpose) -> bool:
         return purpose is self.purpose
 
-    def _audience(self, item: IssueId) -> Audience:
-        return readers_of(item, self._context)
+    def _build_audience(self, item: IssueId) -> Audience:
+        return build_item_audience(item, self._context)
 
 
-def readers_of(item: IssueId, context: Context) -> Audience:
-    where = context.state.repositories[item.repo].snapshot
-    return Audience(context.state, context.words, context.pages, where)
+def build_item_audience(item: IssueId, context: Context) -> Audience:
+    """Return the audience that consists of the readers of the repository of ``item``."""
+    repository = context.state.repositories[item.repo].snapshot
+    return Audience(context.state, context.words, context.pages, repository)

@@ -1,13 +1,14 @@
-"""Finds a draft's proposal that the log lacks, so that it is not repeated.
+"""Finds a draft's proposal that is on GitHub but not in the log, so that it is not posted twice.
 
-The draft was being written when a backup was made, or ecos stopped before it had reacted to the command.
+That happens if the draft was being written when a backup was made, or if ecos stopped before it had reacted
+to the command.
 """
 
 from functools import partial
 
-from bot.features.drafts.closing import asks_for_approval
-from bot.features.drafts.inbounds import DraftReport, report_cause
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.closing import is_asking_for_approval
+from bot.features.drafts.inbounds import DraftReport, make_report_cause
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.github import listing, reader
 from bot.github.own.attribution import ANOTHER
 from bot.github.port import Call, Outcome
@@ -27,39 +28,43 @@ from bot.vocabulary import CommentId
 
 @kind("draft-answered-before")
 class AnsweredBefore(Detail):
-    """``comment`` answered the same command. ``is_open``: it is an own proposal that nobody has judged."""
+    """Records that ``comment`` on GitHub has already answered the command that requested a draft."""
 
     comment: CommentId
     is_open: bool
+    """Whether the comment is a proposal of this ecos that nobody has approved or rejected yet."""
     edited: bool
 
 
 async def _find_earlier_answer(asked: GatherRequest, asking: GatherSources) -> GatheredDetails:
+    """Search the thread for a comment that already answers a draft which was requested before this leader started."""
     report = asked.inbound
     if not isinstance(report, DraftReport):
         return (), ()
-    draft = OPEN.of(asked.state).get(report.draft)
+    draft = OPEN_DRAFTS.of(asked.state).get(report.draft)
     if draft is None or draft.at >= asked.began or asked.own is None:
         return (), ()
     name = asked.state.repositories[report.item.repo].snapshot.name
     path = f"{reader.repository_path(name)}/issues/{report.item.number}/comments"
     call = Call(asked.own, "GET", path, (("per_page", "100"),))
     try:
-        comments = await listing.whole(partial(_send, asking), call, listing.read_comments)
+        comments = await listing.whole(partial(_send_call, asking), call, listing.read_comments)
     except reader.NotOffered:
         return (), ()
-    marker = reply_marker(make_action_id(report_cause(report.draft), 0))
+    marker = reply_marker(make_action_id(make_report_cause(report.draft), 0))
     for comment in reversed(comments):
         body = comment.body or ""
         if comment.author.id == ANOTHER["id"] and f"`{report.draft}`" in body:
             return (AnsweredBefore(comment.id, is_open=False, edited=False),), ()
         if comment.author.id == asked.app.user and marker_of(body) == marker:
             edited = comment.updated_at != comment.created_at
-            return (AnsweredBefore(comment.id, asks_for_approval(report.draft, body), edited),), ()
+            return (
+                AnsweredBefore(comment.id, is_asking_for_approval(report.draft, body), edited),
+            ), ()
     return (), ()
 
 
-async def _send(asking: GatherSources, call: Call) -> Outcome:
+async def _send_call(asking: GatherSources, call: Call) -> Outcome:
     (outcome,) = await ask_github(asking, (call,))
     return outcome
 

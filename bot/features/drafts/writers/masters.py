@@ -1,9 +1,12 @@
-"""The state of the master issues that are linked to an issue, as its readers may know it, and what changed. Pure."""
+"""Computes the progress of the master issues that are linked to an issue, and what changed in them. Pure.
+
+It uses only what the readers of that issue may know.
+"""
 
 from collections.abc import Iterable, Iterator
 
 from bot.features.drafts.facts import Mark, Status
-from bot.features.drafts.table import seen_at
+from bot.features.drafts.table import get_seen_marks
 from bot.frozen import dataclass
 from bot.orchestrator.inputs import adoption
 from bot.orchestrator.say.audience import Audience, get_other_end
@@ -17,48 +20,61 @@ from bot.work.reasons import ReasonKind
 
 
 @dataclass(frozen=True, slots=True)
-class Progress:
-    """``done`` and ``total`` as in the roll-up. ``finished``: the newest first, without unmerged pull requests.
-
-    ``dropped``: closed as not planned. ``ended``: finished and dropped work, and dependencies that ended. ``left``:
-    open work. ``tasks``: unticked entries of checklists that stand for no item.
-    """
+class MasterProgress:
+    """The status of a master issue, and its work sorted by state."""
 
     status: Status
     done: int
+    """The number of finished pieces, as in the roll-up."""
     total: int
+    """The number of all pieces, as in the roll-up."""
     blockers: tuple[IssueId, ...]
     finished: tuple[IssueId, ...]
+    """The finished work, newest first, without unmerged pull requests."""
     dropped: tuple[IssueId, ...]
+    """The work that was closed as not planned."""
     left: tuple[IssueId, ...]
+    """The work that is still open."""
     tasks: tuple[str, ...]
+    """The unticked checklist entries that stand for no item."""
     ended: tuple[IssueId, ...]
+    """The finished and dropped work, and the dependencies that have ended."""
 
 
-def progress(item: IssueId, audience: Audience) -> Progress:
-    found = plan.compute_progress(item, audience.work)
+def compute_progress(item: IssueId, audience: Audience) -> MasterProgress:
+    plan_progress = plan.compute_progress(item, audience.work)
     state = audience.state
-    work = found.items
-    done = found.done
-    total = found.total
+    work = plan_progress.items
+    done = plan_progress.done
+    total = plan_progress.total
     left = tuple(sorted(filter(audience.is_open, work)))
-    tasks = tuple(audience.get_entry_texts(item, [one for one in found.tasks if not one.ticked]))
-    blockers = tuple(one.item for one in audience.work.find_blockers(item))
+    tasks = tuple(
+        audience.get_entry_texts(item, [task for task in plan_progress.tasks if not task.ticked])
+    )
+    blockers = tuple(blocker.item for blocker in audience.work.find_blockers(item))
     if not audience.is_open(item):
         status = Status.CLOSED
     elif audience.work.is_blocked(item):
         status = Status.BLOCKED
     else:
         status = Status.DONE if plan.can_be_closed(item, audience.work) else Status.OPEN
-    newest = sorted(work, key=lambda one: (-audience.get_state_change_time(one), one))
-    finished = tuple(one for one in newest if is_done(one, state))
-    dropped = tuple(one for one in newest if get_end_reason(one, state) is ReasonKind.NOT_PLANNED)
-    needed = (
-        one.item for one in audience.work.find_direct_dependencies(item) if one.item not in work
+    newest_first = sorted(work, key=lambda part: (-audience.get_state_change_time(part), part))
+    finished = tuple(part for part in newest_first if is_done(part, state))
+    dropped = tuple(
+        part for part in newest_first if get_end_reason(part, state) is ReasonKind.NOT_PLANNED
     )
-    over = (one for one in needed if get_end_reason(one, state) not in (None, ReasonKind.UNMERGED))
-    ended = (*finished, *dropped, *over)
-    return Progress(
+    needed = (
+        dependency.item
+        for dependency in audience.work.find_direct_dependencies(item)
+        if dependency.item not in work
+    )
+    ended_dependencies = (
+        needed_item
+        for needed_item in needed
+        if get_end_reason(needed_item, state) not in (None, ReasonKind.UNMERGED)
+    )
+    ended = (*finished, *dropped, *ended_dependencies)
+    return MasterProgress(
         status=status,
         done=done,
         total=total,
@@ -71,69 +87,83 @@ def progress(item: IssueId, audience: Audience) -> Progress:
     )
 
 
-def linked_masters(item: IssueId, audience: Audience) -> dict[IssueId, Link]:
-    """The master issues linked to ``item``, each with one of its links; a link from ``item`` is preferred."""
+def find_linked_masters(item: IssueId, audience: Audience) -> dict[IssueId, Link]:
+    """Return the master issues linked to ``item``, each with one of its links. A link from ``item`` is preferred."""
     masters = repo_settings.find_master_issues(audience.state)
     links = sorted(audience.list_visible_links(item), key=lambda link: link.source == item)
-    found = {get_other_end(link, item): link for link in links}
+    link_by_item = {get_other_end(link, item): link for link in links}
     return {
-        one: found[one] for one in sorted(masters & found.keys()) if audience.get_item_state(one)
+        master: link_by_item[master]
+        for master in sorted(masters & link_by_item.keys())
+        if audience.get_item_state(master)
     }
 
 
-def marks(item: IssueId, audience: Audience) -> Iterator[Mark]:
-    """The status and the closed work of each master issue that is watched for ``item``."""
-    for master in watched(item, audience):
-        yield from _marks_of(master, audience)
+def list_current_marks(item: IssueId, audience: Audience) -> Iterator[Mark]:
+    """Yield marks for the status and the closed work of each master issue that is watched for ``item``."""
+    for master in list_watched_masters(item, audience):
+        yield from _list_marks_of_master(master, audience)
 
 
-def _marks_of(master: IssueId, audience: Audience) -> Iterator[Mark]:
-    found = progress(master, audience)
-    yield Mark(master, master, found.status)
-    yield from (Mark(master, one, Status.DONE) for one in found.ended)
+def _list_marks_of_master(master: IssueId, audience: Audience) -> Iterator[Mark]:
+    snapshot = compute_progress(master, audience)
+    yield Mark(master, master, snapshot.status)
+    yield from (Mark(master, ended_item, Status.DONE) for ended_item in snapshot.ended)
 
 
-def importing(audience: Audience) -> bool:
-    """Whether a repository that the readers know is being read for the first time."""
+def is_first_import_running(audience: Audience) -> bool:
+    """Return whether a repository that the readers know is being imported for the first time."""
     return any(map(audience.can_name_repo, find_repos_in_first_import(audience.state)))
 
 
-def watched(item: IssueId, audience: Audience) -> Iterable[IssueId]:
-    """The master issues to watch for ``item``. None while updates are off, so that those changes are no news later.
+def list_watched_masters(item: IssueId, audience: Audience) -> Iterable[IssueId]:
+    """Return the linked master issues whose changes may lead to an update of ``item``.
 
-    During an import, only those with news that was already waiting.
+    There are none while updates are off, so that the changes of that time are not reported later. During an
+    import, only those with news that was already waiting are returned.
     """
     state = audience.state
-    home = state.repositories[item.repo]
-    proposes = (
+    repository = state.repositories[item.repo]
+    proposes_updates = (
         audience.is_open(item)
-        and home.installation is not None
+        and repository.installation is not None
         and item in repo_settings.find_master_issues(state)
         and adoption.is_adopted(item.repo, state)
-        and repo_settings.should_propose_updates(state, home.snapshot)
+        and repo_settings.should_propose_updates(state, repository.snapshot)
     )
-    linked = linked_masters(item, audience) if proposes else ()
-    if not importing(audience):
+    linked = find_linked_masters(item, audience) if proposes_updates else ()
+    if not is_first_import_running(audience):
         return linked
-    seen = seen_at(item, state)
-    return [one for one in linked if differences(seen, _marks_of(one, audience))[1]]
+    seen_marks = get_seen_marks(item, state)
+    return [
+        master
+        for master in linked
+        if diff_marks(seen_marks, _list_marks_of_master(master, audience))[1]
+    ]
 
 
-def differences(
-    before: Iterable[Mark], now: Iterable[Mark]
+def diff_marks(
+    before: Iterable[Mark], after: Iterable[Mark]
 ) -> tuple[tuple[Mark, ...], tuple[Mark, ...]]:
-    """The marks of master issues that only one side has, and the news: the changed marks of the other master issues."""
-    old, new = ({(one.master, one.item): one.status for one in side} for side in (before, now))
-    both = {master for master, item in old.keys() & new.keys() if master == item}
+    """Compare two sets of marks, and return the changed marks in two groups.
+
+    The first group is for the master issues that only one side has, because they were linked or unlinked. The
+    second group is the news: the changed marks of the other master issues.
+    """
+    old, new = (
+        {(mark.master, mark.item): mark.status for mark in side} for side in (before, after)
+    )
+    masters_in_both = {master for master, item in old.keys() & new.keys() if master == item}
     changed = [
         Mark(*key, new.get(key)) for key in sorted(old | new) if old.get(key) != new.get(key)
     ]
     return (
-        tuple(one for one in changed if one.master not in both),
-        tuple(one for one in changed if one.master in both),
+        tuple(mark for mark in changed if mark.master not in masters_in_both),
+        tuple(mark for mark in changed if mark.master in masters_in_both),
     )
 
 
-def applied(before: Iterable[Mark], changes: Iterable[Mark]) -> tuple[Mark, ...]:
-    latest = {(one.master, one.item): one for one in (*before, *changes)}
+def apply_mark_changes(before: Iterable[Mark], changes: Iterable[Mark]) -> tuple[Mark, ...]:
+    """Return the marks ``before`` with ``changes`` applied. A change without a status removes its mark."""
+    latest = {(mark.master, mark.item): mark for mark in (*before, *changes)}
     return tuple(latest[key] for key in sorted(latest) if latest[key].status is not None)

@@ -1,13 +1,13 @@
-"""Checks the references of an issue, and says whether its bibliography has changed."""
+"""Checks the papers that an issue cites, and reports whether its bibliography has changed."""
 
 from contextlib import suppress
 from dataclasses import replace
 
 from bot.errors import Outage
-from bot.features.drafts.proposal_check import same, standing_text
-from bot.features.drafts.research.bibliography import Bibliography, bibliography
-from bot.features.drafts.stamps import cites_changed, stamp
-from bot.features.drafts.table import OPEN, SECTIONS, Draft, open_at
+from bot.features.drafts.proposal_check import fetch_current_section_text, is_same_text
+from bot.features.drafts.research.bibliography import Bibliography, build_bibliography
+from bot.features.drafts.stamps import compute_item_stamp, has_cited_item_changed
+from bot.features.drafts.table import OPEN_DRAFTS, SECTION_TABLES, Draft, list_open_drafts
 from bot.features.drafts.writers.draft_writer import DraftWriter, NoDraft
 from bot.orchestrator.runtime.library import (
     Paper,
@@ -23,77 +23,97 @@ from bot.vocabulary import DraftId, IssueId, Visibility
 
 
 class PapersWriter(DraftWriter):
+    """The worker that drafts the bibliography section of an issue."""
+
     purpose = DraftPurpose.BIBLIOGRAPHY
 
-    async def _draft(self, name: DraftId) -> None:
+    async def _write_draft(self, name: DraftId) -> None:
         context = self._context
-        draft = self._open(name)
-        if draft is None or (known := context.state.items.get(draft.item)) is None:
+        draft = self._get_unwritten_draft(name)
+        if draft is None or (snapshot := context.state.items.get(draft.item)) is None:
             raise NoDraft(CrewFault.UNGROUNDED)
         item = draft.item
-        read = stamp(draft.item, draft.item, context.state)
+        item_stamp = compute_item_stamp(draft.item, draft.item, context.state)
 
-        async def ask(query: PaperQuery) -> tuple[Paper, ...]:
-            if not self._may_send(item):
+        async def ask_library_if_allowed(query: PaperQuery) -> tuple[Paper, ...]:
+            if not self._may_query_outside_services(item):
                 raise ServiceUnavailable("the issue is not public")
             return await context.library.ask(query)
 
-        text = without_sections(known.body and context.words(known.body))
-        library = replace(context.library, ask=ask)
-        language = self._audience(item).language
-        made = await bibliography(text, self._domain(draft), library, language)
-        if not self._may_send(item):
-            await self._report(PapersChecked(name, item, SyncOutcome.PRIVATE))
+        text = without_sections(snapshot.body and context.words(snapshot.body))
+        library = replace(context.library, ask=ask_library_if_allowed)
+        language = self._build_audience(item).language
+        result = await build_bibliography(text, self._read_domain_slug(draft), library, language)
+        if not self._may_query_outside_services(item):
+            await self._log_report(PapersChecked(name, item, SyncOutcome.PRIVATE))
             return
-        for service, why in made.away.items():
-            context.warn(f"draft {name}: {service} is away: {why}")
-        outcome = await self._outcome(item, made)
+        for service, reason in result.away.items():
+            context.warn(f"draft {name}: {service} is away: {reason}")
+        outcome = await self._classify_outcome(item, result)
         body = make_salted_text(
-            made.text, self._gather_dependencies.salt(), Place(item.repo, item.number)
+            result.text, self._gather_dependencies.salt(), Place(item.repo, item.number)
         )
         report = PapersChecked(
-            draft=name, item=item, outcome=outcome, body=body.id, stamp=read, complete=not made.away
+            draft=name,
+            item=item,
+            outcome=outcome,
+            body=body.id,
+            stamp=item_stamp,
+            complete=not result.away,
         )
-        await self._report(report, (body,))
+        await self._log_report(report, (body,))
 
-    def _may_send(self, item: IssueId) -> bool:
-        home = self._context.state.repositories[item.repo].snapshot
-        return home.visibility is Visibility.PUBLIC or self._context.library.settings.private
+    def _may_query_outside_services(self, item: IssueId) -> bool:
+        """Return whether text of ``item`` may go to the library's services: it is public, or the settings
+        allow private text.
+        """
+        repository = self._context.state.repositories[item.repo].snapshot
+        return repository.visibility is Visibility.PUBLIC or self._context.library.settings.private
 
-    def _domain(self, draft: Draft) -> str:
+    def _read_domain_slug(self, draft: Draft) -> str:
+        """Return the domain that the person typed with the command, as hyphenated words of at most 60 characters."""
         typed = draft.domain
         if isinstance(typed, Span):
             typed = (self._context.words(typed.text) or "")[typed.start : typed.end]
         return "-".join(split_normalized_words(typed))[:60]
 
-    async def _outcome(self, item: IssueId, made: Bibliography) -> SyncOutcome:
-        """An incomplete result replaces no earlier one."""
+    async def _classify_outcome(self, item: IssueId, result: Bibliography) -> SyncOutcome:
+        """Decide what becomes of a new bibliography, for example that it is unchanged or is to be proposed.
+
+        An incomplete result never replaces an earlier one.
+        """
         context = self._context
-        written = await self._written(item)
-        drafts = (OPEN.of(context.state)[one] for one in open_at(item, context.state, self.purpose))
-        waiting = [
-            context.words(one.body)
-            for one in drafts
-            if one.body and not cites_changed(one, context.state)
+        existing_texts = await self._fetch_existing_texts(item)
+        drafts = (
+            OPEN_DRAFTS.of(context.state)[draft_id]
+            for draft_id in list_open_drafts(item, context.state, self.purpose)
+        )
+        proposed_texts = [
+            context.words(draft.body)
+            for draft in drafts
+            if draft.body and not has_cited_item_changed(draft, context.state)
         ]
-        if made.away and (made.empty or written or waiting):
+        if result.away and (result.empty or existing_texts or proposed_texts):
             return SyncOutcome.AWAY
-        if any(same(made.text, one) for one in written):
+        if any(is_same_text(result.text, text) for text in existing_texts):
             return SyncOutcome.UNCHANGED
-        if made.text in waiting:
+        if result.text in proposed_texts:
             return SyncOutcome.WAITING
-        if made.empty and not written:
+        if result.empty and not existing_texts:
             return SyncOutcome.EMPTY
         muted = get_silence_end(item, context.state) > context.now
         return SyncOutcome.MUTED if muted else SyncOutcome.PROPOSED
 
-    async def _written(self, item: IssueId) -> tuple[str | None, ...]:
-        """The section as it was approved and as it stands; nothing if there is none, or somebody removed it."""
-        section = SECTIONS[self.purpose].of(self._context.state).get(item)
+    async def _fetch_existing_texts(self, item: IssueId) -> tuple[str | None, ...]:
+        """Return the bibliography section as it was approved and as it is now.
+
+        Return nothing if there is no such section, or if somebody removed it.
+        """
+        section = SECTION_TABLES[self.purpose].of(self._context.state).get(item)
         if section is None:
             return ()
         approved = self._context.words(section.body)
-        standing = approved
+        current = approved
         with suppress(Outage):
-            standing = await standing_text(item, self.purpose, section, self._context)
-        return (approved, standing) if standing else ()
+            current = await fetch_current_section_text(item, self.purpose, section, self._context)
+        return (approved, current) if current else ()

@@ -1,4 +1,4 @@
-"""The section of an issue that compares its plan with the linked work. Pure.
+"""Renders the section of an issue that compares its plan with the linked work. Pure.
 
 All sentences are made here, from facts. People's words are quoted as plain text; names of issues are links.
 """
@@ -17,7 +17,7 @@ from bot.text.plain import borrowed
 from bot.text.templates import Macros, Markdown
 from bot.vocabulary import FactId, IssueId, ItemState
 
-ORDER = (
+FINDING_ORDER = (
     Finding.CONTRADICTION,
     Finding.DOUBT,
     Finding.UNDERWAY,
@@ -25,144 +25,183 @@ ORDER = (
     Finding.MISSING,
     Finding.UNPLANNED,
 )
-"""What needs a person's attention comes first."""
-LIMIT = 30_000
+"""The order in which the kinds of findings are shown. What needs a person's attention comes first."""
+MAX_SECTION_CHARS = 30_000
 """The most code points of all sentences, which leaves space for people's text within GitHub's 65,536."""
-NAMES_LIMIT = 10
-"""Items of work in one state that a sentence names; more are counted."""
+MAX_NAMES_PER_STATE = 10
+"""The most work items in one state that a sentence names. Further ones are only counted."""
 
-Name = Callable[[IssueId], str]
+ItemNameRenderer = Callable[[IssueId], str]
 
-_NAME = re.compile(
+_ISSUE_REFERENCE = re.compile(
     r"(?P<repo>[\w./-]+)?(?P<gap>[ \u00a0]?)(?P<number>#[0-9]+\b|\bGH-[0-9]+\b)", re.IGNORECASE
 )
-_NOTHING = "“…”"
-"""Stands for words that contain nothing to quote, only addresses or invisible characters."""
-_CUT = "\0"
+_EMPTY_QUOTE = "“…”"
+"""The quotation that is shown for words that have nothing to quote, only URLs or invisible characters."""
+_REMOVED_NAME = "\0"
 """A placeholder for a removed name, until the words around it are repaired."""
-_MENDS = (
-    (re.compile(rf"\s*[(\[][\s,;&+/{_CUT}]*{_CUT}[\s,;&+/]*[)\]]"), ""),
-    (re.compile(rf"{_CUT}(?:[\s,;&+/]+{_CUT})+"), _CUT),
-    (re.compile(rf"\A{_CUT}[\s,;:·|→–—-]*"), ""),
-    (re.compile(rf"\s*[,;:·|→–—-]\s*{_CUT}\Z"), ""),
-    (re.compile(rf"{_CUT}\.?"), "…"),
+_REMOVED_NAME_REPAIRS = (
+    (re.compile(rf"\s*[(\[][\s,;&+/{_REMOVED_NAME}]*{_REMOVED_NAME}[\s,;&+/]*[)\]]"), ""),
+    (re.compile(rf"{_REMOVED_NAME}(?:[\s,;&+/]+{_REMOVED_NAME})+"), _REMOVED_NAME),
+    (re.compile(rf"\A{_REMOVED_NAME}[\s,;:·|→–—-]*"), ""),
+    (re.compile(rf"\s*[,;:·|→–—-]\s*{_REMOVED_NAME}\Z"), ""),
+    (re.compile(rf"{_REMOVED_NAME}\.?"), "…"),
 )
-"""In brackets and at either end a name is removed completely; elsewhere ``…`` replaces it."""
+"""The substitutions that tidy a text after issue names were removed from it.
+
+In brackets and at either end a name disappears completely; elsewhere ``…`` replaces it.
+"""
 
 
-def section(brief: Brief, found: Sequence[Found], finished: Finished, name: Name) -> str:
-    """``found`` in the language of ``brief``; what does not fit is counted. ``name`` returns an item as a link."""
+def render_comparison_section(
+    brief: Brief, findings: Sequence[Found], finished: Finished, render_name: ItemNameRenderer
+) -> str:
+    """Render ``findings`` as a section in the language of ``brief``. Those that do not fit are only counted.
+
+    ``render_name`` returns an item's name as a link.
+    """
     say = TEXTS[brief.language]
-    room = LIMIT
-    writer = _Writer(say, finished.engine, name)
+    room = MAX_SECTION_CHARS
+    writer = _FindingRenderer(say, finished.engine, render_name)
     parts = [f"## {say.theory_title()}"]
-    left_out = 0
-    for finding in ORDER:
-        rows = [f"- {writer.sentence(one)}" for one in found if one.finding is finding]
-        kept = []
+    omitted_count = 0
+    for finding in FINDING_ORDER:
+        rows = [
+            f"- {writer.render_sentence(found)}" for found in findings if found.finding is finding
+        ]
+        shown_rows = []
         for row in rows:
             room -= len(row)
             if room >= 0:
-                kept.append(row)
-        left_out += len(rows) - len(kept)
-        if kept:
-            parts.append("\n".join((f"**{say.finding(finding=finding.value)}**\n", *kept)))
-    if left_out:
-        parts.append(say.more(count=left_out))
+                shown_rows.append(row)
+        omitted_count += len(rows) - len(shown_rows)
+        if shown_rows:
+            parts.append("\n".join((f"**{say.finding(finding=finding.value)}**\n", *shown_rows)))
+    if omitted_count:
+        parts.append(say.more(count=omitted_count))
     omitted = f" {say.omitted(count=brief.omitted)}" if brief.omitted else ""
-    parts.append(f"<sub>{signature(say, finished)}{omitted}</sub>")
+    parts.append(f"<sub>{render_signature(say, finished)}{omitted}</sub>")
     return "\n\n".join(parts)
 
 
-def signature(say: Macros, finished: Finished) -> Markdown:
-    """What matched plan and work."""
+def render_signature(say: Macros, finished: Finished) -> Markdown:
+    """Render the sentence that says which engine and model matched the plan with the work."""
     return say.written_by(engine=finished.engine.value, model=finished.model)
 
 
-def cited(brief: Brief, found: Sequence[Found]) -> tuple[IssueId, ...]:
-    """The items that the findings depend on: their work, and the issue itself for its plan."""
-    items = {work.item for one in found for work in one.works}
-    items |= {brief.target for one in found if one.item is not None}
+def list_cited_items(brief: Brief, findings: Sequence[Found]) -> tuple[IssueId, ...]:
+    """Return the items that the findings depend on: their work, and the issue itself if they quote its plan."""
+    items = {work.item for finding in findings for work in finding.works}
+    items |= {brief.target for finding in findings if finding.item is not None}
     return tuple(sorted(items))
 
 
 @dataclass(frozen=True, slots=True)
-class _Writer:
+class _FindingRenderer:
     say: Macros
     engine: DraftEngine
-    name: Name
+    name: ItemNameRenderer
 
-    def sentence(self, found: Found) -> str:
-        """One finding. An item is named only once: names in the plan's own words are left out of the quotation."""
-        item = _quoted(found.item.words, found.works, found.item.refers) if found.item else ""
-        ticked = bool(found.item and found.item.ticked)
-        if found.item and not found.works:
-            item = quoted(found.item.words) if item == _NOTHING else item
-            return self.say.ticked_alone(item=_written(item)) if ticked else item
+    def render_sentence(self, finding: Found) -> str:
+        """Render one finding as a sentence.
+
+        Each item is named only once, so names in the plan's own words are left out of the quotation.
+        """
+        entry_quote = (
+            _quote_without_names(finding.item.words, finding.works, finding.item.refers)
+            if finding.item
+            else ""
+        )
+        ticked = bool(finding.item and finding.item.ticked)
+        if finding.item and not finding.works:
+            entry_quote = quoted(finding.item.words) if entry_quote == _EMPTY_QUOTE else entry_quote
+            return (
+                self.say.ticked_alone(item=_trust_as_markdown(entry_quote))
+                if ticked
+                else entry_quote
+            )
         return self.say.planned(
-            item=_written(item),
-            states=[*self._states(found, titled=not item)],
-            disagrees=found.finding in (Finding.CONTRADICTION, Finding.DOUBT),
+            item=_trust_as_markdown(entry_quote),
+            states=[*self._render_work_by_state(finding, with_titles=not entry_quote)],
+            disagrees=finding.finding in (Finding.CONTRADICTION, Finding.DOUBT),
             ticked=ticked,
         )
 
-    def _states(self, found: Found, *, titled: bool) -> Iterator[Markdown]:
-        """The items of work by state, open ones first."""
-        dead = [work for work in found.works if not counts(work)]
-        alive = [work for work in found.works if counts(work)]
+    def _render_work_by_state(self, finding: Found, *, with_titles: bool) -> Iterator[Markdown]:
+        """Yield one phrase for each state that the finding's work items are in, the open ones first."""
+        dropped = [work for work in finding.works if not counts(work)]
+        counted = [work for work in finding.works if counts(work)]
         for group, state in (
-            ([work for work in alive if work.state is ItemState.OPEN], "open"),
-            ([work for work in alive if work.state is ItemState.MERGED], "merged"),
-            ([work for work in alive if work.state is ItemState.CLOSED], "closed"),
-            ([work for work in dead if work.not_planned], "not-planned"),
-            ([work for work in dead if not work.not_planned], "unmerged"),
+            ([work for work in counted if work.state is ItemState.OPEN], "open"),
+            ([work for work in counted if work.state is ItemState.MERGED], "merged"),
+            ([work for work in counted if work.state is ItemState.CLOSED], "closed"),
+            ([work for work in dropped if work.not_planned], "not-planned"),
+            ([work for work in dropped if not work.not_planned], "unmerged"),
         ):
             if group:
-                some = group if len(group) <= NAMES_LIMIT + 1 else group[:NAMES_LIMIT]
-                names = [self._named(work, found, titled=titled) for work in some]
-                if len(some) < len(group):
-                    names.append(self.say.other_work(count=len(group) - len(some)))
+                named_work = (
+                    group if len(group) <= MAX_NAMES_PER_STATE + 1 else group[:MAX_NAMES_PER_STATE]
+                )
+                names = [
+                    self._render_work_name(work, finding, with_title=with_titles)
+                    for work in named_work
+                ]
+                if len(named_work) < len(group):
+                    names.append(self.say.other_work(count=len(group) - len(named_work)))
                 *first, last = names
                 if first:
                     last = self.say.last_of_names(first=Markdown(", ").join(first), last=last)
                 yield self.say.work_state(names=last, state=state, several=len(group) > 1)
 
-    def _named(self, work: WorkFact, found: Found, *, titled: bool) -> Markdown:
-        """An item's name, with its title if nothing else describes it, and marked if the plan does not name it."""
-        is_found = found.item is not None and work.id not in found.item.refers
-        title = _quoted(work.title, found.works, (work.id,)) if titled or is_found else ""
+    def _render_work_name(self, work: WorkFact, finding: Found, *, with_title: bool) -> Markdown:
+        """Render the name of a work item, with its title if nothing else describes it.
+
+        The item is marked as inferred if the plan does not name it.
+        """
+        is_inferred = finding.item is not None and work.id not in finding.item.refers
+        title = (
+            _quote_without_names(work.title, finding.works, (work.id,))
+            if with_title or is_inferred
+            else ""
+        )
         remarks = [title] if title else []
-        if is_found:
+        if is_inferred:
             remarks.append(self.say.found_by(engine=self.engine.value))
         name = self.name(work.item)
-        return _written(f"{name} ({', '.join(remarks)})" if remarks else name)
+        return _trust_as_markdown(f"{name} ({', '.join(remarks)})" if remarks else name)
 
 
-def _written(text: str) -> Markdown:
-    """``text`` is Markdown already: names as links, people's words escaped by :func:`_quoted`."""
+def _trust_as_markdown(text: str) -> Markdown:
+    """Mark ``text`` as safe Markdown: its names are links, and :func:`_quote_without_names` has escaped
+    people's words.
+    """
     return Markdown(text)
 
 
-def _quoted(words: str, works: Sequence[WorkFact], refers: Collection[FactId]) -> str:
-    """``words`` in quotation marks, without the names of ``works``; empty if they contain nothing else.
+def _quote_without_names(words: str, works: Sequence[WorkFact], refers: Collection[FactId]) -> str:
+    """Return ``words`` in quotation marks without the names of ``works``, or "" if they contain nothing else.
 
-    ``refers``: those of ``works`` that a bare number in ``words`` means.
+    ``refers`` has the ids of those ``works`` that a bare number in ``words`` means.
     """
-    full = {work.ref.rpartition("/")[2].casefold() for work in works}
-    bare = {work.item.number for work in works if work.id in refers}
+    full_names = {work.ref.rpartition("/")[2].casefold() for work in works}
+    bare_numbers = {work.item.number for work in works if work.id in refers}
 
-    def cut(name: re.Match[str]) -> str:
+    def remove_work_name(name: re.Match[str]) -> str:
         repo = name["repo"] or ""
         number = name["number"]
-        if f"{repo.rpartition('/')[2]}{number}".casefold() in full:
-            return _CUT
+        if f"{repo.rpartition('/')[2]}{number}".casefold() in full_names:
+            return _REMOVED_NAME
         if repo and not name["gap"]:
             return name[0]
-        return f"{repo}{name['gap']}{_CUT}" if int(number.lstrip("#GHgh-")) in bare else name[0]
+        return (
+            f"{repo}{name['gap']}{_REMOVED_NAME}"
+            if int(number.lstrip("#GHgh-")) in bare_numbers
+            else name[0]
+        )
 
-    left = _NAME.sub(cut, words)
-    for pattern, instead in _MENDS:
-        left = pattern.sub(instead, left)
-    if works and not left.strip(" …"):
+    remainder = _ISSUE_REFERENCE.sub(remove_work_name, words)
+    for pattern, replacement in _REMOVED_NAME_REPAIRS:
+        remainder = pattern.sub(replacement, remainder)
+    if works and not remainder.strip(" …"):
         return ""
-    return f"“{inert(borrowed(left))}”" if borrowed(left) else _NOTHING
+    return f"“{inert(borrowed(remainder))}”" if borrowed(remainder) else _EMPTY_QUOTE

@@ -7,9 +7,9 @@ approved by somebody with the right · crews: no step is repeated.
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 
-from bot.features.drafts.facts import THEORY, CrewAnswered, DraftApproved, DraftAsked
-from bot.features.drafts.handlers import JUDGING, KEEPING
-from bot.features.drafts.inbounds import BRIEF
+from bot.features.drafts.facts import LINK_THEORY_ASPECT, CrewAnswered, DraftApproved, DraftAsked
+from bot.features.drafts.handlers import APPROVAL_PERMISSION, AUTO_UPDATE_PERMISSION
+from bot.features.drafts.inbounds import BRIEF_STEP
 from bot.features.drafts.messages import DraftProposed
 from bot.lab.sandbox.model.rights import role_of
 from bot.lab.sandbox.world import World
@@ -33,7 +33,7 @@ def broken(
     yield from _taken_once(decisions, crews)
     approved = _approved(decisions, world, words)
     for item, issue in world.store.issues.items():
-        standing = section_in(issue.body, THEORY)
+        standing = section_in(issue.body, LINK_THEORY_ASPECT)
         if standing is not None and standing.intact:
             text = digest(standing.content)
             if (item, text) not in approved:
@@ -77,7 +77,7 @@ def _taken_once(decisions: Decisions, crews: Iterable[StartedCrew]) -> Iterator[
             yield Violation("crews", f"{by} has {draft} drafted {count} times in term {term}")
     for one in crews:
         known = {step for (draft, step), at in taken.items() if draft == one.draft and at <= one.at}
-        again = known - one.taken - {BRIEF}
+        again = known - one.taken - {BRIEF_STEP}
         if again:
             yield Violation("crews", f"{one.by} has {sorted(again)} of {one.draft} taken again")
 
@@ -92,7 +92,7 @@ def _approved(decisions: Decisions, world: World, words: TextLookup) -> set[tupl
                 asked[fact.draft] = fact
             case DraftApproved(draft, body, provenance) if draft in asked:
                 item = asked[draft].item
-                needed = KEEPING if asked[draft].anew else JUDGING
+                needed = AUTO_UPDATE_PERMISSION if asked[draft].anew else APPROVAL_PERMISSION
                 text = words(body)
                 if text is not None and _right(provenance.by, item, world).is_at_least(needed):
                     found.add((item, digest(text)))

@@ -6,7 +6,7 @@ from functools import partial
 
 from bot.consensus.quorum import NodeId
 from bot.errors import Outage
-from bot.features.drafts.facts import THEORY
+from bot.features.drafts.facts import LINK_THEORY_ASPECT
 from bot.lab.sandbox.faults import API_END, FaultPlan, Rates, WebhookRates
 from bot.lab.sandbox.journal import Delivered, Happened
 from bot.lab.sandbox.model.records import Issue
@@ -239,7 +239,7 @@ class EcosSimulation(Simulation):
 
 
 def _has_section(issue: Issue) -> bool:
-    return section_in(issue.body, THEORY) is not None
+    return section_in(issue.body, LINK_THEORY_ASPECT) is not None
 
 
 def _faults(seed: int) -> FaultPlan:

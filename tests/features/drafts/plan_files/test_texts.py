@@ -5,8 +5,8 @@ import pytest
 from bot.cli.plans.file_argument import name_file, names_file
 from bot.errors import Misconfigured, UserMistake
 from bot.features.drafts.plan_files.arguments import FileNamed
-from bot.features.drafts.plan_files.defusing import defuse
-from bot.features.drafts.plan_files.merging import describe_lines, merge
+from bot.features.drafts.plan_files.defusing import defuse_markdown
+from bot.features.drafts.plan_files.merging import fingerprint_lines, merge_file_into_issue
 from bot.features.drafts.plan_files.plan_text import build_plan_text
 from bot.text.escape import fenced
 from bot.text.markdown.reader import read
@@ -34,12 +34,12 @@ PLAN = "# Cards\n\n- [ ] Store the cards\n- [x] Choose a format\n- [ ] Show the 
     ],
 )
 def test_a_files_text_notifies_links_and_commands_nothing(written, expected):
-    assert defuse(written) == expected
+    assert defuse_markdown(written) == expected
 
 
 def test_code_addresses_and_items_with_their_repository_stay():
     text = "`@a #1`, a@b.fr, &#233;, [x](#2-y), https://x.test/@a#3, shop/web#4\n\n    @a"
-    assert defuse(text) == text
+    assert defuse_markdown(text) == text
 
 
 @pytest.mark.parametrize("head", ["# {}", '---\ntitle: "{}"\n---'])
@@ -51,7 +51,7 @@ def test_a_files_title_notifies_and_links_nothing(head):
 @pytest.mark.parametrize("tag", ["<script>", "<pre>", "<![CDATA[", "<style>\n\n<textarea>"])
 def test_a_tag_that_is_never_closed_hides_neither_work_nor_the_mark(tag):
     text = build_plan_text("plan.md", f"{tag} is refused, says @ana.\n\n{PLAN}").text
-    mark = SourceMark("a" * 20, "b" * 20, describe_lines(text))
+    mark = SourceMark("a" * 20, "b" * 20, fingerprint_lines(text))
 
     assert text.endswith(f"is refused, says `@ana`.\n\n{PLAN}")
     assert read_mark(f"{text}\n\n{write_mark(mark)}") == mark
@@ -70,11 +70,11 @@ def test_no_break_spaces_and_colour_codes_change_nothing(saved):
 
 
 def test_a_mark_counts_only_as_a_line_of_its_own():
-    mark = SourceMark("a" * 20, "b" * 20, describe_lines(PLAN))
+    mark = SourceMark("a" * 20, "b" * 20, fingerprint_lines(PLAN))
     line = write_mark(mark)
     assert read_mark(f"Text\r\n\r\n{line}\r\n") == mark
     assert read_mark(fenced(line)) is None
-    assert read_mark(defuse(f"Text\n\n{line}")) is None
+    assert read_mark(defuse_markdown(f"Text\n\n{line}")) is None
 
 
 @pytest.mark.parametrize(
@@ -88,7 +88,9 @@ def test_a_mark_counts_only_as_a_line_of_its_own():
     ],
 )
 def test_a_merge_has_the_changes_of_both_sides(in_issue, in_file, expected):
-    merged = merge(describe_lines(PLAN), PLAN.replace(*in_issue), PLAN.replace(*in_file))
+    merged = merge_file_into_issue(
+        fingerprint_lines(PLAN), PLAN.replace(*in_issue), PLAN.replace(*in_file)
+    )
     assert all(words in merged for words in expected), merged
     assert merged.count("Store") == 1
 
@@ -96,7 +98,7 @@ def test_a_merge_has_the_changes_of_both_sides(in_issue, in_file, expected):
 def test_a_line_that_one_side_removed_stays_away():
     in_issue = PLAN.replace("- [ ] Store the cards\n", "")
     in_file = PLAN.replace("- [ ] Show the balance", "- [ ] Print")
-    merged = merge(describe_lines(PLAN), in_issue, in_file)
+    merged = merge_file_into_issue(fingerprint_lines(PLAN), in_issue, in_file)
     assert merged == "# Cards\n\n- [x] Choose a format\n- [ ] Print"
 
 

@@ -8,9 +8,9 @@ from typing import Any
 
 import yaml
 
-from bot.features.drafts.research.matcher import Checked
-from bot.features.drafts.research.references import references
-from bot.features.drafts.research.survey import Survey
+from bot.features.drafts.research.matcher import CheckedReference
+from bot.features.drafts.research.references import find_references
+from bot.features.drafts.research.survey import PaperSearch
 from bot.lab.sandbox.papers.catalogue import Work
 from tests.features.drafts.research.served import served
 
@@ -35,7 +35,7 @@ def works(name: str) -> dict[str, Work]:
     }
 
 
-def is_right(row: Any, got: Checked | None, known: dict[str, Work]) -> bool:
+def is_right(row: Any, got: CheckedReference | None, known: dict[str, Work]) -> bool:
     """The verdict, the work (or its preprint), and what differs."""
     if got is None or (got.verdict, {*got.differs}) != (row["label"], {*row["differs"]}):
         return False
@@ -47,8 +47,8 @@ async def judge(name: str) -> int:
     known, pairs, wrong = works(name), [], []
     async with served([*known.values()]) as it:
         for row in labelled(name)["references"]:
-            read = references(f"## References\n\n{row['line']}")
-            got = await Survey(it.library.ask).check(read[0]) if read else None
+            read = find_references(f"## References\n\n{row['line']}")
+            got = await PaperSearch(it.library.ask).check_reference(read[0]) if read else None
             said = got.verdict.value if got else "not read"
             pairs.append((row["label"], said))
             if not is_right(row, got, known):

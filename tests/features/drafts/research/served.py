@@ -5,7 +5,7 @@ from contextlib import asynccontextmanager
 from dataclasses import replace
 
 from bot.config.research import stand_ins_at
-from bot.features.drafts.research.shell import DAY, Services
+from bot.features.drafts.research.shell import SECONDS_PER_DAY, PaperServices
 from bot.lab.sandbox import shell
 from bot.lab.sandbox.papers.catalogue import Work
 from bot.lab.sandbox.papers.stand_ins import StandIns
@@ -28,7 +28,9 @@ class Served:
 async def served(catalogue: Sequence[Work] | None = None) -> AsyncIterator[Served]:
     it, world = Served(), World(seeded_store())
     async with shell.running(world, None, None, lambda: Instant(int(it.now * 1000))) as box:
-        settings = replace(stand_ins_at(box.url), mailto="ops@example.org", timeout=DAY)
-        it.library = PaperLibrary(Services(settings, lambda: it.now, it.sleep).ask, settings)
+        settings = replace(stand_ins_at(box.url), mailto="ops@example.org", timeout=SECONDS_PER_DAY)
+        it.library = PaperLibrary(
+            PaperServices(settings, lambda: it.now, it.sleep).query_papers, settings
+        )
         it.stand_ins, box.papers.catalogue = box.papers, catalogue
         yield it

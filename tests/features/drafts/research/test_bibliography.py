@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from bot.config.research import ResearchSettings
-from bot.features.drafts.research.bibliography import bibliography
+from bot.features.drafts.research.bibliography import build_bibliography
 from bot.orchestrator.runtime.library import Paper, PaperLibrary, PaperQuery, ServiceUnavailable
 from bot.text.section import section_in
 from bot.vocabulary import Language
@@ -113,8 +113,8 @@ async def test_each_entry_is_named_once(language: Language, said: str) -> None:
     library = PaperLibrary(ask, ResearchSettings("", "", "", private=False))
     odd = ["Paxos Made Simple (Lamport)", "[Raft paper](https://raft.test/raft.pdf)"]
     text = "\n- ".join(["## References", *odd, "WAZAA#31"])
-    assert not (await bibliography(text, "", library, language)).empty
+    assert not (await build_bibliography(text, "", library, language)).empty
     text += '\n- 10.5555/1\n  - a note\n- "Swarms" (Lee, 2020)'
-    made = await bibliography(text, "", library, language)
+    made = await build_bibliography(text, "", library, language)
     rows = [row for row in made.text.splitlines() if row.startswith("- ")]
     assert rows[1:] == [f"- {said} `{one}`" for one in odd]

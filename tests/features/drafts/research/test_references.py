@@ -2,8 +2,8 @@
 
 import pytest
 
-from bot.features.drafts.research.matcher import Verdict, nearest
-from bot.features.drafts.research.references import Reference, references
+from bot.features.drafts.research.matcher import ReferenceVerdict, match_closest_paper
+from bot.features.drafts.research.references import Reference, find_references
 from bot.orchestrator.runtime.library import Paper
 from tests.features.drafts.research.judge import is_right, judge, labelled, works
 
@@ -23,7 +23,11 @@ CITING = """\
 
 
 def test_papers_are_references_and_implementations_are_not() -> None:
-    assert [one.authors for one in references(CITING)] == [("Lamport",), ("Tampuu",), ("Terry",)]
+    assert [one.authors for one in find_references(CITING)] == [
+        ("Lamport",),
+        ("Tampuu",),
+        ("Terry",),
+    ]
 
 
 @pytest.mark.parametrize(
@@ -38,7 +42,7 @@ def test_papers_are_references_and_implementations_are_not() -> None:
     ids=range(5),
 )
 def test_other_lines_are_none(text: str) -> None:
-    assert not references(text)
+    assert not find_references(text)
 
 
 @pytest.mark.parametrize(
@@ -53,7 +57,7 @@ def test_other_lines_are_none(text: str) -> None:
     ],
 )
 def test_styles(line: str) -> None:
-    assert references(f"Sources:\n{line}") == [Reference("Fast Paxos", ("Lamport",), 2006)]
+    assert find_references(f"Sources:\n{line}") == [Reference("Fast Paxos", ("Lamport",), 2006)]
 
 
 @pytest.mark.long
@@ -61,13 +65,16 @@ def test_labelled_titles_among_all_works() -> None:
     known = works("references")
     papers = [Paper(key, one.title, (*one.authors,), (one.year,)) for key, one in known.items()]
     for row in labelled("references")["references"]:
-        (read,) = references(f"## References\n{row['line']}")
-        assert read.id or is_right(row, nearest(read, papers), known), row
+        (read,) = find_references(f"## References\n{row['line']}")
+        assert read.id or is_right(row, match_closest_paper(read, papers), known), row
 
 
 def test_a_title_alone_confirms_no_author() -> None:
     chapter = Paper("10.5555/1", "Consensus")
-    assert nearest(Reference("Consensus", ("Doe",)), [chapter]).verdict is Verdict.NOT_FOUND
+    assert (
+        match_closest_paper(Reference("Consensus", ("Doe",)), [chapter]).verdict
+        is ReferenceVerdict.NOT_FOUND
+    )
 
 
 @pytest.mark.long
@@ -92,11 +99,11 @@ async def test_labelled_references_through_the_clients() -> None:
     ],
 )
 def test_only_the_id_is_read(line: str) -> None:
-    assert references(f"## References\n{line}") == [Reference(id="10.1101/20.03")]
+    assert find_references(f"## References\n{line}") == [Reference(id="10.1101/20.03")]
 
 
 def test_both_ids_keep_the_title() -> None:
-    assert references("Lee et al. (2019). Invented. arXiv:1706.03762, doi:10.5555/1") == [
+    assert find_references("Lee et al. (2019). Invented. arXiv:1706.03762, doi:10.5555/1") == [
         Reference("Invented", ("Lee",), None, "1706.03762"),
         Reference("Invented", ("Lee",), 2019, "10.5555/1"),
     ]
@@ -105,4 +112,4 @@ def test_both_ids_keep_the_title() -> None:
 @pytest.mark.parametrize("heading", ["## Papers", "Papers\n---", "Papers\n==="])
 def test_months_and_journals_are_no_authors(heading: str) -> None:
     text = f'{heading}\n- Meeting notes, March 2024\n- "Deep learning", Nature, 2015\n---'
-    assert references(text) == [Reference("Deep learning", (), 2015)]
+    assert find_references(text) == [Reference("Deep learning", (), 2015)]

@@ -36,7 +36,7 @@ def test_a_line_whose_issue_is_not_read_yet_is_not_proposed_again():
 
     laptop.run("split", HERE)
 
-    issues = comment.read(laptop.proposal().body).issues
+    issues = comment.parse_proposal(laptop.proposal().body).issues
     assert [issue.title for issue in issues] == ["T2 Exposer le solde"]
 
 
@@ -74,4 +74,6 @@ def test_the_line_of_a_deleted_issue_is_proposed_again():
 
     proposal = world.tell("/ecos split")
 
-    assert [issue.title for issue in comment.read(proposal).issues] == ["T1 Générer les codes"]
+    assert [issue.title for issue in comment.parse_proposal(proposal).issues] == [
+        "T1 Générer les codes"
+    ]

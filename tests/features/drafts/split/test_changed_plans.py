@@ -63,7 +63,7 @@ def test_a_new_row_holds_up_the_issue_of_a_row_that_names_it():
 
     proposal = world.tell("/ecos split")
 
-    assert (LAST, "N1") in [row.items for row in comment.read_dependencies(proposal)]
+    assert (LAST, "N1") in [row.items for row in comment.parse_dependencies(proposal)]
     assert "no longer match" not in proposal
 
 
@@ -92,5 +92,5 @@ def test_a_new_row_does_not_take_the_issue_of_a_deleted_one():
 
     proposal = world.tell("/ecos split")
 
-    assert [issue.title for issue in comment.read(proposal).issues] == ["T4 Limiter tout"]
+    assert [issue.title for issue in comment.parse_proposal(proposal).issues] == ["T4 Limiter tout"]
     assert "#21" in proposal.partition("no longer match")[2]

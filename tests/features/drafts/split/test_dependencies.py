@@ -42,7 +42,7 @@ def list_linked(world):
 
 
 def list_rows(world):
-    return [(*row.items, row.ticked) for row in comment.read_dependencies(world.proposal().body)]
+    return [(*row.items, row.ticked) for row in comment.parse_dependencies(world.proposal().body)]
 
 
 def test_the_plans_order_is_linked_where_the_approver_may_write_and_can_be_undone():

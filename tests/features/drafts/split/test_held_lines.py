@@ -13,7 +13,7 @@ from tests.replica.virtual import Course
 
 
 def list_unticked(world):
-    return [issue.key for issue in comment.read(world.said(HERE)[-1]).unticked_issues]
+    return [issue.key for issue in comment.parse_proposal(world.said(HERE)[-1]).unticked_issues]
 
 
 def test_a_line_that_waits_for_an_id_that_the_plan_lacks_is_not_ticked():
@@ -113,7 +113,7 @@ def test_a_dependency_that_is_added_between_filed_rows_is_offered(cell):
     world.tell("/ecos approve")
     world.rewrite("anna", HERE, PLAN.replace("| T2 | À", f"| {cell} | À"))
 
-    rows = comment.read_dependencies(world.tell("/ecos split"))
+    rows = comment.parse_dependencies(world.tell("/ecos split"))
 
     assert [row.items for row in rows] == [("FLUENCE#21", "WAZAA#33")]
 

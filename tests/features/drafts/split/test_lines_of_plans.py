@@ -28,7 +28,7 @@ NESTED = """- [ ] Gift cards
 
 def test_parents_are_proposed_and_tell_their_lines_apart() -> None:
     world = proposed(NESTED)
-    issues = {one.title: one for one in comment.read(world.said(HERE)[-1]).issues}
+    issues = {one.title: one for one in comment.parse_proposal(world.said(HERE)[-1]).issues}
 
     assert {title: one.needs for title, one in issues.items()} == {
         "Gift cards": ("N2", "FLUENCE#20"),

@@ -43,7 +43,7 @@ def test_an_issue_waits_for_what_a_dropped_one_needed_or_its_line_required():
 
     world = answered(Finished((), DraftEngine.CREW, proposal=proposal))
 
-    issues = comment.read(world.proposal().body).issues
+    issues = comment.parse_proposal(world.proposal().body).issues
     assert {issue.key: issue.needs for issue in issues} == {"N1": (), "N4": ("N1", "FLUENCE#20")}
 
 
@@ -54,7 +54,7 @@ def test_an_issue_waits_for_the_item_that_a_dropped_one_repeats():
     world = answered(Finished((), DraftEngine.CREW, proposal=Proposal((repeating, last), ())))
     existing = world.open("anna", "FLUENCE", repeating.title, "")
 
-    (issue,) = comment.read(world.tell("/ecos split")).issues
+    (issue,) = comment.parse_proposal(world.tell("/ecos split")).issues
 
     assert issue.needs == (existing,)
 

@@ -7,7 +7,7 @@ import pytest
 
 from bot.cli.plans import draft_progress
 from bot.crews.port import Finished, Step
-from bot.features.drafts.table import OPEN
+from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.drafts.texts import describe_activity
 from bot.record.draft import DraftEngine, ModelUsage
 from bot.vocabulary import Language
@@ -37,7 +37,7 @@ def test_each_place_shows_the_stage_and_the_call(monkeypatch, capsys):
     monkeypatch.setattr(draft_progress, "opened", lambda _: nullcontext(harness))
     harness.say("anna", plan, "/ecos split")
     harness.wait(60_000)
-    (name,) = OPEN.of(harness.state)
+    (name,) = OPEN_DRAFTS.of(harness.state)
     terminal = draft_progress.DraftProgress({}, name)
 
     for expected in (PLANNING, REVIEWING):
@@ -52,5 +52,7 @@ def test_each_place_shows_the_stage_and_the_call(monkeypatch, capsys):
         )
         assert capsys.readouterr().err.count(expected) == 1
         assert terminal.still_for == 5
-        assert "au modèle" in describe_activity(OPEN.of(harness.state)[name], Language.FRENCH)
+        assert "au modèle" in describe_activity(
+            OPEN_DRAFTS.of(harness.state)[name], Language.FRENCH
+        )
         harness.wait(500_000)

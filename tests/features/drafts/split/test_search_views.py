@@ -1,12 +1,12 @@
 """What a planner's search of the code shows."""
 
-from bot.features.drafts.split.code.views import read_query, search_texts
+from bot.features.drafts.split.code.views import parse_query, search_texts
 
 
 def test_a_search_says_how_many_matching_lines_of_a_file_it_leaves_out():
     texts = {"cart.py": "\n".join(f"total = {number}" for number in range(5))}
 
-    found = search_texts(["cart.py"], texts, read_query("total"))
+    found = search_texts(["cart.py"], texts, parse_query("total"))
 
     assert found["untrusted_text"].splitlines()[2:] == [
         "cart.py:3: total = 2",

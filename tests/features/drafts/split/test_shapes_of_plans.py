@@ -3,7 +3,7 @@
 import pytest
 
 from bot.crews.proposal import BODY_LIMIT, MOST_ISSUES
-from bot.features.drafts.plan_files.defusing import defuse
+from bot.features.drafts.plan_files.defusing import defuse_markdown
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.plan_header import find_awaited_plans
 from bot.github.own.seal import sealed
@@ -56,7 +56,7 @@ TAGGED = """## Phase 1: Setup
 
 
 def read_issues(world):
-    return comment.read(world.said(HERE)[-1]).issues
+    return comment.parse_proposal(world.said(HERE)[-1]).issues
 
 
 def read_needs(world):
@@ -143,7 +143,7 @@ def test_issue_that_is_no_master_yet_is_split_like_one():
     world.flow()
 
     proposal = world.tell("/ecos split", where=plan)
-    assert [issue.title for issue in comment.read(proposal).issues] == ["Measure", "Saw"]
+    assert [issue.title for issue in comment.parse_proposal(proposal).issues] == ["Measure", "Saw"]
 
 
 def test_details_stay_text_and_fit_into_the_body():
@@ -196,7 +196,7 @@ def test_no_dependency_in_a_cell_is_dropped_unnoticed():
         "T4 Move shelf 4": ["T1 Move shelf 1", "FLUENCE#20"],
         "T5 Move shelf 5": ["FLUENCE#20"],
     }
-    assert len(comment.read(proposal).unticked) == 5
+    assert len(comment.parse_proposal(proposal).unticked) == 5
     assert "is not ticked: it waits for `T99`" in proposal
     assert "is not ticked: it waits for `FLUENCE#999`" in proposal
     assert "Also not ticked, for depending on such an issue: N7." in proposal
@@ -242,8 +242,8 @@ STORY = """**Prerequisites**: plan.md (required), spec.md, ../002-login/tasks.md
 
 @long
 def test_story_keeps_its_placeholders_and_names_the_heading_of_all_its_lines():
-    proposal = proposed(defuse(STORY)).said(HERE)[-1]
-    body = comment.read(proposal).unticked_issues[0].body  # The plan waits for another.
+    proposal = proposed(defuse_markdown(STORY)).said(HERE)[-1]
+    body = comment.parse_proposal(proposal).unticked_issues[0].body  # The plan waits for another.
 
     assert "T002 Add the route `/export/<id>` to it" in body
     assert "which stand under `Phase 1: User Story 1 - Export`" in body

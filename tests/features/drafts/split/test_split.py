@@ -10,7 +10,7 @@ from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, ProposedIssue
 from bot.features.claims.barriers import find_policy_barrier
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.facts import SPLITS
-from bot.features.drafts.split.served import moves
+from bot.features.drafts.split.served import match_moved_lines
 from bot.lab.sandbox import acts, faults
 from bot.lab.sandbox.model.records import Comment, Issue
 from bot.orchestrator.runtime.limits import Limits
@@ -139,7 +139,7 @@ def test_without_a_model_each_open_line_becomes_one_piece_of_work_with_its_issue
     assert "from the split of" in world.tell("/ecos why", where="FLUENCE#21")
 
     world.rewrite("anna", HERE, "News.\n\n" + PLAN.replace("Alerts on", "Loud alerts on"))
-    again = comment.read(world.tell("/ecos split"))
+    again = comment.parse_proposal(world.tell("/ecos split"))
     assert [one.title for one in again.issues] == ["Load tests by anna"]
     world.tell("/ecos approve")
     assert "Nothing to propose" in world.tell("/ecos split")
@@ -163,7 +163,7 @@ def test_undo_closes_what_nobody_touched_and_its_lines_are_open_again() -> None:
     assert [one.open for one in world.filed()] == [True, True, True, False, False]
     assert (report.count("stays"), report.count("is closed as not planned")) == (3, 2)
     assert world.counts() == (5, 2)
-    again = comment.read(world.tell("/ecos split"))
+    again = comment.parse_proposal(world.tell("/ecos split"))
     assert [one.title for one in again.issues] == ["Task d", "Task e"]
 
 
@@ -432,7 +432,7 @@ def test_no_issue_is_proposed_for_a_repository_without_issues():
     world.world.store = replace(store, repositories=store.repositories.set(repo, turned_off))
     world.rewrite("anna", HERE, PLAN)
 
-    proposal = comment.read(world.tell("/ecos split"))
+    proposal = comment.parse_proposal(world.tell("/ecos split"))
 
     assert [issue.title for issue in proposal.issues] == ["Page somebody"]
 
@@ -483,16 +483,20 @@ def test_if_the_crew_fails_the_lines_are_proposed_with_the_reason(
 
     assert "No model: one issue for each open line" in text
     assert why in text
-    assert len(comment.read(text).issues) == 3
+    assert len(comment.parse_proposal(text).issues) == 3
 
 
 @pytest.mark.parametrize("language", Language)
 def test_an_issue_is_read_as_it_was_written(language: Language) -> None:
     body = "Run:\n\n````sh\n### N2\n- [x] N3 no\n````\n\nneeds: nothing"
-    issue = comment.Written("N1", "`a` and ``b``", "api", ("c++",), ("N2", "web#3"), ("4",), body)
-    text = f"{comment.row(issue, ticked=True)}\n\n{comment.block(issue, ['For: x'], language)}"
+    issue = comment.WrittenIssue(
+        "N1", "`a` and ``b``", "api", ("c++",), ("N2", "web#3"), ("4",), body
+    )
+    text = f"{comment.render_checklist_row(issue, ticked=True)}\n\n{comment.render_issue_block(issue, ['For: x'], language)}"
 
-    assert comment.read(text.replace("\n", "\r\n")) == comment.Read((issue,), frozenset(), ())
+    assert comment.parse_proposal(text.replace("\n", "\r\n")) == comment.Read(
+        (issue,), frozenset(), ()
+    )
 
 
 def test_lines_are_found_after_they_are_moved_or_reworded_but_not_replaced() -> None:
@@ -500,7 +504,7 @@ def test_lines_are_found_after_they_are_moved_or_reworded_but_not_replaced() -> 
     after = "- [ ] Backups\n- [ ] Weekly latency report\n- [x] Load tests\n"
     starts = {before.index(word) for word in ("Load", "Latency", "Alerts")}
 
-    assert dict(moves(before, after, starts)) == {
+    assert dict(match_moved_lines(before, after, starts)) == {
         before.index("Load"): after.index("Load"),
         before.index("Latency"): after.index("Weekly"),
     }

@@ -17,7 +17,7 @@ from bot.crews.proposal import (
 from bot.crews.split.course import json_text
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.paths import check_paths
-from bot.features.drafts.split.wording import are_told_apart
+from bot.features.drafts.split.wording import do_titles_differ_in_meaning
 from bot.github.files.tree import Tree
 from bot.lab.sandbox import acts
 from bot.record.draft import CrewFault, DraftEngine
@@ -88,7 +88,7 @@ def test_in_french_a_missing_path_is_filed_as_new_and_a_strange_address_is_point
     world.tell("/ecos approve")
 
     assert "qui existent : `bench/load.py`" in section(text, "Déjà fait")
-    assert comment.read_ending(text).startswith("### Questions\n")
+    assert comment.extract_closing_sections(text).startswith("### Questions\n")
     assert "Le modèle demande : `Qui ?`" in text
     assert "que le plan n'a pas : `https://other.example/v1`" in text
     assert "`bench/load.py` et `bench/rate.py` (nouveau)." in world.text("WAZAA#32")
@@ -125,7 +125,7 @@ def test_a_path_exists_or_is_marked_as_new(body, marked, remarks):
     ],
 )
 def test_a_direction_or_a_negation_makes_other_work(first, second, apart):
-    assert are_told_apart(first, second) is apart
+    assert do_titles_differ_in_meaning(first, second) is apart
 
 
 def test_a_revision_keeps_what_it_does_not_name_and_the_order():
@@ -151,7 +151,7 @@ def test_a_wish_revises_the_proposal_as_people_left_it():
     assert (wish.words, wish.unticked) == ("use the team's pager, @rita", ("N2",))
     assert wish.earlier.issues[0] == replace(FIRST, title="Measure the load", repository="FLUENCE")
     assert wish.earlier.left_out == first.left_out
-    assert [issue.key for issue in comment.read(text).issues] == ["N1", "N3"]
+    assert [issue.key for issue in comment.parse_proposal(text).issues] == ["N1", "N3"]
     assert "rita" not in text
     assert sum("was closed without approval" in reply for reply in world.said(HERE)) == 1
 

@@ -7,8 +7,13 @@ import pytest
 
 from bot.crews.brief import Brief, Theory, TheoryFact
 from bot.crews.proposal import MOST_ISSUES, LeftOut, Proposal, ProposedIssue
-from bot.features.drafts.split.lookups import open_lines
-from bot.features.drafts.split.verify import Flaw, Problem, Verified, verify
+from bot.features.drafts.split.lookups import list_lines_without_work
+from bot.features.drafts.split.verify import (
+    Flaw,
+    ProposalProblem,
+    VerifiedProposal,
+    verify_proposal,
+)
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftPurpose
 from bot.vocabulary import FactId, Language
@@ -42,14 +47,16 @@ class World:
         where = state.repositories[self.harness.id(place).repo].snapshot
         return Audience(state, self.harness.history.text, "https://github.com", where)
 
-    def verify(self, proposal: Proposal, place: str = "WAZAA#29", **options: bool) -> Verified:
+    def verify(
+        self, proposal: Proposal, place: str = "WAZAA#29", **options: bool
+    ) -> VerifiedProposal:
         audience = self.audience(place)
         assert audience.where is not None
         lines = ((T1, "Load tests"), (T2, "Latency report"))
         theory = tuple(TheoryFact(id_, Theory.TASK, words, ticked=False) for id_, words in lines)
         about = self.harness.id(place), place, "", audience.where.visibility, Language.ENGLISH
         brief = Brief(DraftPurpose.LINK_THEORY, *about, theory, (), text=PLAN)
-        return verify(proposal, brief, audience, **options)
+        return verify_proposal(proposal, brief, audience, **options)
 
 
 @pytest.fixture(scope="module")
@@ -62,7 +69,7 @@ def changed(**changes: Any) -> Proposal:
 
 
 def test_open_lines_are_those_without_a_tick_or_an_item(world: World) -> None:
-    lines = open_lines(world.plan, world.audience())
+    lines = list_lines_without_work(world.plan, world.audience())
 
     assert [one.words for one in lines] == ["Measurements", "Load tests", "Latency report"]
 
@@ -150,34 +157,37 @@ def test_what_a_body_may_not_contain(world: World, words: str, flaw: Flaw | None
 def test_a_number_alone_would_mean_another_item_in_another_repository(world: World) -> None:
     found = world.verify(changed(repository="DevTools", body=f"{BODY} See #31."))
 
-    assert found.problems == (Problem("N1", Flaw.UNKNOWN_ITEM),)
+    assert found.problems == (ProposalProblem("N1", Flaw.UNKNOWN_ITEM),)
 
 
 def test_all_issues_of_a_cycle_are_dropped(world: World) -> None:
     found = world.verify(changed(needs=("N2",)))
 
     assert found.issues == ()
-    assert {*found.problems} == {Problem("N1", Flaw.CYCLE), Problem("N2", Flaw.CYCLE)}
+    assert {*found.problems} == {
+        ProposalProblem("N1", Flaw.CYCLE),
+        ProposalProblem("N2", Flaw.CYCLE),
+    }
 
 
 def test_a_private_plan_gets_no_issue_in_a_public_repository(world: World) -> None:
     found = world.verify(changed(repository="Vault"), "Vault#7")
 
-    assert found.problems == (Problem("N2", Flaw.REPOSITORY),)
+    assert found.problems == (ProposalProblem("N2", Flaw.REPOSITORY),)
 
 
 def test_each_line_is_covered_or_left_out_for_a_reason_without_flaws(world: World) -> None:
-    def leaving_out(why: str) -> Verified:
+    def leaving_out(why: str) -> VerifiedProposal:
         return world.verify(Proposal((FIRST,), (LeftOut(T2, why),)))
 
     assert leaving_out("It is too vague.").left_out == (LeftOut(T2, "It is too vague."),)
     assert leaving_out("It is too vague.").problems == ()
     assert leaving_out("Ask @anna.").left_out == (LeftOut(T2, ""),)
-    assert leaving_out("Ask @anna.").problems == (Problem("T2", Flaw.UNCOVERED),)
+    assert leaving_out("Ask @anna.").problems == (ProposalProblem("T2", Flaw.UNCOVERED),)
 
 
 def test_a_problem_never_has_a_key_that_a_model_made_up(world: World) -> None:
-    assert world.verify(changed(key="@anna")).problems[-1] == Problem("", Flaw.MALFORMED)
+    assert world.verify(changed(key="@anna")).problems[-1] == ProposalProblem("", Flaw.MALFORMED)
 
 
 def test_titles_with_other_numbers_are_other_work_up_to_the_limit(world: World) -> None:
@@ -186,7 +196,9 @@ def test_titles_with_other_numbers_are_other_work_up_to_the_limit(world: World) 
         for n in range(1, MOST_ISSUES + 2)
     )
 
-    assert world.verify(Proposal(issues, ())).problems == (Problem(issues[-1].key, Flaw.TOO_MANY),)
+    assert world.verify(Proposal(issues, ())).problems == (
+        ProposalProblem(issues[-1].key, Flaw.TOO_MANY),
+    )
 
 
 def test_a_person_needs_no_quote_and_may_repeat_work(world: World) -> None:

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from bot.crews.split.course import MOST_PROPOSALS
-from bot.features.drafts.split.lookups import MOST_QUESTIONS
+from bot.features.drafts.split.lookups import MAX_LOOKUPS
 from bot.lab.runs.lab import USER, Lab
 from bot.lab.sandbox import acts
 from tests.crews.provider import Provider
@@ -102,7 +102,7 @@ async def test_tools_show_no_hidden_text_no_outsider_and_no_hidden_repository(
 
 
 async def test_lookups_are_limited(tmp_path: Path) -> None:
-    calls = [call("search_items", words=f"word{n}") for n in range(MOST_QUESTIONS + 2)]
+    calls = [call("search_items", words=f"word{n}") for n in range(MAX_LOOKUPS + 2)]
     with Provider(in_turn([calls, proposal(GOOD), FINE])) as provider:
         async with wazaa_lab(tmp_path, provider, TEXT) as lab:
             await say(lab, "/ecos split")

@@ -6,32 +6,35 @@ from collections.abc import Iterator
 from bot.config.plain_text import NotText, decoded
 from bot.features.drafts.plan_files.master_issue import PlanFile
 from bot.features.drafts.plan_files.plan_text import build_plan_text
-from bot.features.drafts.plan_files.refusal import FileRefused, Reason
+from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefused
 from bot.github.files.contents import MOST_SENT, contents_call, read_contents
 from bot.github.files.tree import newest_commit_call, read_newest_commit
 from bot.github.port import GitHub
 from bot.state.model import Repository
 from bot.vocabulary import RepoId
 
-MOST_REF_PARTS = 5
-"""Of the name of a branch, between its slashes."""
+MAX_REF_SEGMENTS = 5
+"""The maximum number of slash-separated segments that are tried as the name of a branch."""
 
 
 async def read_plan_file(
-    github: GitHub, home: Repository, path: str, target: RepoId, *, has_ref: bool = False
+    github: GitHub, source_repo: Repository, path: str, target: RepoId, *, has_ref: bool = False
 ) -> PlanFile:
-    """``has_ref``: ``path`` begins with a branch, tag or commit. Raises UserMistake or Outage."""
-    name = home.snapshot.name
-    installation = home.installation
+    """Fetch the plan file ``path`` from ``source_repo`` at the newest commit, for a master issue in ``target``.
+
+    With ``has_ref``, ``path`` begins with the branch, tag or commit to read. Raises UserMistake or Outage.
+    """
+    name = source_repo.snapshot.name
+    installation = source_repo.installation
     if installation is None:
-        raise FileRefused(path, Reason.NOT_FOUND, f"ecos is not installed in {name}")
+        raise FileRefused(path, FileRefusalReason.NOT_FOUND, f"ecos is not installed in {name}")
     if {"", ".", ".."}.intersection(path.split("/")):
         raise FileRefused(
             path,
-            Reason.NOT_FOUND,
+            FileRefusalReason.NOT_FOUND,
             "write the path from the repository's root, such as plans/cards.md",
         )
-    candidates = _list_readings(path) if has_ref else ((None, path),)
+    candidates = _list_ref_and_path_splits(path) if has_ref else ((None, path),)
     for ref, file_path in candidates:
         commit = read_newest_commit(await github.send(newest_commit_call(installation, name, ref)))
         if commit is None:
@@ -40,26 +43,34 @@ async def read_plan_file(
             await github.send(contents_call(installation, name, file_path, commit))
         )
         if data is not None:
-            plan = await asyncio.to_thread(build_plan_text, file_path, _decode(file_path, data))
-            return PlanFile(plan, file_path, target, home.snapshot.id, commit)
+            plan = await asyncio.to_thread(
+                build_plan_text, file_path, _decode_file(file_path, data)
+            )
+            return PlanFile(plan, file_path, target, source_repo.snapshot.id, commit)
     raise FileRefused(
         path,
-        Reason.NOT_FOUND,
+        FileRefusalReason.NOT_FOUND,
         f"{name} has no such file. Check upper and lower case, and that it is pushed",
     )
 
 
-def _list_readings(path: str) -> Iterator[tuple[str, str]]:
-    """A branch may have slashes in its name, so an address does not show where the file's path begins."""
+def _list_ref_and_path_splits(path: str) -> Iterator[tuple[str, str]]:
+    """Yield each way to split ``path`` into a ref and the path of a file.
+
+    A branch may have slashes in its name, so a URL does not show where the file's path begins.
+    """
     parts = path.split("/")
-    for count in range(1, min(len(parts), MOST_REF_PARTS + 1)):
+    for count in range(1, min(len(parts), MAX_REF_SEGMENTS + 1)):
         yield "/".join(parts[:count]), "/".join(parts[count:])
 
 
-def _decode(path: str, data: bytes) -> str:
+def _decode_file(path: str, data: bytes) -> str:
+    """Decode a file's bytes as text. Raises FileRefused if the file is too large or is not text."""
     if len(data) > MOST_SENT or data == bytes(MOST_SENT):
-        raise FileRefused(path, Reason.TOO_LARGE, f"it is larger than {MOST_SENT:,} bytes")
+        raise FileRefused(
+            path, FileRefusalReason.TOO_LARGE, f"it is larger than {MOST_SENT:,} bytes"
+        )
     try:
         return decoded(data)
     except NotText as error:
-        raise FileRefused(path, Reason.NO_TEXT, str(error)) from None
+        raise FileRefused(path, FileRefusalReason.NO_TEXT, str(error)) from None

@@ -1,1 +1,1 @@
-"""The code that the planner of a split may list, search and read, and where it may be quoted."""
+"""Lets the planner of a split list, search and read code, and controls where that code may be quoted."""

@@ -14,83 +14,94 @@ from bot.orchestrator.runtime.context import Context
 from bot.text.credential_files import may_hold_credentials
 from bot.vocabulary import InstallationId, RepoId, RepoName
 
-LARGEST_FILE = 500_000
-"""In bytes."""
-BATCH_FILES = 100
-BATCH_BYTES = 600_000
-"""The most that one request fetches for a search."""
-SEARCH_REQUESTS = 15
-SPLIT_REQUESTS = 40
-"""Such requests in one search, and in all searches of a split."""
+MAX_FILE_BYTES = 500_000
+"""The size of the largest file whose text is fetched."""
+MAX_BATCH_FILES = 100
+"""The most files that one request fetches for a search."""
+MAX_BATCH_BYTES = 600_000
+"""The most bytes that one request fetches for a search."""
+MAX_REQUESTS_PER_SEARCH = 15
+"""The most batches of files that one search requests."""
+MAX_REQUESTS_PER_SPLIT = 40
+"""The most batches of files that all searches of one split request together."""
 
 
 @dataclass(slots=True)
 class Checkout:
-    """The files of a repository at ``commit``. ``tree`` is ``whole_tree`` without the names for credentials.
-
-    ``texts``: what was fetched so far, not yet screened for credentials; ``None`` for a file that is no text.
-    """
+    """The file list of a repository at one commit, and the texts that were fetched from it so far."""
 
     installation: InstallationId
     name: RepoName
     commit: str
     whole_tree: Tree
     tree: Tree
+    """The files of ``whole_tree`` without those whose names suggest credentials."""
     texts: dict[str, str | None] = field(default_factory=dict)
+    """The texts fetched so far, by path, not yet screened for credentials. ``None`` marks a file that is not text."""
 
 
-class CodeFiles:
-    """The caller decides who may see them. Each method raises Outage."""
+class CodeFetcher:
+    """Fetches and caches the files of repositories for one split.
+
+    The caller decides who may see the files. Each method raises ``Outage`` if GitHub does not answer.
+    """
 
     def __init__(self, context: Context) -> None:
         self._context = context
         self._checkouts: dict[RepoId, Checkout] = {}
-        self._requests_left = SPLIT_REQUESTS
+        self._requests_left = MAX_REQUESTS_PER_SPLIT
 
     async def check_out(
         self, repo: RepoId, installation: InstallationId, name: RepoName, commit: str | None = None
     ) -> Checkout:
-        """Return the repository as it was when this split first asked for it, which may have been for ``commit``."""
+        """Return the repository's files as they were when this split first asked for them.
+
+        That first call takes ``commit`` if it is given, and otherwise the newest commit.
+        """
         if repo not in self._checkouts:
             send = self._context.send
             if commit is None:
                 newest = await send(tree.newest_commit_call(installation, name))
                 commit = tree.read_newest_commit(newest)
-            listed = Tree({})
+            whole_tree = Tree({})
             if commit is not None:
-                listed = tree.read_tree(await send(tree.tree_call(installation, name, commit)))
-            shown = await self._context.run_in_thread(lambda: _drop_credential_files(listed))
-            checkout = Checkout(installation, name, commit or "", listed, shown)
+                whole_tree = tree.read_tree(await send(tree.tree_call(installation, name, commit)))
+            safe_tree = await self._context.run_in_thread(
+                lambda: _drop_credential_files(whole_tree)
+            )
+            checkout = Checkout(installation, name, commit or "", whole_tree, safe_tree)
             self._checkouts.setdefault(repo, checkout)
         return self._checkouts[repo]
 
     async def fetch_text(self, checkout: Checkout, path: str) -> str | None:
-        """Return the text of a file of the tree; ``None`` if it is too large or no text."""
-        if checkout.texts.get(path) is None and checkout.tree.sizes[path] <= LARGEST_FILE:
+        """Return the text of a file of the checkout, or ``None`` if the file is too large or not text."""
+        if checkout.texts.get(path) is None and checkout.tree.sizes[path] <= MAX_FILE_BYTES:
             call = contents_call(checkout.installation, checkout.name, path, checkout.commit)
-            checkout.texts[path] = _decode(read_contents(await self._context.send(call)))
+            checkout.texts[path] = _decode_text_file(read_contents(await self._context.send(call)))
         return checkout.texts.get(path)
 
     async def fetch_texts(self, checkout: Checkout, paths: Iterable[str]) -> None:
         """Add as many of the first ``paths`` to ``checkout.texts`` as the limits allow."""
         missing = (path for path in paths if path not in checkout.texts)
-        batches = list(_divide(missing, checkout.tree.sizes))
-        for batch in batches[: min(SEARCH_REQUESTS, self._requests_left)]:
+        batches = list(_split_into_batches(missing, checkout.tree.sizes))
+        for batch in batches[: min(MAX_REQUESTS_PER_SEARCH, self._requests_left)]:
             self._requests_left -= 1
             call = tree.texts_call(checkout.installation, checkout.name, checkout.commit, batch)
             checkout.texts.update(tree.read_texts(await self._context.send(call), batch))
 
 
-def _drop_credential_files(listed: Tree) -> Tree:
-    sizes = {path: size for path, size in listed.sizes.items() if not may_hold_credentials(path)}
-    return Tree(sizes, listed.is_complete)
+def _drop_credential_files(whole_tree: Tree) -> Tree:
+    sizes = {
+        path: size for path, size in whole_tree.sizes.items() if not may_hold_credentials(path)
+    }
+    return Tree(sizes, whole_tree.is_complete)
 
 
-def _divide(paths: Iterable[str], sizes: Mapping[str, int]) -> Iterator[list[str]]:
+def _split_into_batches(paths: Iterable[str], sizes: Mapping[str, int]) -> Iterator[list[str]]:
     batch: list[str] = []
     size = 0
     for path in paths:
-        if batch and (len(batch) == BATCH_FILES or size + sizes[path] > BATCH_BYTES):
+        if batch and (len(batch) == MAX_BATCH_FILES or size + sizes[path] > MAX_BATCH_BYTES):
             yield batch
             batch = []
             size = 0
@@ -100,7 +111,8 @@ def _divide(paths: Iterable[str], sizes: Mapping[str, int]) -> Iterator[list[str
         yield batch
 
 
-def _decode(content: bytes | None) -> str | None:
+def _decode_text_file(content: bytes | None) -> str | None:
+    """Decode a file as UTF-8, or as UTF-16 if it has that byte order mark. Return ``None`` for a binary file."""
     if content is None:
         return None
     if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):  # as PowerShell writes it

@@ -6,65 +6,88 @@ It finds runs of words, spans of code, paths, and names such as ``fee_rate``. It
 import re
 from collections.abc import Iterable, Iterator
 
-RUN = 6
-"""So many words in a row are a quote. In a span of code or a whole line, ``SHORT_RUN`` are."""
-SHORT_RUN = 3
+MIN_QUOTE_WORDS = 6
+"""The number of consecutive words that count as a quote."""
+MIN_CODE_QUOTE_WORDS = 3
+"""The number of words that count as a quote if they are a span of code or a whole line."""
 
 _WORD = re.compile(r"\w+")
-_NAME = re.compile(r"\b(?=\w{6})\w*(?:[^\W_]_[^\W_]|[a-z][A-Z])\w*|\b(?=\w*\d)\w{10,}")
-_FILE = re.compile(r"[\w-]+(?:/[\w.-]+)+\.[A-Za-z]\w*")
-_CODE = re.compile(r"`([^`\n]+)`")
-_FENCED = re.compile(r"(```+|~~~+).*?(?:\1|\Z)", re.DOTALL)
-_SYNTAX = re.compile(r"[=(\[{]")
+_IDENTIFIER = re.compile(r"\b(?=\w{6})\w*(?:[^\W_]_[^\W_]|[a-z][A-Z])\w*|\b(?=\w*\d)\w{10,}")
+_FILE_PATH = re.compile(r"[\w-]+(?:/[\w.-]+)+\.[A-Za-z]\w*")
+_CODE_SPAN = re.compile(r"`([^`\n]+)`")
+_FENCED_BLOCK = re.compile(r"(```+|~~~+).*?(?:\1|\Z)", re.DOTALL)
+_CODE_PUNCTUATION = re.compile(r"[=(\[{]")
 
 
-class PrivateCode:
-    """``private``: the texts that the readers may not see. ``known``: what they may; a quote of that is none."""
+class PrivateCodeDetector:
+    """Detects whether a text quotes code that its readers may not see.
 
-    def __init__(self, private: Iterable[str], known: Iterable[str]) -> None:
+    ``private`` are the texts that the readers may not see, and ``public`` are those that they may see. Words
+    that are in both do not count as a quote.
+    """
+
+    def __init__(self, private: Iterable[str], public: Iterable[str]) -> None:
         self._private = "\n".join(private)
-        self._known = "\n".join(known)
-        self._private_words = _join_words(self._private)
-        self._known_words = _join_words(self._known)
+        self._public = "\n".join(public)
+        self._private_words = _normalize_words(self._private)
+        self._public_words = _normalize_words(self._public)
 
     def is_quoted_in(self, text: str) -> bool:
-        pieces = (*_NAME.findall(text), *_FILE.findall(text), *_find_runs(text))
-        if any(self._is_private(_join_words(piece)) for piece in pieces):
-            return True
-        words = _join_words(text)
-        statements = (
-            _join_words(line) for line in self._private.split("\n") if _SYNTAX.search(line)
+        """Return whether ``text`` has an identifier, a path, a word sequence or a statement that is only in
+        the private code.
+        """
+        pieces = (
+            *_IDENTIFIER.findall(text),
+            *_FILE_PATH.findall(text),
+            *_find_word_sequences(text),
         )
-        long_ones = (line for line in statements if len(line.split()) >= SHORT_RUN)
-        return any(line in words and self._is_private(line) for line in long_ones)
+        if any(self._is_private(_normalize_words(piece)) for piece in pieces):
+            return True
+        words = _normalize_words(text)
+        statements = (
+            _normalize_words(line)
+            for line in self._private.split("\n")
+            if _CODE_PUNCTUATION.search(line)
+        )
+        long_statements = (line for line in statements if len(line.split()) >= MIN_CODE_QUOTE_WORDS)
+        return any(line in words and self._is_private(line) for line in long_statements)
 
     def _is_private(self, words: str) -> bool:
-        return words in self._private_words and words not in self._known_words
+        return words in self._private_words and words not in self._public_words
 
 
 def drop_code_blocks(markdown: str) -> str:
-    return _FENCED.sub("", markdown)
+    return _FENCED_BLOCK.sub("", markdown)
 
 
 def find_code_blocks(markdown: str) -> tuple[str, ...]:
-    return tuple(block[0] for block in _FENCED.finditer(markdown))
+    return tuple(block[0] for block in _FENCED_BLOCK.finditer(markdown))
 
 
-def find_code(markdown: str) -> tuple[str, ...]:
-    """Return the blocks and spans of code, and the names and paths in the prose."""
-    pieces = (piece for form in (_CODE, _NAME, _FILE) for piece in form.findall(markdown))
+def find_code_fragments(markdown: str) -> tuple[str, ...]:
+    """Return the code blocks and code spans of ``markdown``, and the identifiers and paths in its prose."""
+    pieces = (
+        piece
+        for pattern in (_CODE_SPAN, _IDENTIFIER, _FILE_PATH)
+        for piece in pattern.findall(markdown)
+    )
     return (*find_code_blocks(markdown), *pieces)
 
 
-def _find_runs(text: str) -> Iterator[str]:
+def _find_word_sequences(text: str) -> Iterator[str]:
+    """Yield the word sequences and code spans of ``text`` that are long enough to count as a quote."""
     words = _WORD.findall(text)
-    for start in range(len(words) - RUN + 1):
-        yield " ".join(words[start : start + RUN])
-    for span in _CODE.findall(text):
-        if len(_WORD.findall(span)) >= (2 if _SYNTAX.search(span) else SHORT_RUN):
+    for start in range(len(words) - MIN_QUOTE_WORDS + 1):
+        yield " ".join(words[start : start + MIN_QUOTE_WORDS])
+    for span in _CODE_SPAN.findall(text):
+        if len(_WORD.findall(span)) >= (
+            2 if _CODE_PUNCTUATION.search(span) else MIN_CODE_QUOTE_WORDS
+        ):
             yield span
 
 
-def _join_words(text: str) -> str:
-    """Return only the words, with a blank before and after each, so that no change of layout hides a quote."""
+def _normalize_words(text: str) -> str:
+    """Return only the words of ``text``, case-folded and each between spaces, so that no change of layout
+    hides a quote.
+    """
     return f" {' '.join(_WORD.findall(text.casefold()))} "

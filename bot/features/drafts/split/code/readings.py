@@ -1,4 +1,7 @@
-"""The record of what a planner read of files, with which ecos can read it again after a restart. It has no code."""
+"""Records which files a planner looked at, so that ecos can fetch them again after a restart.
+
+The record itself contains no code.
+"""
 
 from dataclasses import dataclass
 
@@ -8,17 +11,18 @@ from bot.vocabulary import RepoId
 
 @dataclass(frozen=True, slots=True)
 class Reading:
-    """The planner asked about the files of ``repo`` at ``commit``. ``digest``: of the texts that it got."""
+    """One question that the planner asked about the files of ``repo`` at ``commit``."""
 
     repo: RepoId
     commit: str
     lookup: Lookup
     asked: FileQuestion
     digest: str
+    """The digest of the texts that the planner got in reply."""
 
 
 @dataclass(frozen=True, slots=True)
 class Readings:
-    """All of one split, as they are logged."""
+    """All questions about files that the planner asked in one split, in the form in which they are logged."""
 
     readings: tuple[Reading, ...]

@@ -1,4 +1,4 @@
-"""Answers the planner's tools for files, and remembers what it saw and what it could not see."""
+"""Answers the planner's tool calls about files, and remembers what it saw and what it could not see."""
 
 import re
 from collections import defaultdict
@@ -10,12 +10,12 @@ from bot.crews.proposal import FileQuestion, Lookup
 from bot.errors import Outage
 from bot.features.drafts.split import verify
 from bot.features.drafts.split.code import views
-from bot.features.drafts.split.code.files import Checkout, CodeFiles
+from bot.features.drafts.split.code.files import Checkout, CodeFetcher
 from bot.features.drafts.split.code.quotes import (
-    PrivateCode,
+    PrivateCodeDetector,
     drop_code_blocks,
-    find_code,
     find_code_blocks,
+    find_code_fragments,
 )
 from bot.features.drafts.split.code.readings import Reading
 from bot.github.writes.marker import digest
@@ -27,68 +27,77 @@ from bot.text.hidden import without_hidden
 from bot.text.plain import shortened
 from bot.vocabulary import IssueId, RepoId, Visibility
 
-README_LIMIT = 3_000
-MOST_NAMED = 20
-"""Repositories in the warning not to quote a file."""
-_READMES = ("README.md", "readme.md", "README.rst", "README")
-_LINE = re.compile(r"(?::|#L)([0-9]{1,7})(?:-L?[0-9]*)?$")
-_NO_REPOSITORY = {"error": f"There is no such repository. Call {Lookup.REPOSITORIES}."}
-_NO_PATH = {"error": f"There is nothing at this path that you may read. Call {Lookup.FILES}."}
-_NOT_SHARED = {"error": "You may not see the files of this repository. Go on without them."}
-_WITHHELD = {"error": "This file exists, but it is too large, no text, or holds credentials."}
+MAX_README_CHARS = 3_000
+MAX_REPOS_IN_WARNING = 20
+"""The most repositories that the warning not to quote a private file names."""
+_README_NAMES = ("README.md", "readme.md", "README.rst", "README")
+_LINE_NUMBER_SUFFIX = re.compile(r"(?::|#L)([0-9]{1,7})(?:-L?[0-9]*)?$")
+_NO_REPOSITORY_ERROR = {"error": f"There is no such repository. Call {Lookup.REPOSITORIES}."}
+_NO_PATH_ERROR = {"error": f"There is nothing at this path that you may read. Call {Lookup.FILES}."}
+_NOT_SHARED_ERROR = {"error": "You may not see the files of this repository. Go on without them."}
+_WITHHELD_ERROR = {"error": "This file exists, but it is too large, no text, or holds credentials."}
 
-Answer = dict[str, object]
+ToolAnswer = dict[str, object]
 
 
 class CodeTools:
-    """For one split of ``plan``. ``seen``: the texts that the crew got, by repository.
-
-    ``unshared``, ``unavailable``: the repositories whose files it asked for and may not see, or GitHub did not give.
-    ``readings``: how it got ``seen``.
-    """
+    """Answers the planner's calls to list, search and read files, during one split of ``plan``."""
 
     def __init__(self, plan: IssueId, context: Context, audience: Callable[[], Audience]) -> None:
         self._plan = plan
         self._context = context
         self._audience = audience
-        self._files = CodeFiles(context)
-        self.seen: defaultdict[RepoId, list[str]] = defaultdict(list)
+        self._files = CodeFetcher(context)
+        self.seen_texts: defaultdict[RepoId, list[str]] = defaultdict(list)
+        """The texts that the crew got, by repository."""
         self.readings: list[Reading] = []
-        self.unshared: set[RepoId] = set()
-        self.unavailable: set[RepoId] = set()
+        """The tool calls by which the crew got ``seen_texts``."""
+        self.unshared_repos: set[RepoId] = set()
+        """The repositories whose files the crew asked for but may not see."""
+        self.unavailable_repos: set[RepoId] = set()
+        """The repositories whose files the crew asked for but GitHub did not deliver."""
 
     async def check_out(self, repo: RepoId, commit: str | None = None) -> Checkout | None:
         """Return the files of ``repo``, if the plan's readers may see them. Raises Outage."""
         state = self._context.state
-        home = state.repositories[repo]
-        if home.installation is None or not may_show_code(state, repo, self._plan.repo):
+        repository = state.repositories[repo]
+        if repository.installation is None or not may_show_code(state, repo, self._plan.repo):
             return None
-        return await self._files.check_out(repo, home.installation, home.snapshot.name, commit)
+        return await self._files.check_out(
+            repo, repository.installation, repository.snapshot.name, commit
+        )
 
-    async def answer(self, lookup: Lookup, asked: FileQuestion) -> Answer:
-        """Answer one of the tools for files. Raises Outage."""
-        repo = self._plan.repo if not asked.repository.strip() else None
-        repo = repo or verify.repository_named(asked.repository, self._audience())
+    async def answer_tool_call(self, lookup: Lookup, question: FileQuestion) -> ToolAnswer:
+        """Answer one of the planner's tool calls about files, and record what it was shown. Raises Outage."""
+        repo = self._plan.repo if not question.repository.strip() else None
+        repo = repo or verify.resolve_repository_name(question.repository, self._audience())
         if repo is None:
-            return {**_NO_REPOSITORY}
+            return {**_NO_REPOSITORY_ERROR}
         try:
             checkout = await self.check_out(repo)
-            answer = await self._look_up(checkout, lookup, asked) if checkout else {}
+            answer = await self._run_tool(checkout, lookup, question) if checkout else {}
         except Outage:
-            self.unavailable.add(repo)
+            self.unavailable_repos.add(repo)
             raise
         if checkout is None or not may_show_code(self._context.state, repo, self._plan.repo):
-            self.unshared.add(repo)
-            return {**_NOT_SHARED}
+            self.unshared_repos.add(repo)
+            return {**_NOT_SHARED_ERROR}
         if "error" in answer:
             return answer
-        texts = _list_texts(lookup, answer)
-        self.seen[repo] += texts
-        self.readings.append(Reading(repo, checkout.commit, lookup, asked, digest(repr(texts))))
-        return {"repository": self._audience().render_repo_name(repo), **self._warn(repo), **answer}
+        texts = _list_revealed_texts(lookup, answer)
+        self.seen_texts[repo] += texts
+        self.readings.append(Reading(repo, checkout.commit, lookup, question, digest(repr(texts))))
+        return {
+            "repository": self._audience().render_repo_name(repo),
+            **self._build_privacy_warning(repo),
+            **answer,
+        }
 
-    async def read_again(self, readings: Iterable[Reading]) -> bool:
-        """Add to ``seen`` what the crew got before a restart. Return whether GitHub gave all of it again."""
+    async def replay_readings(self, readings: Iterable[Reading]) -> bool:
+        """Repeat the tool calls from before a restart, to restore ``seen_texts``.
+
+        Return whether GitHub delivered all of the same texts again.
+        """
         for reading in readings:
             if reading.repo not in self._context.state.repositories:
                 return False
@@ -96,137 +105,160 @@ class CodeTools:
                 checkout = await self.check_out(reading.repo, reading.commit or None)
                 if checkout is None:
                     return False
-                answer = await self._look_up(checkout, reading.lookup, reading.asked)
+                answer = await self._run_tool(checkout, reading.lookup, reading.asked)
             except Outage:
                 return False
-            texts = _list_texts(reading.lookup, answer)
+            texts = _list_revealed_texts(reading.lookup, answer)
             if digest(repr(texts)) != reading.digest:
                 return False
-            self.seen[reading.repo] += texts
+            self.seen_texts[reading.repo] += texts
         return True
 
-    def make_guard(self, brief: Brief, *, knows_all: bool) -> Callable[[str, RepoId], bool]:
-        """Return a test whether a text has code that the crew saw and a repository's readers may not. For any thread.
+    def make_leak_check(
+        self, brief: Brief, *, is_record_complete: bool
+    ) -> Callable[[str, RepoId], bool]:
+        """Return a function that tests whether a text quotes code that the crew saw and a repository's
+        readers may not see.
 
-        Unless it ``knows_all`` that the crew saw, no text may go where less code may be seen than at the plan.
+        The function may be called from any thread. Without ``is_record_complete``, ecos does not know all
+        that the crew saw. Then the function rejects every text for a repository whose readers may see less
+        code than those of the plan.
         """
         state = self._context.state
         plan = self._plan.repo
-        seen = [(repo, tuple(texts)) for repo, texts in self.seen.items()]
+        seen = [(repo, tuple(texts)) for repo, texts in self.seen_texts.items()]
         earlier_issues = brief.wish.earlier.issues if brief.wish and brief.wish.earlier else ()
         for issue in earlier_issues:
             # A wish may move an issue, with the code that an earlier run has put into it.
-            home = verify.repository_named(issue.repository, self._audience())
-            if home is not None:
-                seen.append((home, find_code(f"{issue.title}\n{issue.body}")))
-        given = (brief.title, drop_code_blocks(brief.text))
+            issue_repo = verify.resolve_repository_name(issue.repository, self._audience())
+            if issue_repo is not None:
+                seen.append((issue_repo, find_code_fragments(f"{issue.title}\n{issue.body}")))
+        plan_texts = (brief.title, drop_code_blocks(brief.text))
 
         @cache
-        def collect(where: RepoId) -> PrivateCode:
+        def build_detector(target_repo: RepoId) -> PrivateCodeDetector:
             private: list[str] = []
-            known = list(given)
+            public = list(plan_texts)
             for repo, texts in seen:
-                if may_show_code(state, repo, where):
-                    known.extend(texts)
+                if may_show_code(state, repo, target_repo):
+                    public.extend(texts)
                 else:
                     private.extend(texts)
-            is_public = state.repositories[where].snapshot.visibility is Visibility.PUBLIC
-            if is_public and not may_show_code(state, plan, where):
+            is_public = state.repositories[target_repo].snapshot.visibility is Visibility.PUBLIC
+            if is_public and not may_show_code(state, plan, target_repo):
                 private += find_code_blocks(brief.text)  # people paste code into plans and comments
-            return PrivateCode(private, known)
+            return PrivateCodeDetector(private, public)
 
         @cache
-        def sees_less(where: RepoId) -> bool:
+        def sees_less_code_than_plan(target_repo: RepoId) -> bool:
             readable = (repo for repo in state.repositories if may_show_code(state, repo, plan))
-            return not all(may_show_code(state, repo, where) for repo in readable)
+            return not all(may_show_code(state, repo, target_repo) for repo in readable)
 
-        def quotes_code(text: str, where: RepoId) -> bool:
-            if not knows_all and brief.reads_code and sees_less(where):
+        def leaks_code(text: str, target_repo: RepoId) -> bool:
+            if (
+                not is_record_complete
+                and brief.reads_code
+                and sees_less_code_than_plan(target_repo)
+            ):
                 return True
-            return collect(where).is_quoted_in(text)
+            return build_detector(target_repo).is_quoted_in(text)
 
-        return quotes_code
+        return leaks_code
 
-    async def _look_up(self, checkout: Checkout, lookup: Lookup, asked: FileQuestion) -> Answer:
+    async def _run_tool(
+        self, checkout: Checkout, lookup: Lookup, question: FileQuestion
+    ) -> ToolAnswer:
         tools = {
             Lookup.README: self._read_readme,
             Lookup.FILES: self._list_files,
             Lookup.CODE: self._search_code,
             Lookup.FILE: self._read_file,
         }
-        return await tools[lookup](checkout, asked)
+        return await tools[lookup](checkout, question)
 
-    def _warn(self, repo: RepoId) -> Answer:
+    def _build_privacy_warning(self, repo: RepoId) -> ToolAnswer:
+        """Return the part of an answer that tells the planner in which repositories it must not quote ``repo``."""
         audience = self._audience()
-        destinations = verify.destinations(self._plan, audience)
-        wider = [where for where in destinations if not may_show_code(audience.state, repo, where)]
-        names = sorted(map(audience.render_repo_name, wider))[:MOST_NAMED]
+        destinations = verify.list_destination_repos(self._plan, audience)
+        forbidden_repos = [
+            destination
+            for destination in destinations
+            if not may_show_code(audience.state, repo, destination)
+        ]
+        names = sorted(map(audience.render_repo_name, forbidden_repos))[:MAX_REPOS_IN_WARNING]
         return {"private_so_never_quote_or_describe_in": names} if names else {}
 
-    async def _read_readme(self, checkout: Checkout, _: FileQuestion) -> Answer:
-        path = next((name for name in _READMES if name in checkout.tree.sizes), None)
+    async def _read_readme(self, checkout: Checkout, _: FileQuestion) -> ToolAnswer:
+        path = next((name for name in _README_NAMES if name in checkout.tree.sizes), None)
         text = await self._files.fetch_text(checkout, path) if path else None
         screened = await self._context.run_in_thread(partial(screen_file, text)) if text else None
         if screened is None:
             return {"readme": None}
-        visible = without_hidden(screened[: 10 * README_LIMIT])
-        return {"untrusted_text": shortened(visible, README_LIMIT)}
+        visible = without_hidden(screened[: 10 * MAX_README_CHARS])
+        return {"untrusted_text": shortened(visible, MAX_README_CHARS)}
 
-    async def _list_files(self, checkout: Checkout, asked: FileQuestion) -> Answer:
-        folder = _clean_path(asked.path)
-        paths = views.select_folder(checkout.tree.sizes, folder)
+    async def _list_files(self, checkout: Checkout, question: FileQuestion) -> ToolAnswer:
+        folder = _normalize_path(question.path)
+        paths = views.select_paths_in_folder(checkout.tree.sizes, folder)
         if not paths:
-            return {**_NO_PATH} if folder else {"files": 0}
-        listed = await self._context.run_in_thread(partial(views.list_paths, paths, folder))
-        return {**listed, **_note_gaps(checkout, ())}
+            return {**_NO_PATH_ERROR} if folder else {"files": 0}
+        listing = await self._context.run_in_thread(partial(views.render_file_list, paths, folder))
+        return {**listing, **_describe_incompleteness(checkout, ())}
 
-    async def _search_code(self, checkout: Checkout, asked: FileQuestion) -> Answer:
-        query = views.read_query(asked.words)
+    async def _search_code(self, checkout: Checkout, question: FileQuestion) -> ToolAnswer:
+        query = views.parse_query(question.words)
         if not query.alternatives:
             return {"error": "Give a name or a few words to search for."}
-        folder = _clean_path(asked.path)
-        paths = views.select_folder(checkout.tree.sizes, folder)
+        folder = _normalize_path(question.path)
+        paths = views.select_paths_in_folder(checkout.tree.sizes, folder)
         if folder and not paths:
-            return {**_NO_PATH}
-        ordering = partial(views.order_for_search, paths, checkout.tree.sizes, query)
+            return {**_NO_PATH_ERROR}
+        ordering = partial(views.rank_files_for_search, paths, checkout.tree.sizes, query)
         paths = await self._context.run_in_thread(ordering)
         await self._files.fetch_texts(checkout, paths)
         searching = partial(views.search_texts, paths, dict(checkout.texts), query)
-        found = await self._context.run_in_thread(searching)
-        return {"words": asked.words, "in": folder, **found, **_note_gaps(checkout, paths)}
+        matches = await self._context.run_in_thread(searching)
+        return {
+            "words": question.words,
+            "in": folder,
+            **matches,
+            **_describe_incompleteness(checkout, paths),
+        }
 
-    async def _read_file(self, checkout: Checkout, asked: FileQuestion) -> Answer:
-        path = _clean_path(asked.path)
-        first = 1
-        if path not in checkout.tree.sizes and (line := _LINE.search(path)):
+    async def _read_file(self, checkout: Checkout, question: FileQuestion) -> ToolAnswer:
+        path = _normalize_path(question.path)
+        first_line = 1
+        if path not in checkout.tree.sizes and (line := _LINE_NUMBER_SUFFIX.search(path)):
             path = path[: line.start()]
-            first = int(line[1])
+            first_line = int(line[1])
         if path not in checkout.tree.sizes:
-            return {**_NO_PATH}
+            return {**_NO_PATH_ERROR}
         text = await self._files.fetch_text(checkout, path)
         if text is None:
-            return {**_WITHHELD}
-        shown = await self._context.run_in_thread(partial(views.show_text, text, first))
-        return {"path": path, **shown} if shown else {**_WITHHELD}
+            return {**_WITHHELD_ERROR}
+        excerpt = await self._context.run_in_thread(
+            partial(views.render_file_excerpt, text, first_line)
+        )
+        return {"path": path, **excerpt} if excerpt else {**_WITHHELD_ERROR}
 
 
-def _list_texts(lookup: Lookup, answer: Answer) -> list[str]:
-    """List the contents and paths of files in ``answer``."""
+def _list_revealed_texts(lookup: Lookup, answer: ToolAnswer) -> list[str]:
+    """List the file contents and file paths that a tool's ``answer`` reveals."""
     texts = [str(text) for key, text in answer.items() if "untrusted" in key]
     if "path" in answer:
         texts.append(str(answer["path"]))
     if lookup is Lookup.FILES:
-        texts += views.read_listed_paths(str(answer.get("untrusted_text", "")))
+        texts += views.parse_file_list(str(answer.get("untrusted_text", "")))
     return texts
 
 
-def _clean_path(path: str) -> str:
+def _normalize_path(path: str) -> str:
     parts = path.strip("` ").replace("\\", "/").split("/")
     return "/".join(part for part in parts if part not in ("", "."))
 
 
-def _note_gaps(checkout: Checkout, searched: Iterable[str]) -> Answer:
-    """Say what an answer does not cover, so that the planner takes no missing result for a proof."""
+def _describe_incompleteness(checkout: Checkout, searched: Iterable[str]) -> ToolAnswer:
+    """Return a note on what an answer does not cover, so that the planner does not take a missing result as proof."""
     if count := sum(path not in checkout.texts for path in searched):
         return {"incomplete": f"{count} files were not searched. Name a folder, or read a file."}
     if not checkout.tree.is_complete:

@@ -1,4 +1,4 @@
-"""Links the approved dependencies of a split, and takes them back after an undo."""
+"""Links the approved dependencies of a split, and unlinks them after an undo."""
 
 from collections.abc import Iterator
 
@@ -9,21 +9,23 @@ from bot.state.model import State
 from bot.state.visibility import may_link_items, may_readers_know
 
 
-def settle_dependencies(
+def sync_dependency_links(
     split: Split, situation: Situation
 ) -> Iterator[LinkDeclared | LinkDeclined]:
     """Yield the facts that link the dependencies of ``split``, or unlink them if it is undone."""
     state = situation.known
     for link in split.list_new_links():
         if split.undone:
-            if _is_only_from(split, link, state):
+            if _is_stated_only_by_split(split, link, state):
                 yield LinkDeclined(link, split.undone, native_stays=True)
-        elif _may_declare(split, link, state) and not _is_declared(link, state):
+        elif _may_declare_link(split, link, state) and not _is_declared(link, state):
             yield LinkDeclared(link, Origin(link.source), split.by, situation.now)
 
 
-def _may_declare(split: Split, link: Link, state: State) -> bool:
-    """Tell whether ``link`` may be made. ecos may not have read the issues that ``split`` has just filed."""
+def _may_declare_link(split: Split, link: Link, state: State) -> bool:
+    """Return whether ``link`` may be made, allowing that ecos may not have read the issues that ``split``
+    just created.
+    """
     if any(part.item == link.target for part in split.parts):
         return link.source in state.items and may_readers_know(
             state, link.target.repo, link.source.repo
@@ -35,8 +37,8 @@ def _is_declared(link: Link, state: State) -> bool:
     return link in state.links and state.links[link].declaration is not None
 
 
-def _is_only_from(split: Split, link: Link, state: State) -> bool:
-    """Whether ``split`` made ``link``, and nobody has stated it since."""
+def _is_stated_only_by_split(split: Split, link: Link, state: State) -> bool:
+    """Return whether ``split`` made ``link``, and nobody has stated it since."""
     record = state.links.get(link)
     if record is None or record.declaration is None or record.confirming_proofs:
         return False

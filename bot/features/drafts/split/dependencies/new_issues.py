@@ -1,10 +1,13 @@
-"""Finds the existing issues that should wait for what their lines name: new issues of a proposal, or others. Pure."""
+"""Finds the existing issues that should wait for the work that their plan lines name. Pure.
+
+That work is either a new issue of a proposal or another existing item.
+"""
 
 from collections.abc import Iterator
 
 from bot.features.drafts.split import comment
 from bot.features.drafts.split.dependency_check import DependencyCheck
-from bot.features.drafts.split.verify import item_named, repository_named
+from bot.features.drafts.split.verify import resolve_item_name, resolve_repository_name
 from bot.features.drafts.split.without_model.by_lines import LineSplitter
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
@@ -14,16 +17,18 @@ from bot.vocabulary import IssueId, Relation
 from bot.work.graph import find_reachable
 
 
-def accept_waiting(
+def accept_dependencies_on_new_issues(
     proposal: str, plan: IssueId, check: DependencyCheck, audience: Audience
-) -> Iterator[tuple[IssueId, comment.Written]]:
-    """Yield each existing issue whose line waits for that of a proposed one, if ``check`` accepts that."""
-    written = comment.read(proposal)
-    known = PLAN_ENTRIES.of(audience.state).get(plan)
-    source = audience.words(known.text) if known else None
-    if known is None or source is None:
+) -> Iterator[tuple[IssueId, comment.WrittenIssue]]:
+    """Yield each existing issue with the proposed issue that its plan line waits for, if ``check`` accepts
+    that link.
+    """
+    written = comment.parse_proposal(proposal)
+    plan_entries = PLAN_ENTRIES.of(audience.state).get(plan)
+    source = audience.words(plan_entries.text) if plan_entries else None
+    if plan_entries is None or source is None:
         return
-    starts = {str(line_at(source, entry.start) + 1): entry.start for entry in known.entries}
+    starts = {str(line_at(source, entry.start) + 1): entry.start for entry in plan_entries.entries}
     issues = {
         tuple(starts[line] for line in issue.lines if line in starts): issue
         for issue in (*written.issues, *written.unticked_issues)
@@ -31,31 +36,33 @@ def accept_waiting(
     groups = [*filter(None, issues)]
     if not groups:
         return
-    for item, group in LineSplitter(plan, source, {}, audience).list_waiting_items(groups):
+    for item, group in LineSplitter(plan, source, {}, audience).list_issues_waiting_for(groups):
         issue = issues[group]
-        repo = repository_named(issue.repository, audience)
-        blockers = list_blockers(issue.key, written, audience)
-        if repo is not None and check.accept_new(item, repo, blockers) is None:
+        repo = resolve_repository_name(issue.repository, audience)
+        blockers = list_existing_blockers(issue.key, written, audience)
+        if repo is not None and check.accept_dependency_on_new_issue(item, repo, blockers) is None:
             yield item, issue
 
 
-def list_unlinked(plan: IssueId, audience: Audience) -> Iterator[tuple[Link, str]]:
-    """List what the lines of existing issues wait for while those issues do not, each with the line's words."""
-    known = PLAN_ENTRIES.of(audience.state).get(plan)
-    source = audience.words(known.text) if known else None
+def list_missing_dependency_links(plan: IssueId, audience: Audience) -> Iterator[tuple[Link, str]]:
+    """Yield the dependencies that plan lines state but that their existing issues lack, each with the line's text."""
+    plan_entries = PLAN_ENTRIES.of(audience.state).get(plan)
+    source = audience.words(plan_entries.text) if plan_entries else None
     if source is None:
         return
-    for item, blocker, words in LineSplitter(plan, source, {}, audience).list_awaited_items():
+    for item, blocker, words in LineSplitter(plan, source, {}, audience).list_stated_dependencies():
         if blocker not in find_reachable(item, audience.work.list_awaited_items):
             yield Link(item, Relation.DEPENDS_ON, blocker), words
 
 
-def list_blockers(key: str, written: comment.Read, audience: Audience) -> Iterator[IssueId]:
+def list_existing_blockers(
+    key: str, written: comment.Read, audience: Audience
+) -> Iterator[IssueId]:
     """List the existing items that the proposed issue ``key`` waits for, also through other proposed ones."""
     needs = written.unticked_needs | {issue.key: issue.needs for issue in written.issues}
     names = [key]
     for name in names:
         if name in needs:
             names += [need for need in needs[name] if need not in names]
-        elif item := item_named(name, audience):
+        elif item := resolve_item_name(name, audience):
             yield item

@@ -1,18 +1,21 @@
-"""Adds the missing dependencies to the text of a proposal: those of the plan's own order, and a model's."""
+"""Adds the missing dependencies to the text of a proposal: those that the plan's order implies, and a model's."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from bot.crews.proposal import MOST_DEPENDENCIES, ProposedDependency
-from bot.features.drafts.proposal_check import flaw_of, misfit
+from bot.features.drafts.proposal_check import find_placement_flaw, find_text_flaw
 from bot.features.drafts.split import comment
-from bot.features.drafts.split.dependencies.new_issues import accept_waiting, list_unlinked
+from bot.features.drafts.split.dependencies.new_issues import (
+    accept_dependencies_on_new_issues,
+    list_missing_dependency_links,
+)
 from bot.features.drafts.split.dependency_check import DependencyCheck, advise_on_dependencies
-from bot.features.drafts.split.left_out import show_words
+from bot.features.drafts.split.left_out import render_as_code
 from bot.features.drafts.split.texts import TEXTS
-from bot.features.drafts.split.verify import Verified, item_named
-from bot.features.drafts.split.writer import AROUND, Made
-from bot.features.drafts.table import OPEN, Draft
+from bot.features.drafts.split.verify import VerifiedProposal, resolve_item_name
+from bot.features.drafts.split.writer import COMMENT_PADDING, RenderedProposal
+from bot.features.drafts.table import OPEN_DRAFTS, Draft
 from bot.features.drafts.texts import TEXTS as DRAFT_TEXTS
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import DraftEngine
@@ -20,128 +23,152 @@ from bot.record.link import Link
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId
 
-_HEADING = "\n\n### "
-"""The section comes before the first one."""
+_HEADING_START = "\n\n### "
+"""The start of a subheading. The section on dependencies is inserted before the proposal's first subheading."""
 
 
 @dataclass(frozen=True, slots=True)
-class _Row:
-    """``waiting`` names an existing issue; ``blocker`` another, or the key of a proposed one."""
+class _DependencyRow:
+    """One dependency in the checklist of a proposal."""
 
     waiting: str
+    """The name of the existing issue that is to wait."""
     blocker: str
+    """The name of another existing issue, or the key of a proposed one."""
     details: str
     cites: tuple[IssueId, ...]
 
 
-def add_dependencies(
-    made: Made, verified: Verified | None, draft: Draft, audience: Audience
-) -> Made:
-    """Return the proposal with as many missing dependencies as fit. ``verified``: a model's answer."""
+def add_dependency_section(
+    proposal: RenderedProposal, verified: VerifiedProposal | None, draft: Draft, audience: Audience
+) -> RenderedProposal:
+    """Return the proposal with as many of the missing dependencies as fit.
+
+    ``verified`` is the model's answer, if there is one.
+    """
     say = TEXTS[audience.language]
     check = DependencyCheck(draft.item, audience)
-    is_models = verified is not None and made.engine is DraftEngine.CREW
-    reasons = _accept_missing(
-        check, draft.item, verified.dependencies if verified and is_models else (), audience
+    is_by_model = verified is not None and proposal.engine is DraftEngine.CREW
+    reasons = _accept_missing_links(
+        check, draft.item, verified.dependencies if verified and is_by_model else (), audience
     )
-    rows = [*_list_rows_for_new(made.text or "", draft.item, check, audience)]
-    rows += (_describe_link(link, reasons[link], audience) for link in check.accepted)
-    unticked = _find_unticked(draft, audience)
-    before, heading, after = (made.text or write_head(made, audience)).partition(_HEADING)
+    rows = [*_list_rows_for_new_issues(proposal.text or "", draft.item, check, audience)]
+    rows += (_build_link_row(link, reasons[link], audience) for link in check.accepted)
+    unticked = _find_unticked_dependencies(draft, audience)
+    before, heading, after = (
+        proposal.text or render_intro_without_issues(proposal, audience)
+    ).partition(_HEADING_START)
     for count in range(min(len(rows), MOST_DEPENDENCIES), 0, -1):
-        boxes = "\n".join(_write_rows(rows[:count], unticked, audience))
+        boxes = "\n".join(_render_dependency_rows(rows[:count], unticked, audience))
         note = say.how_to_link(is_full=count < len(rows) or count == MOST_DEPENDENCIES)
-        text = f"{before}{_HEADING}{say.dependencies()}\n\n{boxes}\n\n{note}{heading}{after}"
-        if misfit(text, AROUND) is None:
+        text = f"{before}{_HEADING_START}{say.dependencies()}\n\n{boxes}\n\n{note}{heading}{after}"
+        if find_placement_flaw(text, COMMENT_PADDING) is None:
             ends = (item for row in rows[:count] for item in row.cites)
-            return replace(made, text=text, cites=tuple(sorted({*made.cites, *ends})))
-    return made
+            return replace(proposal, text=text, cites=tuple(sorted({*proposal.cites, *ends})))
+    return proposal
 
 
-def describe_refused(
-    verified: Verified | None, plan: IssueId, audience: Audience
+def describe_refused_dependencies(
+    verified: VerifiedProposal | None, plan: IssueId, audience: Audience
 ) -> list[Markdown]:
-    """Return a paragraph that counts a model's wrong dependencies. It names none, since an item may be hidden."""
+    """Return a paragraph that counts the invalid dependencies that a model proposed.
+
+    The paragraph names none of them, since an item may be hidden from its readers.
+    """
     proposed = verified.dependencies if verified else ()
     count = len(list(advise_on_dependencies(proposed, plan, audience)))
     return [TEXTS[audience.language].refused_dependencies(count=count)] if count else []
 
 
-def _accept_missing(
+def _accept_missing_links(
     check: DependencyCheck,
     plan: IssueId,
     proposed: Sequence[ProposedDependency],
     audience: Audience,
 ) -> dict[Link, str]:
-    """Give ``check`` the plan's own order, and then what a model proposed. Return the reason for each link."""
+    """Offer ``check`` the links that the plan's order implies, then the model's. Return the reason for each link."""
     say = TEXTS[audience.language]
     reasons = dict[Link, str]()
-    for link, words in check.list_ordered():
-        check.accept(link)
+    for link, words in check.list_implied_by_order():
+        check.accept_link(link)
         source = audience.words(words.text) or ""
-        reasons[link] = say.by_order(words=show_words(source[words.start : words.end]))
-    for link, line in list_unlinked(plan, audience):
-        check.accept(link)
-        reasons.setdefault(link, say.by_order(words=show_words(line)))
+        reasons[link] = say.by_order(words=render_as_code(source[words.start : words.end]))
+    for link, line in list_missing_dependency_links(plan, audience):
+        check.accept_link(link)
+        reasons.setdefault(link, say.by_order(words=render_as_code(line)))
     for dependency in proposed:
-        why = show_words(dependency.why) if dependency.why else ""
+        model_reason = render_as_code(dependency.why) if dependency.why else ""
         for blocker in dependency.needs[:MOST_DEPENDENCIES]:
-            found = check.find_link(dependency.item, blocker)
-            if found is not None and check.accept(found) is None:
-                reasons.setdefault(found, say.by_models_reason(why=why))
+            proposed_link = check.resolve_link(dependency.item, blocker)
+            if proposed_link is not None and check.accept_link(proposed_link) is None:
+                reasons.setdefault(proposed_link, say.by_models_reason(why=model_reason))
     return reasons
 
 
-def _list_rows_for_new(
+def _list_rows_for_new_issues(
     proposal: str, plan: IssueId, check: DependencyCheck, audience: Audience
-) -> Iterator[_Row]:
+) -> Iterator[_DependencyRow]:
+    """Yield a row for each existing issue that should wait for a proposed one."""
     say = TEXTS[audience.language]
-    for item, issue in accept_waiting(proposal, plan, check, audience):
-        details = say.in_order(earlier=show_words(issue.title), later=_show_title(item, audience))
-        yield _Row(str(audience.render_short_name(item)), issue.key, details, (item,))
+    for item, issue in accept_dependencies_on_new_issues(proposal, plan, check, audience):
+        details = say.in_order(
+            earlier=render_as_code(issue.title), later=_render_title(item, audience)
+        )
+        yield _DependencyRow(str(audience.render_short_name(item)), issue.key, details, (item,))
 
 
-def _describe_link(link: Link, reason: str, audience: Audience) -> _Row:
+def _build_link_row(link: Link, reason: str, audience: Audience) -> _DependencyRow:
     ends = link.source, link.target
     waiting, blocker = (str(audience.render_short_name(end)) for end in ends)
-    later, earlier = (_show_title(end, audience) for end in ends)
+    later, earlier = (_render_title(end, audience) for end in ends)
     in_order = TEXTS[audience.language].in_order(earlier=earlier, later=later)
-    return _Row(waiting, blocker, f"{in_order} {reason}", ends)
+    return _DependencyRow(waiting, blocker, f"{in_order} {reason}", ends)
 
 
-def _show_title(item: IssueId, audience: Audience) -> Markdown:
-    return show_words(audience.get_title_text(item) or "…")
+def _render_title(item: IssueId, audience: Audience) -> Markdown:
+    return render_as_code(audience.get_title_text(item) or "…")
 
 
-def _find_unticked(draft: Draft, audience: Audience) -> set[tuple[str, ...]]:
-    """Find the names in the rows that people unticked in the proposal that ``draft`` revises."""
-    earlier = OPEN.of(audience.state).get(draft.revises) if draft.revises else None
+def _find_unticked_dependencies(draft: Draft, audience: Audience) -> set[tuple[str, ...]]:
+    """Return the item names of each dependency that people unticked in the proposal that ``draft`` revises."""
+    earlier = OPEN_DRAFTS.of(audience.state).get(draft.revises) if draft.revises else None
     text = audience.words(earlier.body) if earlier and earlier.body else None
 
-    def write_name(words: str) -> str:
-        item = item_named(words, audience)
+    def normalize_name(words: str) -> str:
+        item = resolve_item_name(words, audience)
         return str(audience.render_short_name(item)) if item else words
 
-    rows = (row for row in comment.read_dependencies(text or "") if not row.ticked)
-    return {tuple(map(write_name, row.items)) for row in rows}
+    rows = (row for row in comment.parse_dependencies(text or "") if not row.ticked)
+    return {tuple(map(normalize_name, row.items)) for row in rows}
 
 
-def write_head(made: Made, audience: Audience) -> str:
-    """Write the start of a proposal that has no new issues."""
+def render_intro_without_issues(proposal: RenderedProposal, audience: Audience) -> str:
+    """Render the title and first paragraphs of a proposal that has no new issues."""
     say = TEXTS[audience.language]
-    why = DRAFT_TEXTS[audience.language].why_failed(fault=made.fault.value) if made.fault else ""
-    paragraphs = (f"## {say.title()}", made.signature, say.only_dependencies(why=why))
+    failure_reason = (
+        DRAFT_TEXTS[audience.language].why_failed(fault=proposal.fault.value)
+        if proposal.fault
+        else ""
+    )
+    paragraphs = (
+        f"## {say.title()}",
+        proposal.signature,
+        say.only_dependencies(why=failure_reason),
+    )
     return "\n\n".join(filter(None, paragraphs))
 
 
-def _write_rows(
-    rows: Sequence[_Row], unticked: set[tuple[str, ...]], audience: Audience
+def _render_dependency_rows(
+    rows: Sequence[_DependencyRow], unticked: set[tuple[str, ...]], audience: Audience
 ) -> Iterator[str]:
-    """Write a box for each row. Titles and reason are on a line of their own, which the approval does not read."""
+    """Yield a checkbox line for each dependency.
+
+    The titles and the reason go on a line of their own, which the approval does not parse.
+    """
     say = TEXTS[audience.language]
     for number, row in enumerate(rows, start=1):
         tick = " " if (row.waiting, row.blocker) in unticked else "x"
         yield f"- [{tick}] D{number} {say.dependency(waiting=row.waiting, blocker=row.blocker)}"
         details = f"  - {row.details}"
-        if flaw_of(details) is None:  # It would make each edit of the proposal invalid.
+        if find_text_flaw(details) is None:  # It would make each edit of the proposal invalid.
             yield details

@@ -1,1 +1,1 @@
-"""Tells of the open issues of earlier splits that no longer match their plan."""
+"""Reports the open issues from earlier splits that no longer match their plan."""

@@ -6,76 +6,92 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from bot.text.order.convention import TaskOrder
 from bot.vocabulary import IssueId
 
-Group = tuple[int, ...]
-"""The starts of the lines of one issue. A line that has an open issue already is a group of its own."""
+LineGroup = tuple[int, ...]
+"""The offsets of the plan lines that make up one issue. A line that has an open issue already is a group of its own."""
 
 
 class LineOrder:
-    """``groups``: the issues to propose. ``items``: the open issues that lines have already, by their starts."""
+    """The dependency graph among groups of plan lines, each of which stands for one issue.
+
+    ``groups`` are the issues to propose. ``items`` has the open issues that lines have already, by the lines'
+    offsets.
+    """
 
     def __init__(
-        self, groups: Sequence[Group], order: TaskOrder, items: Mapping[int, Sequence[IssueId]]
+        self, groups: Sequence[LineGroup], order: TaskOrder, items: Mapping[int, Sequence[IssueId]]
     ) -> None:
         self._groups = groups
         self._items = items
         new_lines = {start for group in groups for start in group}
-        filed = [(start,) for start in items if items[start] and start not in new_lines]
-        everything = sorted({*filed, *groups})
+        filed_groups = [(start,) for start in items if items[start] and start not in new_lines]
+        all_groups = sorted({*filed_groups, *groups})
         # A model may give one line to several issues, and an issue no line.
-        self._groups_of = defaultdict[int, set[Group]](set)
-        for group in everything:
+        self._groups_by_line = defaultdict[int, set[LineGroup]](set)
+        for group in all_groups:
             for start in group:
-                self._groups_of[start].add(group)
-        self._before = {group: self._find_open(group, order.stated) for group in everything}
+                self._groups_by_line[start].add(group)
+        self._predecessors = {
+            group: self._find_open_predecessors(group, order.stated) for group in all_groups
+        }
         for group in groups:
             # The nearest come first, since they mostly wait for the others.
-            reached = self._reach(self._before[group])
-            for earlier in sorted(self._find_open(group, order.usual), reverse=True):
-                if earlier not in reached and group not in (behind := self._reach([earlier])):
-                    self._before[group].add(earlier)
-                    reached |= behind
+            reached = self._collect_with_dependencies(self._predecessors[group])
+            for earlier in sorted(self._find_open_predecessors(group, order.usual), reverse=True):
+                if earlier not in reached and group not in (
+                    needed_by_earlier := self._collect_with_dependencies([earlier])
+                ):
+                    self._predecessors[group].add(earlier)
+                    reached |= needed_by_earlier
 
-    def choose_first(self, most: int) -> list[Group]:
-        """Choose at most ``most`` groups, in their order, and none without those that it waits for."""
-        chosen: set[Group] = set()
+    def choose_first_groups(self, limit: int) -> list[LineGroup]:
+        """Choose at most ``limit`` groups, in their order, and none without the groups that it waits for."""
+        chosen: set[LineGroup] = set()
         for group in self._groups:
-            needed = chosen | self._reach([group]).intersection(self._groups)
-            if len(needed) <= most:
+            needed = chosen | self._collect_with_dependencies([group]).intersection(self._groups)
+            if len(needed) <= limit:
                 chosen = needed
-        return [group for group in self._groups if group in chosen] or [*self._groups[:most]]
+        return [group for group in self._groups if group in chosen] or [*self._groups[:limit]]
 
-    def list_waiting(self, groups: Collection[Group]) -> list[Group]:
+    def list_groups_waiting_for(self, groups: Collection[LineGroup]) -> list[LineGroup]:
         """List the other groups that wait for any of ``groups``, at any depth."""
         others = (group for group in self._groups if groups and group not in groups)
-        return [group for group in others if not self._reach([group]).isdisjoint(groups)]
+        return [
+            group
+            for group in others
+            if not self._collect_with_dependencies([group]).isdisjoint(groups)
+        ]
 
-    def list_groups_before(self, group: Group) -> list[Group]:
-        return sorted(self._before[group])
+    def list_groups_before(self, group: LineGroup) -> list[LineGroup]:
+        """List the groups that ``group`` waits for directly."""
+        return sorted(self._predecessors[group])
 
-    def list_items_before(self, group: Group) -> list[IssueId]:
+    def list_items_before(self, group: LineGroup) -> list[IssueId]:
+        """List the existing open issues that ``group`` waits for directly."""
         starts = (earlier[0] for earlier in self.list_groups_before(group))
         return [item for start in starts for item in self._items.get(start, ())]
 
-    def _find_open(self, group: Group, before: Mapping[int, set[int]]) -> set[Group]:
-        """Find the open work right before ``group``. The order passes through lines that are done."""
-        found: set[Group] = set()
+    def _find_open_predecessors(
+        self, group: LineGroup, before: Mapping[int, set[int]]
+    ) -> set[LineGroup]:
+        """Find the open groups that come directly before ``group``, looking through lines that are done."""
+        predecessors: set[LineGroup] = set()
         seen = set(group)
-        ahead = list(group)
-        while ahead:
-            for start in before.get(ahead.pop(), set()) - seen:
+        to_visit = list(group)
+        while to_visit:
+            for start in before.get(to_visit.pop(), set()) - seen:
                 seen.add(start)
-                if start in self._groups_of:
-                    found |= self._groups_of[start]
+                if start in self._groups_by_line:
+                    predecessors |= self._groups_by_line[start]
                 else:
-                    ahead.append(start)
-        return found
+                    to_visit.append(start)
+        return predecessors
 
-    def _reach(self, groups: Iterable[Group]) -> set[Group]:
-        """Find ``groups`` and all that they wait for."""
-        found = set(groups)
-        ahead = list(found)
-        while ahead:
-            earlier = self._before[ahead.pop()] - found
-            found |= earlier
-            ahead += earlier
-        return found
+    def _collect_with_dependencies(self, groups: Iterable[LineGroup]) -> set[LineGroup]:
+        """Return ``groups`` together with all groups that they wait for, at any depth."""
+        collected = set(groups)
+        to_visit = list(collected)
+        while to_visit:
+            earlier = self._predecessors[to_visit.pop()] - collected
+            collected |= earlier
+            to_visit += earlier
+        return collected

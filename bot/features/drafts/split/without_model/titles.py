@@ -1,4 +1,4 @@
-"""Writes words of a plan as the title of an issue, or as a line of its body. Pure."""
+"""Renders text from a plan safely as the title of an issue, or as a line of its body. Pure."""
 
 import re
 from itertools import pairwise
@@ -8,51 +8,60 @@ from bot.text.escape import code
 from bot.text.plain import shortened
 from bot.text.plan.details import Words
 
-ABOVE = 50
-"""Code points of a title for the line or heading that the line is under."""
-_SPAN = re.compile(r"(?<!`)(`+)(?!`)(.+?)(?<!`)\1(?!`)")
-_PERSON = re.compile(r"(?<![^\s(])@(?=[A-Za-z0-9-]++(?!/))")
+MAX_TITLE_PREFIX_CHARS = 50
+"""The most code points of a title's prefix, which names the line or heading that the line stands under."""
+_CODE_SPAN = re.compile(r"(?<!`)(`+)(?!`)(.+?)(?<!`)\1(?!`)")
+_MENTION_SIGN = re.compile(r"(?<![^\s(])@(?=[A-Za-z0-9-]++(?!/))")
 _WORD = re.compile(r"\S*[^\s.,;]")
 _MARKUP = re.compile(r"(?<![A-Za-z0-9])@\w|<[\w/!?]|`|\][(:]|://|\bwww\.")
-_REFERENCE = re.compile(r"#[0-9]|\bGH-[0-9]")
-_MARKUP_OR_REFERENCE = re.compile(f"{_MARKUP.pattern}|{_REFERENCE.pattern}")
-"""For where ``#12`` would mean something else than in the plan."""
+_ISSUE_REFERENCE = re.compile(r"#[0-9]|\bGH-[0-9]")
+_MARKUP_OR_REFERENCE = re.compile(f"{_MARKUP.pattern}|{_ISSUE_REFERENCE.pattern}")
+"""Matches markup and issue references, for places where ``#12`` would mean something other than in the plan."""
 _MARKUP_IN_BODY = re.compile(rf"{_MARKUP_OR_REFERENCE.pattern}|^\W*/|[*~\\<]|&#?\w+;|\b_|^[>#\[]")
-"""In a body, a word could also be a command or Markdown, and a reference could make a link."""
+"""Matches the words to escape in a body, where a word could also be a command or Markdown, or create a link."""
 
 
-def title_of(line: Words, above: Words | None, source: str, *, may_cite: bool = False) -> str:
-    """Code stays code. A word that would be a mention or markup becomes code; a person's name loses its ``@``."""
+def render_title(line: Words, parent: Words | None, source: str, *, may_cite: bool = False) -> str:
+    """Render a plan line as the title of an issue, prefixed with its ``parent`` line if that is given.
+
+    Code stays code. A word that would be a mention or markup becomes code, and a person's name loses its
+    ``@``.
+    """
     markup = _MARKUP if may_cite else _MARKUP_OR_REFERENCE
-    start = f"{_fit_title(above, source, ABOVE, markup)}: " if above else ""
-    return start + _fit_title(line, source, TITLE_LIMIT - len(start), markup)
+    prefix = (
+        f"{_shorten_title_to_fit(parent, source, MAX_TITLE_PREFIX_CHARS, markup)}: "
+        if parent
+        else ""
+    )
+    return prefix + _shorten_title_to_fit(line, source, TITLE_LIMIT - len(prefix), markup)
 
 
-def write_inert(line: Words, source: str) -> str:
-    """Write ``line`` for a body, so that it mentions nobody, links nothing and commands nothing."""
-    return _mark_code(line.words, _find_code(line, source), _MARKUP_IN_BODY)
+def render_inert_line(line: Words, source: str) -> str:
+    """Render ``line`` for an issue's body so that it mentions nobody, links nothing and gives no command."""
+    return _restore_code_spans(line.words, _find_code_spans(line, source), _MARKUP_IN_BODY)
 
 
-def _fit_title(line: Words, source: str, limit: int, markup: re.Pattern[str]) -> str:
-    spans = _find_code(line, source)
+def _shorten_title_to_fit(line: Words, source: str, limit: int, markup: re.Pattern[str]) -> str:
+    spans = _find_code_spans(line, source)
     titles = (
-        _mark_code(shortened(line.words, size), spans, markup) for size in range(limit, 0, -1)
+        _restore_code_spans(shortened(line.words, size), spans, markup)
+        for size in range(limit, 0, -1)
     )
     return next(title for title in titles if len(title) <= limit)
 
 
-def _find_code(line: Words, source: str) -> list[str]:
-    return [span[2].strip() for span in _SPAN.finditer(source, line.start, line.end)]
+def _find_code_spans(line: Words, source: str) -> list[str]:
+    return [span[2].strip() for span in _CODE_SPAN.finditer(source, line.start, line.end)]
 
 
-def _mark_code(words: str, spans: list[str], markup: re.Pattern[str]) -> str:
-    """``words`` have lost the backticks around ``spans``."""
+def _restore_code_spans(words: str, spans: list[str], markup: re.Pattern[str]) -> str:
+    """Put back the backticks that ``words`` lost around ``spans``, and escape the prose between them."""
     parts: list[str] = []
     for span in filter(None, spans):
-        if found := re.search(rf"(?<!\w(?=\w)){re.escape(span)}(?!(?<=\w)\w)", words):
-            parts += _prose(words[: found.start()], markup), code(span)
-            words = words[found.end() :]
-    parts.append(_prose(words, markup))
+        if span_match := re.search(rf"(?<!\w(?=\w)){re.escape(span)}(?!(?<=\w)\w)", words):
+            parts += _escape_prose(words[: span_match.start()], markup), code(span)
+            words = words[span_match.end() :]
+    parts.append(_escape_prose(words, markup))
     # Two spans of code that touch would be read as one.
     return "".join(
         f" {part}" if before.endswith("`") and part.startswith("`") else part
@@ -60,6 +69,9 @@ def _mark_code(words: str, spans: list[str], markup: re.Pattern[str]) -> str:
     )
 
 
-def _prose(words: str, markup: re.Pattern[str]) -> str:
-    named = _PERSON.sub("", words)
-    return _WORD.sub(lambda word: code(word[0]) if markup.search(word[0]) else word[0], named)
+def _escape_prose(words: str, markup: re.Pattern[str]) -> str:
+    """Drop the ``@`` before people's names, and format each word that matches ``markup`` as code."""
+    without_mentions = _MENTION_SIGN.sub("", words)
+    return _WORD.sub(
+        lambda word: code(word[0]) if markup.search(word[0]) else word[0], without_mentions
+    )
