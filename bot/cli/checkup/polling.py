@@ -17,7 +17,7 @@ from bot.config.user_token import refuse_redirect, user_auth
 from bot.config.values import yes_or_no
 from bot.config.variables import KEY, KEY_PATH, texts_of
 from bot.errors import Misconfigured, Outage
-from bot.features.polling.worker import MARK
+from bot.features.polling.worker import POLLING_PROGRESS_KEY
 from bot.github.port import REFUSED
 from bot.github.registration import EXPIRY, RATE_LIMIT, SCOPES, USER
 from bot.orchestrator.runtime.recovery import recover_state
@@ -53,7 +53,7 @@ def way_of(environment: Mapping[str, str], report: Mapping[str, Any]) -> Way:
             return Way(polls=True, token=not app)
         with opened_ledger(environment) as history:
             state = recover_state(history)
-            marks = history.by_key(MARK)
+            marks = history.by_key(POLLING_PROGRESS_KEY)
             if marks and marks[-1].entry.term == state.term:
                 return Way(polls=True, token=not app and (has_token(state, {}) or not state.app))
     return Way()

@@ -1,6 +1,7 @@
-"""Looks for what no list of changes shows: GitHub's own relations, and items and comments that are gone.
+"""Looks for changes that no list of changes shows: native relations, and items and comments that are gone.
 
-It compares as an import does, so what it finds counts as done by GitHub's "ghost" account. All raise Outage.
+It compares GitHub with the state as an import does, so what it finds counts as done by GitHub's "ghost"
+account. Its functions raise Outage.
 """
 
 from collections.abc import Callable, Iterable
@@ -23,86 +24,128 @@ from bot.record.comment import CommentKind, split_comment_id
 from bot.record.link import Link
 from bot.vocabulary import FOREVER, CommentId, Instant, IssueId, Relation
 
-FULL_PAGE = 100
-Pages = dict[Call, tuple[str, Call | None]]
-"""The call for a page → its ETag, and the call for the next page."""
-_OTHER_END = {
+PAGE_SIZE = 100
+PageCache = dict[Call, tuple[str, Call | None]]
+"""Maps the call for a page to that page's ETag and the call for the next page."""
+_OTHER_END_FIELDS = {
     (Relation.PART_OF, False): "parent_issue",
     (Relation.PART_OF, True): "sub_issue",
     (Relation.DEPENDS_ON, False): "blocked_by",
 }
-"""A relation, and whether it leads to the issue → the field of the issue's event that names the other end."""
+"""The field of an issue event that names the other end, by relation and by whether the link leads to the issue."""
 
 
-async def relations(work: RepositoryImport, pages: Pages) -> None:
-    """Compare those of the open issues, on the pages that changed since they were put into ``pages``."""
-    first = listing.items_call(work.installation, work.repository.snapshot.name, "open")
-    call: Call | None = first
+async def compare_relations(repo_import: RepositoryImport, pages: PageCache) -> None:
+    """Compare the native relations of the open issues with the state.
+
+    Only those pages of issues are compared that have changed since they were put into ``pages``.
+    """
+    first_call = listing.items_call(
+        repo_import.installation, repo_import.repository.snapshot.name, "open"
+    )
+    call: Call | None = first_call
     while call is not None:
-        etag, onward = pages.get(call, ("", None))
-        outcome = await work.send_request(replace(call, etag=etag))
+        etag, next_call = pages.get(call, ("", None))
+        outcome = await repo_import.send_request(replace(call, etag=etag))
         if not isinstance(outcome, Answer) or outcome.status != NOT_MODIFIED:
             items = listing.read_items(outcome)
-            await RelationImporter(work, _made_by_a_bot).sync_changed_issues(items, FOREVER)
+            await RelationImporter(repo_import, _is_made_by_bot).sync_changed_issues(items, FOREVER)
             assert isinstance(outcome, Answer), "it was read"
-            onward = reader.next_page(first, outcome)
-            may_grow = onward is None and len(items) == FULL_PAGE  # an ETag does not cover `Link`
-            pages[call] = "" if may_grow else outcome.headers.get("etag", ""), onward
-        call = onward
+            next_call = reader.next_page(first_call, outcome)
+            may_grow = (
+                next_call is None and len(items) == PAGE_SIZE
+            )  # an ETag does not cover `Link`
+            pages[call] = "" if may_grow else outcome.headers.get("etag", ""), next_call
+        call = next_call
 
 
-async def deletions(work: RepositoryImport) -> None:
-    """Compare all items, their relations, and the comments of which a text is stored."""
-    at = work.installation, work.repository.snapshot.name
-    items = await listing.whole(work.send_request, listing.items_call(*at), listing.read_items)
-    await log_removed_items_and_comments(work, FOREVER, {item.number: item for item in items})
-    await RelationImporter(work, _made_by_a_bot).sync_changed_issues(items, Instant(0))
-    kept = {
-        item.number: list_comments_to_check(work, IssueId(work.repo, item.number)) for item in items
-    }
-    kinds = {split_comment_id(comment)[0] for comments in kept.values() for comment in comments}
-    listed: set[CommentId] = set()
-    if CommentKind.COMMENT in kinds:
-        ids = partial(_ids, listing.read_comments)
-        listed.update(await listing.whole(work.send_request, listing.comments_call(*at), ids))
-    if CommentKind.REVIEW_COMMENT in kinds:
-        ids = partial(_ids, listing.read_review_comments)
-        listed.update(
-            await listing.whole(work.send_request, listing.review_comments_call(*at), ids)
-        )
-    for number, comments in kept.items():
-        await confirm_deleted_comments(work, IssueId(work.repo, number), comments - listed)
-
-
-async def gone(work: RepositoryImport, number: int) -> None:
-    if (item := IssueId(work.repo, number)) in work.state.items:
-        await fetch_item_or_log_removal(work, item)
-
-
-async def transferred(work: RepositoryImport, arrived: ItemRead) -> bool:
-    """Whether an issue has left another place. GitHub does not say which, but its author and time of creation stay."""
-    origin = (arrived.created_at, arrived.author.id)
-    items = work.state.items.values()
-    left = False
-    for item in sorted(
-        known.id for known in items if (known.created_at, known.author.id) == origin
-    ):
-        home = work.state.repositories.get(item.repo)
-        if home is not None and home.installation is not None and item.repo != work.repo:
-            left |= await fetch_item_or_log_removal(replace(work, repo=item.repo), item) is None
-    return left
-
-
-async def _made_by_a_bot(work: RepositoryImport, link: Link, other: IssueId) -> bool:
-    """A bot's relation is no link. Only the events of the issue say who made it."""
-    inward = other == link.source
-    field = _OTHER_END[link.relation, inward]
-    call = changes.events_call(
-        work.installation, work.build_issue_ref((link.target if inward else link.source).number)
+async def detect_deletions(repo_import: RepositoryImport) -> None:
+    """Compare all items, their relations, and the comments with a stored text with GitHub, and log what is gone."""
+    call_args = repo_import.installation, repo_import.repository.snapshot.name
+    items = await listing.whole(
+        repo_import.send_request, listing.items_call(*call_args), listing.read_items
     )
-    read = partial(changes.entries, shape=changes.IssueEvent, what="issue events")
+    await log_removed_items_and_comments(
+        repo_import, FOREVER, {item.number: item for item in items}
+    )
+    await RelationImporter(repo_import, _is_made_by_bot).sync_changed_issues(items, Instant(0))
+    stored_comments = {
+        item.number: list_comments_to_check(repo_import, IssueId(repo_import.repo, item.number))
+        for item in items
+    }
+    kinds = {
+        split_comment_id(comment)[0]
+        for comments in stored_comments.values()
+        for comment in comments
+    }
+    existing_ids: set[CommentId] = set()
+    if CommentKind.COMMENT in kinds:
+        parse_ids = partial(_parse_comment_ids, listing.read_comments)
+        existing_ids.update(
+            await listing.whole(
+                repo_import.send_request, listing.comments_call(*call_args), parse_ids
+            )
+        )
+    if CommentKind.REVIEW_COMMENT in kinds:
+        parse_ids = partial(_parse_comment_ids, listing.read_review_comments)
+        existing_ids.update(
+            await listing.whole(
+                repo_import.send_request, listing.review_comments_call(*call_args), parse_ids
+            )
+        )
+    for number, comments in stored_comments.items():
+        await confirm_deleted_comments(
+            repo_import, IssueId(repo_import.repo, number), comments - existing_ids
+        )
+
+
+async def check_missing_item(repo_import: RepositoryImport, number: int) -> None:
+    """Ask GitHub what became of the item with this number, which a list no longer shows, if the state has it."""
+    if (item := IssueId(repo_import.repo, number)) in repo_import.state.items:
+        await fetch_item_or_log_removal(repo_import, item)
+
+
+async def detect_transfer(repo_import: RepositoryImport, arrived: ItemRead) -> bool:
+    """Return whether the issue ``arrived`` was transferred here from another served repository.
+
+    GitHub does not say where it came from, but a transfer keeps the author and the time of creation. So the
+    known items with the same author and time are looked up on GitHub.
+    """
+    origin = (arrived.created_at, arrived.author.id)
+    items = repo_import.state.items.values()
+    has_left = False
+    for item in sorted(
+        snapshot.id for snapshot in items if (snapshot.created_at, snapshot.author.id) == origin
+    ):
+        repository = repo_import.state.repositories.get(item.repo)
+        if (
+            repository is not None
+            and repository.installation is not None
+            and item.repo != repo_import.repo
+        ):
+            has_left |= (
+                await fetch_item_or_log_removal(replace(repo_import, repo=item.repo), item) is None
+            )
+    return has_left
+
+
+async def _is_made_by_bot(repo_import: RepositoryImport, link: Link, other: IssueId) -> bool:
+    """Return whether a bot made the native relation for ``link``, in which case it does not count as a link.
+
+    Only the events of the issue say who made a relation.
+    """
+    is_inward = other == link.source
+    field = _OTHER_END_FIELDS[link.relation, is_inward]
+    call = changes.events_call(
+        repo_import.installation,
+        repo_import.build_issue_ref((link.target if is_inward else link.source).number),
+    )
+    parse_events = partial(changes.entries, shape=changes.IssueEvent, what="issue events")
     try:
-        events = [event.read for event in await listing.whole(work.send_request, call, read)]
+        events = [
+            event.read
+            for event in await listing.whole(repo_import.send_request, call, parse_events)
+        ]
     except reader.NotOffered:
         return False
     makers = [
@@ -114,7 +157,7 @@ async def _made_by_a_bot(work: RepositoryImport, link: Link, other: IssueId) -> 
     return bool(makers and makers[-1] and makers[-1].type == "Bot")
 
 
-def _ids(
-    read: Callable[[Outcome], Iterable[listing.CommentRead]], page: Outcome
+def _parse_comment_ids(
+    parse_comments: Callable[[Outcome], Iterable[listing.CommentRead]], page: Outcome
 ) -> list[CommentId]:
-    return [comment.id for comment in read(page)]
+    return [comment.id for comment in parse_comments(page)]

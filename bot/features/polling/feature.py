@@ -1,4 +1,4 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the feature that polls GitHub for changes."""
 
 from bot.features.polling.worker import Poller
 from bot.orchestrator.feature import Feature

@@ -1,4 +1,4 @@
-"""The changes on GitHub that ecos knows of before a poll shows them. Pure."""
+"""Lists the changes on GitHub that ecos knows of before a poll shows them. This module is pure."""
 
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.state.feature_tables.merges import MERGE_REQUESTS, MergeStage

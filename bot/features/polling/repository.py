@@ -1,6 +1,7 @@
-"""One poll of one repository: reads the lists that are due, and logs what is new.
+"""Polls one repository: reads the lists that are due, and logs what is new.
 
-The list of issues shows nearly every change, so the others are read when it has changed, and rarely otherwise.
+The list of issues shows nearly every change, so the other lists are read when it has changed, and rarely
+otherwise.
 """
 
 import json
@@ -8,10 +9,10 @@ from collections.abc import Callable, Iterable
 from typing import Any, TypeVar
 
 from bot.features.polling import comparing, threads, webhooks
-from bot.features.polling.lists import Changed, ListReader
-from bot.features.polling.schedule import Turns
-from bot.features.polling.threads import Threads
-from bot.features.polling.webhooks import Hook, Window
+from bot.features.polling.lists import ListChanges, ListReader
+from bot.features.polling.schedule import PollSchedule
+from bot.features.polling.threads import ChangedThreads
+from bot.features.polling.webhooks import PolledWebhook, PollWindow
 from bot.frozen import dataclass, replace
 from bot.github import changes, ci
 from bot.github.changes import ChangedComment, ChangedItem, IssueEvent
@@ -31,242 +32,329 @@ from bot.vocabulary import DAY, FOREVER, DeliveryId, Instant, ItemKind
 from bot.webhooks.translate import Malformed, Texts, Translated, translate
 
 T = TypeVar("T")
-PREFIX = "poll:"
-DELIVERY = DeliveryId("poll")
-FOLLOWED = 6
-"""For so many active intervals after a change, the lists that may show it are read at each turn: they may lag."""
+POLL_CAUSE_PREFIX = "poll:"
+POLL_DELIVERY_ID = DeliveryId("poll")
+FOLLOW_UP_INTERVALS = 6
+"""For this many active intervals after a change, the lists that may show it are read at each poll, since they
+may lag.
+"""
 
 
 @dataclass(frozen=True, slots=True)
-class _Shown:
-    """What an item's entry says of its other lists. ``marks``: what changes with an issue event."""
+class _ItemSummary:
+    """What an item's entry in the list of issues reveals about changes in the other lists."""
 
     at: Instant
+    """When the item was last updated."""
     comments: int
+    """The number of the item's comments."""
     marks: str
+    """A fingerprint of the item's fields that change with an issue event."""
 
     @classmethod
-    def of(cls, item: ChangedItem) -> "_Shown":
+    def from_item(cls, item: ChangedItem) -> "_ItemSummary":
         relations = item.parent_issue_url, item.sub_issues_summary, item.issue_dependencies_summary
         marks = item.state, item.closed_at, item.marks(), relations
-        return cls(_updated(item), item.comments, repr(marks))
+        return cls(_get_update_time(item), item.comments, repr(marks))
 
 
 class RepositoryPoll:
-    """``work`` returns the repository, and how to reach GitHub and the log. ``changed``: when it last changed.
-
-    ``since``: from when on its changes may not be in the log. ``began``: the first start of polling on this log.
-    """
+    """Polls the lists of one repository, and remembers between polls how far it has read them."""
 
     def __init__(
         self,
-        work: Callable[[], RepositoryImport],
+        make_import: Callable[[], RepositoryImport],
         pace: PollingSettings,
         since: Instant,
-        began: Instant,
+        polling_began_at: Instant,
     ) -> None:
-        self._work = work
+        """Prepare the polling of a repository whose changes from ``since`` on may not be in the log.
+
+        ``make_import`` returns the repository, together with the means to reach GitHub and the log.
+        ``polling_began_at`` is the first start of polling on this log.
+        """
+        self._make_import = make_import
         self._pace = pace
-        self._began = began
-        self.changed = Instant(0)
+        self._polling_began_at = polling_began_at
+        self.changed_at = Instant(0)
+        """When the repository last changed."""
         self.default_branch = ""
-        self._followed: dict[ListReader[Any], Instant] = {}
-        self._kinds: set[ItemKind] = set()
-        self._page: dict[int, _Shown] = {}
-        """The first page of the items, by number."""
-        self._explained: dict[int, Instant] = {}
-        self._arrived: dict[int, Instant] = {}
-        """When issues were transferred here. Their comments come with them, maybe at a later poll."""
-        self._items = ListReader(changes.ITEMS, _updated, since)
-        self._comments = ListReader(changes.COMMENTS, _updated, since)
-        self._line_comments = ListReader(changes.LINE_COMMENTS, _updated, since)
-        self._events = ListReader(changes.EVENTS, _created, since)
-        self._runs = ListReader(ci.ENDED_RUNS, _updated, since)
-        self._others: tuple[ListReader[Any], ...] = (
-            *(self._comments, self._line_comments, self._events),
-            *(() if pace.is_beside_webhooks else (self._runs,)),
+        self._follow_until: dict[ListReader[Any], Instant] = {}
+        """Until when each list is read at every poll, because it may show a recent change late."""
+        self._item_kinds: set[ItemKind] = set()
+        self._first_page: dict[int, _ItemSummary] = {}
+        """The items on the first page of the list of issues, by number."""
+        self._last_activity_at: dict[int, Instant] = {}
+        """For each recently changed item, the time up to which comments and events explain its changes."""
+        self._transferred_at: dict[int, Instant] = {}
+        """When each issue was transferred here. Its comments come with it, maybe at a later poll."""
+        self._item_list = ListReader(changes.ITEMS, _get_update_time, since)
+        self._comment_list = ListReader(changes.COMMENTS, _get_update_time, since)
+        self._line_comment_list = ListReader(changes.LINE_COMMENTS, _get_update_time, since)
+        self._event_list = ListReader(changes.EVENTS, _get_creation_time, since)
+        self._workflow_run_list = ListReader(ci.ENDED_RUNS, _get_update_time, since)
+        self._other_lists: tuple[ListReader[Any], ...] = (
+            *(self._comment_list, self._line_comment_list, self._event_list),
+            *(() if pace.is_beside_webhooks else (self._workflow_run_list,)),
         )
 
     @property
-    def complete(self) -> Instant:
-        """All changes before this time are in the log."""
-        return min(entries.complete for entries in (self._items, *self._others))
+    def complete_until(self) -> Instant:
+        """The time before which all changes of the repository are in the log."""
+        return min(
+            list_reader.complete_until for list_reader in (self._item_list, *self._other_lists)
+        )
 
     @property
-    def polled(self) -> Instant:
-        return self._items.asked
+    def items_polled_at(self) -> Instant:
+        """When the list of issues was last read."""
+        return self._item_list.polled_at
 
     @property
-    def others_polled(self) -> Instant:
-        return min(entries.asked for entries in self._others)
+    def other_lists_polled_at(self) -> Instant:
+        """The time since which all lists other than that of the issues have been read."""
+        return min(list_reader.polled_at for list_reader in self._other_lists)
 
-    def due(self, turns: Turns) -> Instant:
-        return turns.of_items(self._items.asked)
+    def compute_next_poll_time(self, turns: PollSchedule) -> Instant:
+        return turns.compute_next_items_poll(self._item_list.polled_at)
 
-    async def poll(self, turns: Turns) -> None:
-        """Raises Outage: NotOffered if GitHub does not show the issues."""
-        work = self._work()
-        since = self._items.since
-        items = await self._read(work, self._items)
-        self._note(items, work.context.now)
-        due = self._due_lists(turns, work.context.now)
-        comments = await self._read_other(work, self._comments, due)
-        line_comments = await self._read_other(work, self._line_comments, due)
-        events = await self._read_other(work, self._events, due)
-        runs = await self._read_other(work, self._runs, due)
-        changed = Threads(work, items.new)
-        await changed.add_comments(CommentKind.COMMENT, comments.new)
-        await changed.add_comments(CommentKind.REVIEW_COMMENT, line_comments.new)
-        await changed.add_events(events.new)
-        hooks = await self._hooks(work, changed, since) if changed.all else []
-        await self.log(work, [*hooks, *map(webhooks.run, runs.new)])
-        await self._look_for_gone(work, items, changed)
-        for read in (items, comments, line_comments, events, runs):
-            read.keep()
+    async def poll(self, turns: PollSchedule) -> None:
+        """Read the lists that are due, and log their changes as webhooks.
 
-    async def log(self, work: RepositoryImport, hooks: Iterable[Hook]) -> None:
-        """Translate ``hooks`` as the endpoint does, and append those that are not in the log."""
-        context = work.context
+        Raises Outage, which is a NotOffered if GitHub does not show the issues.
+        """
+        repo_import = self._make_import()
+        since = self._item_list.since
+        items = await self._read_list(repo_import, self._item_list)
+        self._follow_affected_lists(items, repo_import.context.now)
+        due_lists = self._select_due_lists(turns, repo_import.context.now)
+        comments = await self._read_list_if_due(repo_import, self._comment_list, due_lists)
+        line_comments = await self._read_list_if_due(
+            repo_import, self._line_comment_list, due_lists
+        )
+        events = await self._read_list_if_due(repo_import, self._event_list, due_lists)
+        runs = await self._read_list_if_due(repo_import, self._workflow_run_list, due_lists)
+        changed_threads = ChangedThreads(repo_import, items.new)
+        await changed_threads.add_comments(CommentKind.COMMENT, comments.new)
+        await changed_threads.add_comments(CommentKind.REVIEW_COMMENT, line_comments.new)
+        await changed_threads.add_events(events.new)
+        hooks = (
+            await self._build_webhooks(repo_import, changed_threads, since)
+            if changed_threads.by_number
+            else []
+        )
+        await self.log_webhooks(
+            repo_import, [*hooks, *map(webhooks.build_workflow_run_webhook, runs.new)]
+        )
+        await self._detect_deletions(repo_import, items, changed_threads)
+        for list_changes in (items, comments, line_comments, events, runs):
+            list_changes.keep()
+
+    async def log_webhooks(
+        self, repo_import: RepositoryImport, hooks: Iterable[PolledWebhook]
+    ) -> None:
+        """Translate ``hooks`` as the webhook endpoint does, and append those to the log that are not in it yet."""
+        context = repo_import.context
         batch = list[Proposal]()
         texts = Texts(
-            work.around.salt,
+            repo_import.around.salt,
             context.find_existing_text,
             lambda bot, repo: is_registered_bot(bot, repo, context.state),
         )
         for hook in hooks:
-            if _is_logged(work, hook.name):
+            if _is_change_logged(repo_import, hook.name):
                 continue
-            cause = _cause(work, hook.name or f"change/{work.around.salt().hex()}")
-            around = webhooks.envelope(
-                work.repository.snapshot, work.installation, self.default_branch
+            cause = _build_cause(
+                repo_import, hook.name or f"change/{repo_import.around.salt().hex()}"
+            )
+            envelope = webhooks.build_payload_envelope(
+                repo_import.repository.snapshot, repo_import.installation, self.default_branch
             )
             try:
-                payload = json.dumps(around | hook.payload).encode()
-                delivery = LISTED_EDIT_DELIVERY if hook.unread else DELIVERY
-                meaning = translate(hook.event, delivery, payload, texts)
+                payload = json.dumps(envelope | hook.payload).encode()
+                delivery = LISTED_EDIT_DELIVERY if hook.unread else POLL_DELIVERY_ID
+                translation = translate(hook.event, delivery, payload, texts)
             except Malformed as mistake:
                 context.warn(f"{cause} is left out: {mistake}")
                 continue
-            if isinstance(meaning, Translated) and is_admitted(meaning.inbound, context.state):
-                inbound = meaning.inbound
+            if isinstance(translation, Translated) and is_admitted(
+                translation.inbound, context.state
+            ):
+                inbound = translation.inbound
                 if hook.listed and isinstance(inbound, CommentWritten):
                     inbound = replace(inbound, imported=True)
-                context.words.add_texts(meaning.texts)
-                batch.append(context.payload_cache.encode(Received(inbound), cause, meaning.texts))
+                context.words.add_texts(translation.texts)
+                batch.append(
+                    context.payload_cache.encode(Received(inbound), cause, translation.texts)
+                )
         if batch:
             await context.commit(*batch)
 
-    async def _read(self, work: RepositoryImport, entries: ListReader[T]) -> Changed[T]:
-        call = entries.kind.call(work.installation, work.repository.snapshot.name)
-        return await entries.read(work.send_request, call, self._pace, work.context.now)
+    async def _read_list(
+        self, repo_import: RepositoryImport, list_reader: ListReader[T]
+    ) -> ListChanges[T]:
+        call = list_reader.kind.call(repo_import.installation, repo_import.repository.snapshot.name)
+        return await list_reader.read_changes(
+            repo_import.send_request, call, self._pace, repo_import.context.now
+        )
 
-    async def _read_other(
-        self, work: RepositoryImport, entries: ListReader[T], due: list[ListReader[Any]]
-    ) -> Changed[T]:
-        if entries not in due:
-            return Changed()
+    async def _read_list_if_due(
+        self,
+        repo_import: RepositoryImport,
+        list_reader: ListReader[T],
+        due_lists: list[ListReader[Any]],
+    ) -> ListChanges[T]:
+        """Read a list if it is among ``due_lists``. If GitHub refuses it, note that, and do not ask for it
+        for a day.
+        """
+        if list_reader not in due_lists:
+            return ListChanges()
         try:
-            return await self._read(work, entries)
+            return await self._read_list(repo_import, list_reader)
         except NotOffered as refusal:
-            entries.refused_until = Instant(work.context.now + DAY)
-            what = f"polling of {entries.kind.name} for {work.repository.snapshot.name.owner}"
-            work.context.notices.note(what, str(refusal))
-            return Changed()
+            list_reader.refused_until = Instant(repo_import.context.now + DAY)
+            activity = f"polling of {list_reader.kind.name} for {repo_import.repository.snapshot.name.owner}"
+            repo_import.context.notices.note(activity, str(refusal))
+            return ListChanges()
 
-    def _note(self, items: Changed[ChangedItem], now: Instant) -> None:
-        """Note which other lists may have changed. A list with several pages may have both kinds of items."""
+    def _follow_affected_lists(self, items: ListChanges[ChangedItem], now: Instant) -> None:
+        """Find out from the changed items which other lists may have changed, and have those read for a while.
+
+        If the list of issues has several pages, it is assumed to have both issues and pull requests.
+        """
         if items.first is not None:
-            self._kinds = {*map(_kind, items.first)} if items.whole else {*ItemKind}
-            self.changed = max((self.changed, *(_updated(item.read) for item in items.first)))
+            self._item_kinds = {*map(_get_item_kind, items.first)} if items.whole else {*ItemKind}
+            self.changed_at = max(
+                (self.changed_at, *(_get_update_time(item.read) for item in items.first))
+            )
         for item in items.new:
-            shown = _Shown.of(item.read)
-            pull = _kind(item) is ItemKind.PULL_REQUEST
-            before = self._page.get(item.read.number)
-            plain = _created(item.read) == shown.at and not (
+            summary = _ItemSummary.from_item(item.read)
+            is_pull = _get_item_kind(item) is ItemKind.PULL_REQUEST
+            before = self._first_page.get(item.read.number)
+            is_untouched = _get_creation_time(item.read) == summary.at and not (
                 item.read.labels or item.read.assignees
             )
-            for entries, changed in (
-                (self._comments, shown.comments > 0),
-                (self._line_comments, pull),
-                (self._events, shown.marks != before.marks if before else not plain),
-                (self._runs, pull and item.read.state == "open"),
+            for list_reader, may_have_changed in (
+                (self._comment_list, summary.comments > 0),
+                (self._line_comment_list, is_pull),
+                (self._event_list, summary.marks != before.marks if before else not is_untouched),
+                (self._workflow_run_list, is_pull and item.read.state == "open"),
             ):
-                if changed:
-                    self._followed[entries] = Instant(now + FOLLOWED * self._pace.active)
+                if may_have_changed:
+                    self._follow_until[list_reader] = Instant(
+                        now + FOLLOW_UP_INTERVALS * self._pace.active
+                    )
 
-    def _due_lists(self, turns: Turns, now: Instant) -> list[ListReader[Any]]:
-        """A turn that was missed in a sleep is not made up for: the list of issues shows where that is needed."""
+    def _select_due_lists(self, turns: PollSchedule, now: Instant) -> list[ListReader[Any]]:
+        """Return the lists, other than that of the issues, that this poll has to read.
+
+        A read that was missed while the machine slept is not made up for, since the list of issues shows
+        where that is needed.
+        """
         due = []
-        for entries in self._others:
-            needs = {ItemKind.PULL_REQUEST} if entries is self._line_comments else {*ItemKind}
-            turn = turns.of_others(Instant(max(entries.asked, now - turns.items * 3 // 2)))
-            if not needs & self._kinds or now < entries.refused_until:
-                entries.skip(self._pace, now)
-            elif turn <= now or now < self._followed.get(entries, 0):
-                due.append(entries)
+        for list_reader in self._other_lists:
+            relevant_kinds = (
+                {ItemKind.PULL_REQUEST} if list_reader is self._line_comment_list else {*ItemKind}
+            )
+            next_read_at = turns.compute_next_other_lists_poll(
+                Instant(max(list_reader.polled_at, now - turns.items * 3 // 2))
+            )
+            if not relevant_kinds & self._item_kinds or now < list_reader.refused_until:
+                list_reader.mark_up_to_date(self._pace, now)
+            elif next_read_at <= now or now < self._follow_until.get(list_reader, 0):
+                due.append(list_reader)
         return due
 
-    async def _hooks(self, work: RepositoryImport, changed: Threads, since: Instant) -> list[Hook]:
-        self._explained = {number: at for number, at in self._explained.items() if at >= since}
-        for number, thread in changed.all.items():
-            thread.arrived = self._arrived.get(number, Instant(0))
-            await threads.complete(work, thread, since)
+    async def _build_webhooks(
+        self, repo_import: RepositoryImport, changed_threads: ChangedThreads, since: Instant
+    ) -> list[PolledWebhook]:
+        """Fetch the missing details of the changed items, and return the webhooks for their changes in order
+        of time.
+        """
+        self._last_activity_at = {
+            number: active_at
+            for number, active_at in self._last_activity_at.items()
+            if active_at >= since
+        }
+        for number, thread in changed_threads.by_number.items():
+            thread.arrived = self._transferred_at.get(number, Instant(0))
+            await threads.complete_thread(repo_import, thread, since)
             if thread.arrived:
-                self._arrived[number] = thread.arrived
-            thread.new = thread.new and not _is_logged(work, f"{number}/opened")
-            thread.explained = max(self._explained.get(number, since), thread.last_act)
-            self._explained[number] = thread.explained
+                self._transferred_at[number] = thread.arrived
+            thread.new = thread.new and not _is_change_logged(repo_import, f"{number}/opened")
+            thread.explained = max(
+                self._last_activity_at.get(number, since), thread.last_activity_at
+            )
+            self._last_activity_at[number] = thread.explained
             if self._pace.is_beside_webhooks:
-                threads.leave_out_known(work, thread)
-        app = work.around.app or work.state.app
-        edits = await changed.editors()
-        window = Window(since, self._began, edits, app.user if app else None)
-        each = []
-        for thread in changed.all.values():
-            known = self._pace.is_beside_webhooks and not thread.differs.other
-            hooks = webhooks.hooks_of(thread, replace(window, since=FOREVER) if known else window)
-            hooks = [hook for hook in hooks if not _is_logged(work, hook.name)]
-            hooks += [*webhooks.rest_of(thread, hooks, window)]
-            each.append(hooks + await threads.relations(work, thread, window.me))
-        return webhooks.in_order(each)
+                threads.drop_known_changes(repo_import, thread)
+        app = repo_import.around.app or repo_import.state.app
+        edits = await changed_threads.fetch_last_edits()
+        window = PollWindow(since, self._polling_began_at, edits, app.user if app else None)
+        hooks_by_thread = []
+        for thread in changed_threads.by_number.values():
+            is_already_known = self._pace.is_beside_webhooks and not thread.differs.other
+            hooks = webhooks.build_thread_webhooks(
+                thread, replace(window, since=FOREVER) if is_already_known else window
+            )
+            hooks = [hook for hook in hooks if not _is_change_logged(repo_import, hook.name)]
+            hooks += [*webhooks.build_catch_up_webhook(thread, hooks, window)]
+            hooks_by_thread.append(
+                hooks + await threads.build_relation_webhooks(repo_import, thread, window.me)
+            )
+        return webhooks.merge_webhooks_by_time(hooks_by_thread)
 
-    async def _look_for_gone(
-        self, work: RepositoryImport, items: Changed[ChangedItem], changed: Threads
+    async def _detect_deletions(
+        self,
+        repo_import: RepositoryImport,
+        items: ListChanges[ChangedItem],
+        changed_threads: ChangedThreads,
     ) -> None:
-        """What was on the first page is missed at once if it goes; for the rest there is the daily look."""
+        """Check for items that vanished from the first page of issues, and for deleted comments of the changed items.
+
+        An item on the first page is missed at once when it goes. The daily comparison finds the other
+        deletions.
+        """
         if items.first is None:
             return
-        page = {item.read.number: _Shown.of(item.read) for item in items.first}
-        oldest = 0 if items.whole else min((shown.at for shown in page.values()), default=0)
-        for number, shown in sorted(self._page.items()):
-            if number not in page and shown.at > oldest and number not in changed.all:
-                await comparing.gone(work, number)
-        for number, thread in changed.all.items():
-            before = self._page.get(number, _Shown(FOREVER, 0, ""))
-            count = before.comments + sum(
+        page = {item.read.number: _ItemSummary.from_item(item.read) for item in items.first}
+        oldest = 0 if items.whole else min((summary.at for summary in page.values()), default=0)
+        for number, summary in sorted(self._first_page.items()):
+            if (
+                number not in page
+                and summary.at > oldest
+                and number not in changed_threads.by_number
+            ):
+                await comparing.check_missing_item(repo_import, number)
+        for number, thread in changed_threads.by_number.items():
+            before = self._first_page.get(number, _ItemSummary(FOREVER, 0, ""))
+            expected_comments = before.comments + sum(
                 comment.kind is CommentKind.COMMENT and comment.created_at > before.at
                 for comment in thread.comments
             )
-            if thread.unexplained or thread.item.read.comments < count:
-                await log_deleted_comments(work, thread.read)
-        self._page = page
+            if thread.has_unexplained_update or thread.item.read.comments < expected_comments:
+                await log_deleted_comments(repo_import, thread.read)
+        self._first_page = page
 
 
-def _updated(entry: ChangedItem | ChangedComment | ci.WorkflowRun) -> Instant:
+def _get_update_time(entry: ChangedItem | ChangedComment | ci.WorkflowRun) -> Instant:
     return instant(entry.updated_at)
 
 
-def _created(entry: IssueEvent | ChangedItem) -> Instant:
+def _get_creation_time(entry: IssueEvent | ChangedItem) -> Instant:
     return instant(entry.created_at)
 
 
-def _kind(item: changes.Listed[ChangedItem]) -> ItemKind:
+def _get_item_kind(item: changes.Listed[ChangedItem]) -> ItemKind:
     return ItemKind.PULL_REQUEST if item.read.pull_request else ItemKind.ISSUE
 
 
-def _cause(work: RepositoryImport, name: str) -> str:
-    return f"{PREFIX}{work.repo}/{name}"
+def _build_cause(repo_import: RepositoryImport, name: str) -> str:
+    """Return the key under which the log stores the repository's change called ``name``."""
+    return f"{POLL_CAUSE_PREFIX}{repo_import.repo}/{name}"
 
 
-def _is_logged(work: RepositoryImport, name: str | None) -> bool:
-    return name is not None and bool(work.context.history.by_key(_cause(work, name)))
+def _is_change_logged(repo_import: RepositoryImport, name: str | None) -> bool:
+    return name is not None and bool(
+        repo_import.context.history.by_key(_build_cause(repo_import, name))
+    )

@@ -1,8 +1,8 @@
 """Polls check runs and commit statuses, which GitHub lists only for one commit at a time.
 
-Only those that ecos shows or acts on are read: of linked pull requests, and of default branches with work of a plan or
-of agents. When a job of GitHub Actions has changed there, the commit's workflow runs are read too: the repository's
-list does not show that a run far down was repeated.
+Only the results that ecos shows or acts on are read: those of linked pull requests, and those of default
+branches with work of a plan or of agents. When a job of GitHub Actions has changed there, the commit's
+workflow runs are read too, since the repository's list does not show that a run far down was repeated.
 """
 
 from collections.abc import Iterator, Mapping
@@ -11,7 +11,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from bot.features.polling import webhooks
 from bot.features.polling.repository import RepositoryPoll
-from bot.features.polling.webhooks import Hook
+from bot.features.polling.webhooks import PolledWebhook
 from bot.frozen import dataclass, field
 from bot.github import ci, reader
 from bot.github.changes import ChangeList, Listed
@@ -26,34 +26,38 @@ from bot.state.repo_settings import find_master_issues
 from bot.vocabulary import DAY, Instant, RepoId
 
 T = TypeVar("T")
-Result = ci.Check | ci.Status | ci.WorkflowRun
-SLOWING = 10
-"""A commit is read again after this fraction of the time for which nothing has changed there."""
-FAIR_TURN = 3
-"""In one of so many turns, the commits of agents have no priority."""
+CiResult = ci.Check | ci.Status | ci.WorkflowRun
+QUIET_TIME_DIVISOR = 10
+"""A commit is read again after the time for which nothing has changed there, divided by this number."""
+FAIR_TURN_PERIOD = 3
+"""In one of this many turns, the commits of agents have no priority."""
 
 
-class Target(NamedTuple):
-    """``commit`` is empty for the default branch."""
+class PolledCommit(NamedTuple):
+    """A commit whose CI results are polled."""
 
     repo: RepoId
     commit: str
+    """The SHA of the commit, or an empty string for the newest commit of the default branch."""
 
 
 @dataclass(slots=True)
-class _Watch:
-    """``changed``: when its results last changed. ``etags``: by the name of the list."""
+class _CommitPollState:
+    """What is remembered between two polls of the CI results of one commit."""
 
     asked: Instant = Instant(0)
+    """When the commit's results were last requested."""
     changed: Instant = Instant(0)
+    """When the commit's results last changed."""
     etags: dict[str, str] = field(default_factory=dict)
+    """The ETag of each list of results, by the name of the list."""
     runs_on: str = ""
     """The commit whose workflow runs are read until all of them have ended."""
     jobs: frozenset[tuple[int, str | None]] = frozenset()
     """The ids and conclusions of the jobs of GitHub Actions, as last read."""
 
-    def note_jobs(self, checks: list[ci.Check]) -> None:
-        """Have the workflow runs read if one of their jobs has changed."""
+    def record_actions_jobs(self, checks: list[ci.Check]) -> None:
+        """Remember the commit's jobs of GitHub Actions, and have its workflow runs read if a job has changed."""
         jobs = frozenset((check.id, check.conclusion) for check in checks)
         if checks and jobs != self.jobs:
             self.jobs = jobs
@@ -61,108 +65,140 @@ class _Watch:
             self.etags.pop(ci.ENDED_RUNS.name, None)
 
 
-class ResultPoll:
-    """``_refused``: until when a list of a repository is not asked for."""
+class CiResultPoll:
+    """Chooses the commit whose CI results are read next, reads them, and logs them as webhooks."""
 
     def __init__(self) -> None:
-        self._watches: dict[Target, _Watch] = {}
-        self._refused: dict[tuple[RepoId, str], Instant] = {}
-        self._turn = 0
+        self._commit_states: dict[PolledCommit, _CommitPollState] = {}
+        self._refused_until: dict[tuple[RepoId, str], Instant] = {}
+        """Until when a list that GitHub refused is not asked for, by repository and name of the list."""
+        self._turn_count = 0
 
-    def polled(self) -> Iterator[Instant]:
-        """When each commit was last read."""
-        return (watch.asked for watch in self._watches.values())
+    def list_poll_times(self) -> Iterator[Instant]:
+        """Return the time at which the results of each commit were last read."""
+        return (watch.asked for watch in self._commit_states.values())
 
-    def due(
+    def pick_next_commit(
         self,
         state: State,
         polls: Mapping[RepoId, RepositoryPoll],
         pace: PollingSettings,
         now: Instant,
-    ) -> Target | None:
-        """The one that has waited longest; those of agents first, but not always, or the others would starve."""
-        self._turn += 1
-        is_fair_turn = self._turn % FAIR_TURN == 0
-        watches = dict[Target, _Watch]()
-        due = []
-        for target, changed, urgent in _targets(state, polls):
-            watch = watches[target] = self._watches.get(target) or _Watch()
-            quiet = (now - max(changed, watch.changed)) // SLOWING
-            at = watch.asked + min(max(quiet, 2 * pace.active), pace.quiet_others)
-            if at <= now or now < watch.asked:
-                due.append((is_fair_turn or not urgent, at, target))
-        self._watches = watches
-        return min(due)[-1] if due else None
+    ) -> PolledCommit | None:
+        """Return the due commit that has waited longest, or ``None`` if no commit is due.
 
-    async def read(self, work: RepositoryImport, poll: RepositoryPoll, target: Target) -> None:
-        """Raises Outage."""
-        watch = self._watches[target]
-        now = work.context.now
+        The commits of agents come first, but not in every turn, or the others would starve.
+        """
+        self._turn_count += 1
+        is_fair_turn = self._turn_count % FAIR_TURN_PERIOD == 0
+        watches = dict[PolledCommit, _CommitPollState]()
+        candidates = []
+        for target, changed_at, is_from_agent in _list_commits_to_poll(state, polls):
+            watch = watches[target] = self._commit_states.get(target) or _CommitPollState()
+            interval = (now - max(changed_at, watch.changed)) // QUIET_TIME_DIVISOR
+            due_at = watch.asked + min(max(interval, 2 * pace.active), pace.quiet_others)
+            if due_at <= now or now < watch.asked:
+                candidates.append((is_fair_turn or not is_from_agent, due_at, target))
+        self._commit_states = watches
+        return min(candidates)[-1] if candidates else None
+
+    async def poll_commit(
+        self, repo_import: RepositoryImport, poll: RepositoryPoll, target: PolledCommit
+    ) -> None:
+        """Read the statuses and check runs of a commit, and its workflow runs if needed, and log them. Raises
+        Outage.
+        """
+        watch = self._commit_states[target]
+        now = repo_import.context.now
         ref = target.commit or reader.segment(poll.default_branch)
         watch.asked = now
-        await self._read_list(work, poll, target, ci.statuses_of(ref))
-        checks = await self._read_list(work, poll, target, ci.checks_of(ref))
-        watch.note_jobs([check for check in checks or () if check.app and check.app.is_actions])
-        if now < self._refused.get((target.repo, ci.checks_of(ref).name), 0):
+        await self._poll_list_unless_refused(repo_import, poll, target, ci.statuses_of(ref))
+        checks = await self._poll_list_unless_refused(repo_import, poll, target, ci.checks_of(ref))
+        watch.record_actions_jobs(
+            [check for check in checks or () if check.app and check.app.is_actions]
+        )
+        if now < self._refused_until.get((target.repo, ci.checks_of(ref).name), 0):
             # A fine-grained token may read no check runs. The workflow runs are asked for in their place.
             listing = ci.runs_of(ref) if target.commit else ci.runs_on_branch(poll.default_branch)
-            await self._read_list(work, poll, target, listing)
+            await self._poll_list_unless_refused(repo_import, poll, target, listing)
         elif watch.runs_on:
-            runs = await self._read_list(work, poll, target, ci.runs_of(watch.runs_on))
+            runs = await self._poll_list_unless_refused(
+                repo_import, poll, target, ci.runs_of(watch.runs_on)
+            )
             if runs is not None and all(run.conclusion for run in runs):
                 watch.runs_on = ""
 
-    async def _read_list(
-        self, work: RepositoryImport, poll: RepositoryPoll, target: Target, kind: ChangeList[T]
+    async def _poll_list_unless_refused(
+        self,
+        repo_import: RepositoryImport,
+        poll: RepositoryPoll,
+        target: PolledCommit,
+        kind: ChangeList[T],
     ) -> list[T] | None:
-        """Log the results in a list. Return its entries; ``None`` if it is unchanged or not shown."""
-        if work.context.now < self._refused.get((target.repo, kind.name), 0):
+        """Read one list of CI results, log them, and return its entries.
+
+        Return ``None`` if the list is unchanged or GitHub does not show it. A refused list is not asked for
+        again for a day.
+        """
+        if repo_import.context.now < self._refused_until.get((target.repo, kind.name), 0):
             return None
         try:
-            return await self._read_pages(work, poll, target, kind)
+            return await self._read_and_log_pages(repo_import, poll, target, kind)
         except reader.NotOffered as refusal:
-            self._refused[target.repo, kind.name] = Instant(work.context.now + DAY)
-            what = f"polling of {kind.name} for {work.repository.snapshot.name.owner}"
-            work.context.notices.note(what, str(refusal))
+            self._refused_until[target.repo, kind.name] = Instant(repo_import.context.now + DAY)
+            activity = f"polling of {kind.name} for {repo_import.repository.snapshot.name.owner}"
+            repo_import.context.notices.note(activity, str(refusal))
             return None
 
-    async def _read_pages(
-        self, work: RepositoryImport, poll: RepositoryPoll, target: Target, kind: ChangeList[Any]
+    async def _read_and_log_pages(
+        self,
+        repo_import: RepositoryImport,
+        poll: RepositoryPoll,
+        target: PolledCommit,
+        kind: ChangeList[Any],
     ) -> list[Any] | None:
-        """Only a list with one page keeps its ETag. That of a branch's runs is cut after its first page."""
-        watch = self._watches[target]
+        """Fetch the pages of a list of CI results, log them, and return the entries, or ``None`` if there is
+        nothing new.
+
+        Only a list with one page keeps its ETag. The list of a branch's workflow runs is cut after its first
+        page.
+        """
+        watch = self._commit_states[target]
         branch = "" if target.commit else poll.default_branch
-        known = watch.etags.get(kind.name, "")
-        first = kind.call(work.installation, work.repository.snapshot.name)
+        known_etag = watch.etags.get(kind.name, "")
+        first_call = kind.call(repo_import.installation, repo_import.repository.snapshot.name)
         is_endless = "branch" in dict(kind.query)
-        call: Call | None = replace(first, etag=known)
+        call: Call | None = replace(first_call, etag=known_etag)
         entries = list[Listed[Any]]()
-        hooks = list[Hook]()
+        hooks = list[PolledWebhook]()
         etags = []
         while call is not None:
-            answer = reader.spoken(await work.send_request(call), kind.name)
+            answer = reader.spoken(await repo_import.send_request(call), kind.name)
             if answer.status in (304, 404, 409, 422):  # unchanged, or there is no such commit
                 return None
             page = kind.page(answer)
             entries += page
-            hooks += (_hook(entry, answer, branch) for entry in _select_results(page))
+            hooks += (
+                _build_result_webhook(entry, answer, branch)
+                for entry in _select_finished_results(page)
+            )
             etags.append(answer.headers.get("etag", ""))
-            call = None if is_endless else reader.next_page(first, answer)
-        await poll.log(work, hooks)
+            call = None if is_endless else reader.next_page(first_call, answer)
+        await poll.log_webhooks(repo_import, hooks)
         watch.etags[kind.name] = etags[0] if len(etags) == 1 else ""
-        if known:
-            watch.changed = work.context.now
+        if known_etag:
+            watch.changed = repo_import.context.now
         return [entry.read for entry in entries]
 
 
-def _targets(
+def _list_commits_to_poll(
     state: State, polls: Mapping[RepoId, RepositoryPoll]
-) -> Iterator[tuple[Target, Instant, bool]]:
-    """Each with the time of its last change, and whether it is an agent's."""
+) -> Iterator[tuple[PolledCommit, Instant, bool]]:
+    """Yield each commit whose CI results matter, with the time of its last change and whether it is an agent's."""
     for pull, commit in state.heads.items():
         if pull.repo in polls and pull in state.links_of and pull in state.items:
             yield (
-                Target(pull.repo, commit),
+                PolledCommit(pull.repo, commit),
                 state.items[pull].updated_at,
                 is_agent_pull(pull, state),
             )
@@ -175,37 +211,44 @@ def _targets(
     repos.update(pull.repo for pull in REPAIRS.of(state) if is_agent_pull(pull, state))
     for repo in sorted(repos & polls.keys()):
         if polls[repo].default_branch:
-            yield Target(repo, ""), polls[repo].changed, False
+            yield PolledCommit(repo, ""), polls[repo].changed_at, False
 
 
-def _select_results(page: list[Listed[Result]]) -> Iterator[Listed[Result]]:
-    """Select the entries that have ended, without workflow runs that a newer one on the page overrides."""
-    decided = set[tuple[int, str]]()
+def _select_finished_results(page: list[Listed[CiResult]]) -> Iterator[Listed[CiResult]]:
+    """Yield the entries that have ended, without workflow runs that a newer one on the page overrides."""
+    decided_workflows = set[tuple[int, str]]()
     for entry in page:
         result = entry.read
-        end = result.state if isinstance(result, ci.Status) else result.conclusion
+        conclusion = result.state if isinstance(result, ci.Status) else result.conclusion
         if not isinstance(result, ci.WorkflowRun):
-            if end in ci.FAILED:
+            if conclusion in ci.FAILED:
                 yield entry
-        elif end is not None and (result.workflow_id, result.event) not in decided:
+        elif conclusion is not None and (result.workflow_id, result.event) not in decided_workflows:
             yield entry
-            if end in ci.FAILED:
-                decided.add((result.workflow_id, result.event))
+            if conclusion in ci.FAILED:
+                decided_workflows.add((result.workflow_id, result.event))
 
 
-def _hook(entry: Listed[Result], page: Answer, branch: str) -> Hook:
-    """``branch``: the one whose newest commit it is, if that is the default branch."""
+def _build_result_webhook(entry: Listed[CiResult], page: Answer, branch: str) -> PolledWebhook:
+    """Build the webhook that GitHub would have sent for a commit status, a check run or a workflow run.
+
+    ``branch`` is the name of the default branch if the result is of its newest commit, and otherwise empty.
+    """
     result = entry.read
     if isinstance(result, ci.WorkflowRun):
-        return webhooks.run(Listed(result, entry.json))
+        return webhooks.build_workflow_run_webhook(Listed(result, entry.json))
     # A result of a pull request's commit is news again when that commit becomes the default branch.
-    where = "/default" if branch else ""
+    name_suffix = "/default" if branch else ""
     if isinstance(result, ci.Status):
         commit = {"sha": page.body.get("sha")}
         branches = [{"name": branch, "commit": commit}] if branch else []
         payload = entry.json | commit | {"branches": branches, "sender": None}
-        return Hook(f"status/{result.id}{where}", instant(result.updated_at), "status", payload)
-    at = instant(result.completed_at) if result.completed_at else Instant(0)
+        return PolledWebhook(
+            f"status/{result.id}{name_suffix}", instant(result.updated_at), "status", payload
+        )
+    completed_at = instant(result.completed_at) if result.completed_at else Instant(0)
     check = entry.json | {"check_suite": {"head_branch": branch or None}}
-    name = f"check/{result.id}@{at}/{result.conclusion}{where}"
-    return Hook(name, at, "check_run", {"action": "completed", "check_run": check})
+    name = f"check/{result.id}@{completed_at}/{result.conclusion}{name_suffix}"
+    return PolledWebhook(
+        name, completed_at, "check_run", {"action": "completed", "check_run": check}
+    )

@@ -6,7 +6,12 @@ Its functions raise Outage.
 from functools import partial
 
 from bot.features.polling import comparing, webhooks
-from bot.features.polling.webhooks import Differences, Hook, Thread, Written
+from bot.features.polling.webhooks import (
+    ChangedThread,
+    ItemDifferences,
+    PolledComment,
+    PolledWebhook,
+)
 from bot.github import changes, listing, reader
 from bot.github.changes import ChangedComment, ChangedItem, Edit, IssueEvent, Json, Listed
 from bot.github.objects import Pull, instant, parse
@@ -22,173 +27,238 @@ from bot.state.feature_tables.repairs import get_repair_state
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState, RepoName, UserId
 
 
-class Threads:
-    """The changed items of one poll, by number."""
+class ChangedThreads:
+    """The items that one poll found changed, each with its new comments and events."""
 
-    def __init__(self, work: RepositoryImport, items: list[Listed[ChangedItem]]) -> None:
-        self._work = work
-        self.all = {item.read.number: _thread(item) for item in items}
+    def __init__(self, repo_import: RepositoryImport, items: list[Listed[ChangedItem]]) -> None:
+        self._import = repo_import
+        self.by_number = {item.read.number: _create_thread(item) for item in items}
 
     async def add_comments(self, kind: CommentKind, comments: list[Listed[ChangedComment]]) -> None:
         for comment in comments:
             number = reader.number_at(comment.read.issue_url or comment.read.pull_request_url)
-            if thread := await self._thread(number):
-                thread.comments.append(Written.comment(kind, comment))
+            if thread := await self._get_or_fetch_thread(number):
+                thread.comments.append(PolledComment.from_comment(kind, comment))
 
     async def add_events(self, events: list[Listed[IssueEvent]]) -> None:
         for event in events:
-            if event.read.issue and (thread := await self._thread(event.read.issue.number)):
+            if event.read.issue and (
+                thread := await self._get_or_fetch_thread(event.read.issue.number)
+            ):
                 thread.events.append(event)
 
-    async def editors(self) -> dict[str, Edit | None]:
-        work = self._work
+    async def fetch_last_edits(self) -> dict[str, Edit | None]:
+        """Ask GitHub who last edited each text that may have been edited, and return the edits by node id."""
+        repo_import = self._import
         edits = dict[str, Edit | None]()
-        nodes = [node for thread in self.all.values() for node in thread.to_ask() if node]
+        nodes = [
+            node
+            for thread in self.by_number.values()
+            for node in thread.list_possibly_edited_nodes()
+            if node
+        ]
         for start in range(0, len(nodes), changes.MOST_NODES):
             call = changes.editors_call(
-                work.installation, nodes[start : start + changes.MOST_NODES]
+                repo_import.installation, nodes[start : start + changes.MOST_NODES]
             )
-            edits |= changes.read_editors(await work.send_request(call))
+            edits |= changes.read_editors(await repo_import.send_request(call))
         return edits
 
-    async def _thread(self, number: int) -> Thread | None:
-        """The list of items may not show a change that another list does."""
-        missing = number and number not in self.all
-        if missing and (item := await _item(self._work, self._work.build_issue_ref(number))):
-            self.all[number] = _thread(item)
-        return self.all.get(number)
+    async def _get_or_fetch_thread(self, number: int) -> ChangedThread | None:
+        """Return the thread with this number, fetching its item if it is not among the changed ones yet.
+
+        The list of issues may not show a change that another list does.
+        """
+        is_missing = number and number not in self.by_number
+        if is_missing and (
+            item := await _fetch_item(self._import, self._import.build_issue_ref(number))
+        ):
+            self.by_number[number] = _create_thread(item)
+        return self.by_number.get(number)
 
 
-async def complete(work: RepositoryImport, thread: Thread, since: Instant) -> None:
-    """Fetch what only the API of pull requests shows, and find out what is new."""
-    read = thread.read
-    item = IssueId(work.repo, thread.read.number)
-    if read.kind is ItemKind.PULL_REQUEST:
-        outcome = await work.send_request(
-            changes.pull_call(work.installation, work.build_issue_ref(read.number))
+async def complete_thread(
+    repo_import: RepositoryImport, thread: ChangedThread, since: Instant
+) -> None:
+    """Fill in ``thread`` with what only the API of pull requests shows, and with how it differs from the state.
+
+    This also finds out whether the item is new or was transferred here.
+    """
+    parsed_item = thread.read
+    item = IssueId(repo_import.repo, thread.read.number)
+    if parsed_item.kind is ItemKind.PULL_REQUEST:
+        outcome = await repo_import.send_request(
+            changes.pull_call(
+                repo_import.installation, repo_import.build_issue_ref(parsed_item.number)
+            )
         )
         thread.pull = reader.if_present(outcome, Json, "a pull request")
-        thread.comments += await _reviews(work, thread, since) if thread.pull else ()
-    moves = [instant(e.read.created_at) for e in thread.events if e.read.event == "transferred"]
-    unknown = item not in work.state.items and read.created_at < max(since, read.updated_at)
-    if (moves or unknown) and await comparing.transferred(work, read):
-        moves = moves or [read.updated_at]
-    thread.arrived = max((thread.arrived, *moves))
+        thread.comments += (
+            await _fetch_changed_reviews(repo_import, thread, since) if thread.pull else ()
+        )
+    transfer_times = [
+        instant(event.read.created_at)
+        for event in thread.events
+        if event.read.event == "transferred"
+    ]
+    is_unknown = item not in repo_import.state.items and parsed_item.created_at < max(
+        since, parsed_item.updated_at
+    )
+    if (transfer_times or is_unknown) and await comparing.detect_transfer(repo_import, parsed_item):
+        transfer_times = transfer_times or [parsed_item.updated_at]
+    thread.arrived = max((thread.arrived, *transfer_times))
     if any(comment.created_at < thread.arrived for comment in thread.comments):
-        _leave_out_carried(work, thread)
-    moved = thread.arrived or item in work.state.moved.values()
-    thread.new = read.created_at >= since and not moved
-    thread.differs = _differences(work, thread)
+        _drop_transferred_comments(repo_import, thread)
+    was_transferred = thread.arrived or item in repo_import.state.moved.values()
+    thread.new = parsed_item.created_at >= since and not was_transferred
+    thread.differs = _compare_item_with_state(repo_import, thread)
 
 
-def _leave_out_carried(work: RepositoryImport, thread: Thread) -> None:
-    """Drop the comments that were read before a transfer: `#8` in them meant an issue of the former repository."""
-    read = {origin.comment: known.at for origin, known in work.state.statements.items()}
+def _drop_transferred_comments(repo_import: RepositoryImport, thread: ChangedThread) -> None:
+    """Drop the comments that ecos read before the issue was transferred.
+
+    In them, `#8` meant an issue of the former repository.
+    """
+    read_times = {
+        origin.comment: statement.at for origin, statement in repo_import.state.statements.items()
+    }
     thread.comments = [
         comment
         for comment in thread.comments
-        if read.get(comment.id, 0) < (comment.updated_at or comment.created_at)
+        if read_times.get(comment.id, 0) < (comment.updated_at or comment.created_at)
     ]
 
 
-def leave_out_known(work: RepositoryImport, thread: Thread) -> None:
-    """Beside webhooks: drop what the state shows already, so that it is not logged a second time."""
-    state = work.state
-    item = IssueId(work.repo, thread.read.number)
-    stored = work.context.history.comments_at(item)
+def drop_known_changes(repo_import: RepositoryImport, thread: ChangedThread) -> None:
+    """Drop the changes that the state shows already, so that polling beside webhooks does not log them a
+    second time.
+    """
+    state = repo_import.state
+    item = IssueId(repo_import.repo, thread.read.number)
+    stored_comments = repo_import.context.history.comments_at(item)
 
-    def is_known(comment: Written) -> bool:
-        known = state.statements.get(Origin(item, comment.id))
-        if known is not None and known.text is not None:
-            return work.context.words(known.text) == comment.json.get("body")
-        return comment.id in stored or (comment.json.get("user") or {}).get("type") == "Bot"
+    def is_known(comment: PolledComment) -> bool:
+        statement = state.statements.get(Origin(item, comment.id))
+        if statement is not None and statement.text is not None:
+            return repo_import.context.words(statement.text) == comment.json.get("body")
+        return (
+            comment.id in stored_comments or (comment.json.get("user") or {}).get("type") == "Bot"
+        )
 
     thread.new = thread.new and item not in state.items
     thread.comments = [comment for comment in thread.comments if not is_known(comment)]
     thread.events = thread.events if thread.differs.marks or thread.differs.other else []
 
 
-async def relations(work: RepositoryImport, thread: Thread, me: UserId | None) -> list[Hook]:
-    """The state has those that ecos made from their receipts."""
+async def build_relation_webhooks(
+    repo_import: RepositoryImport, thread: ChangedThread, own_user_id: UserId | None
+) -> list[PolledWebhook]:
+    """Build a webhook for each event in ``thread`` that added or removed a native relation.
+
+    The events of ecos's own account are skipped, since the state has those relations from their receipts.
+    """
     hooks = []
     for event in thread.events:
         field, _, verb = event.read.event.rpartition("_")
-        other = getattr(event.read, field) if field in webhooks.RELATIONS else None
-        own = event.read.actor is not None and event.read.actor.id == me
-        if other is None or own or verb not in ("added", "removed"):
+        other = getattr(event.read, field) if field in webhooks.RELATION_WEBHOOKS else None
+        is_own = event.read.actor is not None and event.read.actor.id == own_user_id
+        if other is None or is_own or verb not in ("added", "removed"):
             continue
         name = RepoName(other.repository.owner.login, other.repository.name)
-        if there := await _item(work, IssueRef(name, other.number)):
-            hooks.append(webhooks.relation(event, field, thread.item.json, there.json))
+        if other_item := await _fetch_item(repo_import, IssueRef(name, other.number)):
+            hooks.append(
+                webhooks.build_relation_webhook(event, field, thread.item.json, other_item.json)
+            )
     return hooks
 
 
-def _thread(item: Listed[ChangedItem]) -> Thread:
-    return Thread(item, reader.item_from(item.read))
+def _create_thread(item: Listed[ChangedItem]) -> ChangedThread:
+    return ChangedThread(item, reader.item_from(item.read))
 
 
-async def _item(work: RepositoryImport, ref: IssueRef) -> Listed[ChangedItem] | None:
-    """``None`` if it is gone, or elsewhere."""
-    shown = reader.if_present(
-        await work.send_request(reader.item_call(work.installation, ref)), Json, "an item"
+async def _fetch_item(repo_import: RepositoryImport, ref: IssueRef) -> Listed[ChangedItem] | None:
+    """Fetch the item at ``ref``. Return ``None`` if it is gone or has moved elsewhere."""
+    item_json = reader.if_present(
+        await repo_import.send_request(reader.item_call(repo_import.installation, ref)),
+        Json,
+        "an item",
     )
-    if shown is None:
+    if item_json is None:
         return None
-    item = Listed(parse(shown, ChangedItem, "an item"), shown)
+    item = Listed(parse(item_json, ChangedItem, "an item"), item_json)
     return item if is_item_at_ref(reader.item_from(item.read), ref) else None
 
 
-async def _reviews(work: RepositoryImport, thread: Thread, since: Instant) -> list[Written]:
-    """Those that are new, or say something else than the state knows. It notes dismissed requests for changes."""
-    pull = IssueId(work.repo, thread.read.number)
-    call = changes.reviews_call(work.installation, work.build_issue_ref(pull.number))
-    read = partial(changes.entries, shape=changes.Review, what="reviews")
+async def _fetch_changed_reviews(
+    repo_import: RepositoryImport, thread: ChangedThread, since: Instant
+) -> list[PolledComment]:
+    """Fetch the reviews of a pull request that are new, or whose text differs from the stored one.
+
+    Dismissed requests for changes are added to ``thread.dismissed``.
+    """
+    pull = IssueId(repo_import.repo, thread.read.number)
+    call = changes.reviews_call(repo_import.installation, repo_import.build_issue_ref(pull.number))
+    parse_reviews = partial(changes.entries, shape=changes.Review, what="reviews")
     try:
-        reviews = await listing.whole(work.send_request, call, read)
+        reviews = await listing.whole(repo_import.send_request, call, parse_reviews)
     except NotOffered:
         return []
-    written = []
+    changed_reviews = []
     dismissed = thread.dismissed
     for listed in reviews:
         if listed.read.submitted_at is None or not (listed.read.body or listed.read.verdict):
             continue
-        review = Written.review(listed, instant(listed.read.submitted_at))
-        known = work.state.statements.get(Origin(pull, review.id))
-        words = work.context.words(known.text) if known and known.text else None
-        if listed.read.verdict is Verdict.DISMISSED and _is_requested(work, pull, review):
+        review = PolledComment.from_review(listed, instant(listed.read.submitted_at))
+        statement = repo_import.state.statements.get(Origin(pull, review.id))
+        stored_text = (
+            repo_import.context.words(statement.text) if statement and statement.text else None
+        )
+        if listed.read.verdict is Verdict.DISMISSED and _is_recorded_change_request(
+            repo_import, pull, review
+        ):
             dismissed.append(review)
-        if review.created_at >= since or words not in (None, listed.read.body):
-            written.append(review)
-    return written
+        if review.created_at >= since or stored_text not in (None, listed.read.body):
+            changed_reviews.append(review)
+    return changed_reviews
 
 
-def _is_requested(work: RepositoryImport, pull: IssueId, review: Written) -> bool:
+def _is_recorded_change_request(
+    repo_import: RepositoryImport, pull: IssueId, review: PolledComment
+) -> bool:
+    """Return whether the state has ``review`` as a request for changes to ``pull``."""
     return any(
-        request.review == review.id for request in get_repair_state(pull, work.state).requests
+        request.review == review.id
+        for request in get_repair_state(pull, repo_import.state).requests
     )
 
 
-def _differences(work: RepositoryImport, thread: Thread) -> Differences:
-    state = work.state
-    words = work.context.words
-    read = thread.read
-    item = IssueId(work.repo, read.number)
-    known = state.items.get(item)
-    if known is None:
-        return Differences(body=read.body is not None, other=True, marks=True)
-    if known.updated_at > read.updated_at:
-        return Differences()
+def _compare_item_with_state(
+    repo_import: RepositoryImport, thread: ChangedThread
+) -> ItemDifferences:
+    """Return in which respects the item on GitHub differs from the item in the state."""
+    state = repo_import.state
+    words = repo_import.context.words
+    parsed_item = thread.read
+    item = IssueId(repo_import.repo, parsed_item.number)
+    snapshot = state.items.get(item)
+    if snapshot is None:
+        return ItemDifferences(body=parsed_item.body is not None, other=True, marks=True)
+    if snapshot.updated_at > parsed_item.updated_at:
+        return ItemDifferences()
     if thread.pull is None:
-        marks = read.kind is ItemKind.ISSUE and read.marks != get_stored_marks(item, state).marks
+        marks_differ = (
+            parsed_item.kind is ItemKind.ISSUE
+            and parsed_item.marks != get_stored_marks(item, state).marks
+        )
     else:
         pull = parse(thread.pull, Pull, "a pull request")
-        shown = pull.head.sha if pull.head else None, pull.branches()
+        fetched = pull.head.sha if pull.head else None, pull.branches()
         stored = state.heads.get(item), BRANCHES.of(state).get(item)
-        marks = read.state is ItemState.OPEN and shown != stored
-    return Differences(
-        body=read.body != (known.body and words(known.body)),
-        other=(read.state, read.title, read.draft)
-        != (known.state, words(known.title), known.draft),
-        marks=marks,
-        time=known.updated_at < read.updated_at,
+        marks_differ = parsed_item.state is ItemState.OPEN and fetched != stored
+    return ItemDifferences(
+        body=parsed_item.body != (snapshot.body and words(snapshot.body)),
+        other=(parsed_item.state, parsed_item.title, parsed_item.draft)
+        != (snapshot.state, words(snapshot.title), snapshot.draft),
+        marks=marks_differ,
+        time=snapshot.updated_at < parsed_item.updated_at,
     )

@@ -1,4 +1,4 @@
-"""Which repositories are read first after a start, a sleep or an outage. Pure."""
+"""The pure rule for which repositories are read first after a start, a sleep or an outage."""
 
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.run_requests import lacks_required_label
@@ -11,10 +11,11 @@ from bot.work.status import build_work_for_readers
 
 
 def rank_repositories(state: State) -> dict[RepoId, int]:
-    """Number the repositories that work waits for: running work, then what agents may take, then other work.
+    """Rank the repositories that work waits for: first for running work, then for what agents may take, then
+    for the rest.
 
-    Those of an issue's plans and blockers follow its own at once, so that the best issue can start early.
-    Blocked issues follow the ready ones: their blockers may have ended meanwhile.
+    The repositories of an issue's plans and blockers directly follow its own, so that the best issue can
+    start early. Blocked issues follow the ready ones, since their blockers may have ended meanwhile.
     """
     work = build_work_for_readers(state, None)
     claims = CLAIMS.of(state)

@@ -91,7 +91,7 @@ class Polled:
         self._noted, lag = len(self.world.journal), self.world.faults.stale_lists
         leader = bot.replica.leader
         assert isinstance(leader, Leader), "a group of PBFT does not poll"
-        issues, others = leader.get_worker(Poller).polled()
+        issues, others = leader.get_worker(Poller).get_oldest_poll_times()
         return issues <= self._changed + lag or bool(
             self._unlisted and others <= self._unlisted + lag
         )

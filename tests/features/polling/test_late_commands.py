@@ -256,13 +256,13 @@ def test_what_an_earlier_version_passed_over_stays_silent():
     laptop = Laptop("token, stopped")
     laptop.leave().write(CHORE, LINK)
     new = laptop.open("anna", "WAZAA", "New", "/ecos help")
-    hooks_of = webhooks.hooks_of
+    hooks_of = webhooks.build_thread_webhooks
 
     def pass_over(thread, window):
         return hooks_of(thread, replace(window, commands=FOREVER))
 
     laptop.sleep(2 * DAY)
-    with patch.object(webhooks, "hooks_of", pass_over):
+    with patch.object(webhooks, "build_thread_webhooks", pass_over):
         laptop.wait(45_000)
     assert laptop.id(new) in laptop.state.items
     laptop.come_back()

@@ -2,7 +2,7 @@
 
 from bot.features.claims.runs import arguments as runs
 from bot.features.merging.arguments import RequestMerge
-from bot.features.polling.schedule import Turns
+from bot.features.polling.schedule import PollSchedule
 from bot.record.clients import AttemptEnding
 from bot.vocabulary import HOUR, Instant
 from tests.features.claims.runs.crew import start_polling
@@ -10,7 +10,9 @@ from tests.features.merging.desk import FIRST, Desk
 
 
 def postpone_turns(harness, monkeypatch):
-    monkeypatch.setattr(Turns, "of_items", lambda _, after: Instant(after + HOUR))
+    monkeypatch.setattr(
+        PollSchedule, "compute_next_items_poll", lambda _, after: Instant(after + HOUR)
+    )
     harness.settle()
 
 

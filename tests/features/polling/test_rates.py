@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from bot.features.claims.runs import arguments as runs
-from bot.features.polling.schedule import OTHER_LISTS, plan, slow_down
+from bot.features.polling.schedule import MAX_OTHER_LISTS, limit_request_rate, plan_poll_schedules
 from bot.github.limits import MINUTE
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.store import Store
@@ -30,8 +30,8 @@ WAYS = pytest.mark.parametrize("user", ["gerivdb", None], ids=["token", "App"])
 def test_the_plan_stays_within_the_requests_of_a_minute(count: int, age: int) -> None:
     pace = PollingSettings()
     changed = {RepoId(number): Instant(NOW - age - number) for number in range(count)}
-    turns = plan(changed, pace, NOW)
-    rate = sum(MINUTE / t.items + OTHER_LISTS * MINUTE / t.others for t in turns.values())
+    turns = plan_poll_schedules(changed, pace, NOW)
+    rate = sum(MINUTE / t.items + MAX_OTHER_LISTS * MINUTE / t.others for t in turns.values())
     assert rate <= pace.per_minute
     assert (turns[RepoId(0)].items == pace.active) is (age == 0)
     assert count > REPOSITORIES or max(t.items for t in turns.values()) <= pace.quiet
@@ -39,7 +39,10 @@ def test_the_plan_stays_within_the_requests_of_a_minute(count: int, age: int) ->
 
 def test_no_repository_is_active_once_polling_has_used_its_share() -> None:
     pace = PollingSettings()
-    assert plan({RepoId(1): NOW}, pace, NOW, saving=True)[RepoId(1)].items == pace.quiet
+    assert (
+        plan_poll_schedules({RepoId(1): NOW}, pace, NOW, is_saving_requests=True)[RepoId(1)].items
+        == pace.quiet
+    )
 
 
 @cache
@@ -183,8 +186,8 @@ def test_slow_answers_stay_under_90_seconds_a_minute(user, takes, reply_seconds,
 @pytest.mark.parametrize("affordable", [0.5, 20, 135, 258])
 def test_the_plan_stays_within_the_affordable_requests(affordable):
     changed = {RepoId(number): NOW for number in range(REPOSITORIES)}
-    turns = plan(changed, slow_down(PollingSettings(), affordable), NOW)
-    rate = sum(MINUTE / t.items + OTHER_LISTS * MINUTE / t.others for t in turns.values())
+    turns = plan_poll_schedules(changed, limit_request_rate(PollingSettings(), affordable), NOW)
+    rate = sum(MINUTE / t.items + MAX_OTHER_LISTS * MINUTE / t.others for t in turns.values())
     assert affordable / 2 <= rate <= max(1, affordable)
 
 
