@@ -43,9 +43,9 @@ from bot.features.claims.tools.service import ClaimTools
 from bot.features.drafts.research.shell import PaperServices
 from bot.features.sessions.route import SessionEndpoint
 from bot.features.sessions.tools.service import SessionTools
-from bot.features.sessions.tools.view import nearest
-from bot.features.sessions.yjs.service import Sessions
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.tools.view import format_context_sessions
+from bot.features.sessions.yjs.service import SessionService
+from bot.features.sessions.yjs.store import EditStore
 from bot.github.app_auth import AppAuth, UserAuth, load_key
 from bot.github.client import HttpGitHub
 from bot.github.limits import Limits as GitHubLimits
@@ -267,7 +267,7 @@ class Bot:
             github,
             queued_crews,
             folded=on_folded,
-            session=self.sessions.contents,
+            session=self.sessions.read_contents,
         )
         self._ports = replace(self._ports, machine=machine_clock, as_user=settings.user is not None)
         self._ports = replace(self._ports, pages=settings.pages, lookout=self._attribution.lookout)
@@ -319,7 +319,7 @@ class Bot:
         messaging = self.messaging
         self.calls = calls = Calls(self.replica, self._ports, salt)
         self.claims = ClaimTools(
-            calls, messaging.feed, partial(nearest, self.sessions), messaging.tokens
+            calls, messaging.feed, partial(format_context_sessions, self.sessions), messaging.tokens
         )
         self.runs = RunService(calls, self.claims, messaging.tokens, messaging.group)
         self.staffing = Staffing(
@@ -366,12 +366,12 @@ class Bot:
     def state(self) -> State:
         return self.replica.state
 
-    def _build_sessions(self, adapters: Adapters) -> Sessions:
-        store = Store(sessions_in(self.settings.data_dir))
+    def _build_sessions(self, adapters: Adapters) -> SessionService:
+        store = EditStore(sessions_in(self.settings.data_dir))
         origin = os.urandom(8).hex()
-        sessions = Sessions(store, lambda: self.state, self.ledger.text, adapters.now, origin)
+        sessions = SessionService(store, lambda: self.state, self.ledger.text, adapters.now, origin)
         if (member := self.member) is not None:
-            sessions.join(member.peers, lambda: member.roster.seats)
+            sessions.join_gossip(member.peers, lambda: member.roster.seats)
         return sessions
 
     def _notify_parts_of_fold(self, before: State, after: State, payload: Payload | None) -> None:
@@ -383,7 +383,7 @@ class Bot:
         self.messaging.folded(before, after, payload)
         self.claims.on_entry_folded(before, after, payload)
         self.runs.on_entry_folded(payload)
-        self.sessions.folded(before, after, payload)
+        self.sessions.handle_folded_entry(before, after, payload)
 
     def close_files(self) -> None:
         """Close the files that the bot opened itself beside the ledger: the sessions and the journal of own writes."""
@@ -460,7 +460,9 @@ class Bot:
             mcp = McpEndpoint(
                 TOOLS, self.operations.run, self.messaging.tokens, operator, self.settings.mcp
             )
-            session_route = WebSocketRoute("/sessions/{session}", self._session_endpoint.answer)
+            session_route = WebSocketRoute(
+                "/sessions/{session}", self._session_endpoint.handle_connection
+            )
             extra_routes += (Route("/mcp", mcp), session_route)
 
         def end_requests() -> None:

@@ -10,7 +10,7 @@ from bot.api.calls import Calls
 from bot.errors import Outage, UserMistake
 from bot.features.awareness.open_work import UsualClosingDays
 from bot.features.claims.runs.service.reports import ReportStore
-from bot.features.sessions.yjs.service import Sessions
+from bot.features.sessions.yjs.service import SessionService
 from bot.log.history import Reading
 from bot.messaging.events.feed import Feed
 from bot.messaging.service import Messaging
@@ -43,7 +43,7 @@ class Parts:
 
     calls: Calls
     feed: Feed
-    sessions: Sessions
+    sessions: SessionService
     pages: str
     messaging: Messaging | None = None
     group: "GroupService | PbftService | None" = None

@@ -11,7 +11,7 @@ from pycrdt import Doc, Map, Text, create_sync_message, create_update_message, h
 from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import ConnectionClosed, InvalidHandshake
 
-from bot.features.sessions.yjs.binary import Reader, pack
+from bot.features.sessions.yjs.binary import BinaryReader, pack_values
 from bot.system.clock import wall_clock
 
 
@@ -93,7 +93,11 @@ class Client:
             self.pad.insert(at, text)
 
     def show(self, state: object) -> None:
-        self.send(pack(1, pack(1, self.doc.client_id, next(self._numbers), json.dumps(state))))
+        self.send(
+            pack_values(
+                1, pack_values(1, self.doc.client_id, next(self._numbers), json.dumps(state))
+            )
+        )
 
     async def _run(self, url: str) -> None:
         while not self.refused:
@@ -131,9 +135,9 @@ class Client:
                 self.send(reply)
             self.synced |= message[1] == 1
         elif message[0] == 1:
-            reader = Reader(Reader(message[1:]).block())
-            for _ in range(reader.number()):
-                client, _ = reader.number(), reader.number()
-                self.states[client] = json.loads(reader.string())
+            reader = BinaryReader(BinaryReader(message[1:]).read_block())
+            for _ in range(reader.read_varint()):
+                client, _ = reader.read_varint(), reader.read_varint()
+                self.states[client] = json.loads(reader.read_string())
         else:
-            self.told.append(Reader(message[2:]).string())
+            self.told.append(BinaryReader(message[2:]).read_string())

@@ -5,7 +5,7 @@ import pytest
 from bot.dashboard.pages.drafts import as_html
 from bot.features.drafts.split.facts import SPLITS
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.yjs.store import EditStore
 from bot.lab.sandbox import acts
 from bot.record.inbound import CommandSubmitted, OperatorSpoke
 from bot.record.payload import Received
@@ -113,7 +113,7 @@ class PolledSite(PollingHarness, Site):
     """ecos polls with anna's token, and has proposed a split."""
 
     def __init__(self) -> None:
-        self._edits = Store(None)
+        self._edits = EditStore(None)
         super().__init__("anna")
         self.rewrite("anna", HERE, PLAN)
         self.say("anna", HERE, "/ecos split")

@@ -11,7 +11,7 @@ from bot.cluster.group.reports import Report
 from bot.cluster.raft.engine import Raft
 from bot.feature_list import FEATURES, register_features
 from bot.features.claims import rules
-from bot.features.sessions.yjs.editor import Editor
+from bot.features.sessions.yjs.editor import EditorConnection
 from bot.github.writes import reply
 from bot.github.writes.own_comments import Found
 from bot.orchestrator.feature import Feature, register_feature_rows
@@ -83,7 +83,7 @@ PATCHES: dict[str, Callable[[], None]] = {
     "reads without a majority": lambda: around(Raft, "barrier", _own_index),
     "replies without a look": lambda: around(reply, "look", _finds_nothing),
     "claims what is taken": lambda: around(rules, "taken", lambda *_: None),
-    "asks no editor": lambda: around(Editor, "_ask", lambda *_: None),
+    "asks no editor": lambda: around(EditorConnection, "_ask", lambda *_: None),
     "compares all hashes": lambda: around(Report, "agrees", _any_fold),
     "acts at any version": lambda: setattr(Member, "able", property(lambda one: not one.starting)),
 }

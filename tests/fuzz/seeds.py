@@ -8,7 +8,7 @@ import yaml
 
 from bot.commands.catalogue import list_command_specs
 from bot.config.variables import VARIABLES
-from bot.features.sessions.yjs.binary import pack
+from bot.features.sessions.yjs.binary import pack_values
 from bot.text.section import with_section
 from tests.features.sessions.writers import Writer
 
@@ -64,4 +64,4 @@ def _edits(seed: int) -> bytes:
         before = writer.doc.get_state()
         writer.edit(dice)
         sent.append(writer.doc.get_update(before))
-    return pack(*sent)
+    return pack_values(*sent)

@@ -20,11 +20,11 @@ from bot.errors import Misconfigured, UserMistake
 from bot.feature_list import register_features
 from bot.features.drafts.research.matcher import match_closest_paper
 from bot.features.drafts.research.references import find_references, find_unparsed_entries
-from bot.features.sessions.yjs.authorship import check
-from bot.features.sessions.yjs.binary import Reader
+from bot.features.sessions.yjs.authorship import check_update
+from bot.features.sessions.yjs.binary import BinaryReader
 from bot.features.sessions.yjs.document import Document
-from bot.features.sessions.yjs.edit import pieces
-from bot.features.sessions.yjs.update import decode, encode, units
+from bot.features.sessions.yjs.edit import split_update
+from bot.features.sessions.yjs.update import count_utf16_units, decode_update, encode_update
 from bot.orchestrator.runtime.library import Paper
 from bot.record import codec
 from bot.record.policy import FileKind
@@ -128,25 +128,27 @@ def configuration(data: bytes) -> None:
 
 def updates(data: bytes) -> None:
     """``data``: updates by one agent, each after its length. Pads are not compared: see docs/dev/formats.md."""
-    document, reader = Document(), Reader(data)
+    document, reader = Document(), BinaryReader(data)
     accepted: list[bytes] = []
     with suppress(UserMistake):
         while True:
-            checked = check(decode(reader.block()), document, "anna", (1, 2, 3), NOW)
-            accepted += (parts := [*map(encode, pieces(checked.accepted))])
+            checked = check_update(
+                decode_update(reader.read_block()), document, "anna", (1, 2, 3), NOW
+            )
+            accepted += (parts := [*map(encode_update, split_update(checked.accepted))])
             _add(document, parts)
     _add(replica := Document(), accepted[::-1])
     assert (replica.notes, replica.clocks) == (document.notes, document.clocks)
-    assert units(document.pad) <= sum(document.clocks.values())
+    assert count_utf16_units(document.pad) <= sum(document.clocks.values())
     with suppress(UserMistake):
-        document.beyond(b"\0")
-        document.beyond(data[-3:])
+        document.encode_missing_update(b"\0")
+        document.encode_missing_update(data[-3:])
 
 
 def _add(document: Document, accepted: list[bytes]) -> None:
     try:
         for update in accepted:
-            document.add(update)
+            document.add_update(update)
     except UserMistake as mistake:
         raise AssertionError("an accepted update is refused") from mistake
 

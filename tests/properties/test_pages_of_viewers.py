@@ -300,7 +300,9 @@ def parted(seed: int) -> tuple[World, World]:
 @pytest.fixture(autouse=True)
 def tuned(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(activity, "LISTED", 15)
-    monkeypatch.setattr("bot.features.sessions.yjs.service.PRESENT", DAY)  # by the real clock
+    monkeypatch.setattr(
+        "bot.features.sessions.yjs.service.PRESENCE_SECONDS", DAY
+    )  # by the real clock
 
 
 @pytest.mark.parametrize("seed", range(8 if LONG else 1))

@@ -431,12 +431,14 @@ BUGS: dict[str, tuple[object, str, object]] = {
     "who reads may write in a session": (
         service,
         "_call",
-        lambda caller, *rest, real=service._call: real(replace(caller, works=caller.sees), *rest),
+        lambda caller, *rest, real=service._build_session_call: real(
+            replace(caller, works=caller.sees), *rest
+        ),
     ),
     "hidden sessions are found by their id": (
         service,
         "_meant",
-        lambda caller, words, real=service._meant: real(
+        lambda caller, words, real=service._find_referenced_sessions: real(
             caller if "#" in words else replace(caller, sees=caller.state.repositories), words
         ),
     ),

@@ -13,7 +13,7 @@ from bot.dashboard.actions import ACTIONS
 from bot.dashboard.pages.masters import VIEWS
 from bot.dashboard.web import all_pages
 from bot.features.plan_finder.facts import FileList, PlanFilesListed
-from bot.features.sessions.yjs.update import decode
+from bot.features.sessions.yjs.update import decode_update
 from bot.frozen import replace
 from bot.lab.sandbox import acts
 from bot.record.session import NoteKind, SessionId
@@ -82,9 +82,9 @@ def written(text: str) -> tuple[Visitor, list[Values]]:
 
     async def write() -> None:
         doc: Doc[Text] = Doc({"pad": Text(text)}, client_id=7)
-        harness.sessions.write(session, text, decode(doc.get_update()))
-        harness.sessions.saw(session, text)
-        await harness.sessions.note(session, text, NoteKind.NOTE, text)
+        harness.sessions.write_update(session, text, decode_update(doc.get_update()))
+        harness.sessions.mark_present(session, text)
+        await harness.sessions.add_note(session, text, NoteKind.NOTE, text)
 
     harness.run(write())
     harness.says("anna", CHORE, "Depends on #32")

@@ -6,7 +6,7 @@ from bot.dashboard.page import Data, NotFound, Page, Request, Viewer, iso
 from bot.dashboard.paging import paged
 from bot.dashboard.translation import message
 from bot.features.claims.teams.offers import OFFERS, Offer
-from bot.features.sessions.tools.view import entry
+from bot.features.sessions.tools.view import format_note
 from bot.record.session import Note, NoteKind, SessionId
 from bot.state.feature_tables.agents import list_all_agents
 from bot.state.feature_tables.claims import CLAIMS, Claim
@@ -77,7 +77,7 @@ async def _session(viewer: Viewer, request: Request) -> Data:
     session = SESSIONS.of(viewer.audience.state).get(name)
     if session is None:
         raise NotFound
-    contents = await sessions.contents(name)
+    contents = await sessions.read_contents(name)
     lists = {
         f"{kind}s": [one for one in reversed(contents.notes) if one.kind is kind]
         for kind in (NoteKind.DECISION, NoteKind.FINDING, NoteKind.NOTE)
@@ -88,15 +88,15 @@ async def _session(viewer: Viewer, request: Request) -> Data:
     return {
         **_head(viewer, name, session),
         **{key: paged(request, key, notes, _note) for key, notes in lists.items()},
-        "present": sorted(sessions.present(name)),
-        "complete": not contents.unheard and not sessions.is_missing(name),
+        "present": sorted(sessions.list_present_participants(name)),
+        "complete": not contents.unheard and not sessions.is_document_missing(name),
         "pad": contents.pad[:PAD],
         "pad_length": len(contents.pad),
     }
 
 
 def _note(note: Note) -> Data:
-    return entry(note) | {"kind": note.kind.value}
+    return format_note(note) | {"kind": note.kind.value}
 
 
 PAGES = (

@@ -1,4 +1,4 @@
-"""The expiry of sessions: a session's end is announced, it closes, and it is deleted."""
+"""The expiry of sessions: ecos announces the end of a session, then closes it, and later deletes it."""
 
 from bot.features.sessions.facts import SessionClosed, SessionDeleted, SessionWarned
 from bot.features.sessions.inbounds import SessionCalled, SessionDue
@@ -21,71 +21,96 @@ from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.vocabulary import Duration, Instant, TextId
 
-PAUSE = Duration(60_000)
+EXPIRY_CHECK_INTERVAL = Duration(60_000)
 """The interval between two checks of all sessions."""
 
 
-def aged(inbound: Inbound, situation: Situation) -> Decision:
+def advance_session_expiry(inbound: Inbound, situation: Situation) -> Decision:
+    """Take the expiry step that is due for a session: announce its end, close it, or delete it."""
     if not isinstance(inbound, SessionDue):
         return EMPTY_DECISION
     item = inbound.item
-    name = inbound.session
+    session_id = inbound.session
     state = situation.known
     now = situation.now
-    session = SESSIONS.of(state).get(name)
-    if session is None or session.item != item or now < _next_time(session):
+    session = SESSIONS.of(state).get(session_id)
+    if session is None or session.item != item or now < _compute_next_expiry_step_time(session):
         return EMPTY_DECISION
     if session.closed is not None:
-        return Decision((SessionDeleted(item, name),))
+        return Decision((SessionDeleted(item, session_id),))
     if now >= session.ends_at:
-        return Decision((SessionClosed(item, name),))
+        return Decision((SessionClosed(item, session_id),))
     may_write = is_adopted(item.repo, state) and get_silence_end(item, state) <= now
-    notice = Reply(item, (SessionEnding(item, name, session.ends_at),))
-    return Decision((SessionWarned(item, name),), (notice,) if may_write else ())
+    notice = Reply(item, (SessionEnding(item, session_id, session.ends_at),))
+    return Decision((SessionWarned(item, session_id),), (notice,) if may_write else ())
 
 
-def _next_time(session: Session) -> Instant:
+def _compute_next_expiry_step_time(session: Session) -> Instant:
     unwarned = session.closed is None and not session.warned
     return Instant(session.ends_at - SESSION_WARNING_LEAD_TIME) if unwarned else session.ends_at
 
 
-def _own_texts(session: Session, state: State, now: Instant) -> tuple[TextId, ...]:
-    """The texts of notes that no unexpired copy shares. Comments, where a note follows its command, are left out."""
-    kept = (one for _, one in list_item_sessions(session.item, state) if not one.is_expired(now))
-    shared = {note.words.text for one in kept for note in one.logged}
-    return tuple(sorted({one.words.text for one in session.logged if not one.words.start} - shared))
+def _list_unshared_texts(session: Session, state: State, now: Instant) -> tuple[TextId, ...]:
+    """Return the texts of the session's logged notes that no unexpired copy of it shares.
+
+    The texts of comments, in which a note follows its command, are left out.
+    """
+    unexpired_sessions = (
+        other for _, other in list_item_sessions(session.item, state) if not other.is_expired(now)
+    )
+    shared_texts = {note.words.text for other in unexpired_sessions for note in other.logged}
+    return tuple(
+        sorted({note.words.text for note in session.logged if not note.words.start} - shared_texts)
+    )
 
 
 class AgeWatcher(FeatureWorker):
+    """The worker that logs when a session is due to be warned about, closed or deleted."""
+
     async def run(self) -> None:
         context = self._context
         changed = context.watch_state(SESSIONS.of)
         while True:
-            for name in sorted(SESSIONS.of(context.state)):
-                await self._look_at(name)
+            for session_id in sorted(SESSIONS.of(context.state)):
+                await self._propose_expiry_if_due(session_id)
             if SESSIONS.of(context.state):
-                await context.scheduler.sleep_until(Instant(context.now + PAUSE))
+                await context.scheduler.sleep_until(Instant(context.now + EXPIRY_CHECK_INTERVAL))
             await changed.wait(
-                min(map(_next_time, SESSIONS.of(context.state).values()), default=None)
+                min(
+                    map(_compute_next_expiry_step_time, SESSIONS.of(context.state).values()),
+                    default=None,
+                )
             )
 
-    async def _look_at(self, name: SessionId) -> None:
-        """Texts are erased before the session is deleted: after that, the next leader would not find them."""
+    async def _propose_expiry_if_due(self, session_id: SessionId) -> None:
+        """Log that the next expiry step of a session is due, if it is, and erase the texts of an expired session.
+
+        The texts are erased before the session is deleted, since after that the next leader would not find
+        them.
+        """
         context = self._context
         state = self._context.state
         now = self._context.now
-        session = SESSIONS.of(state).get(name)
-        if session is None or now < _next_time(session) or self._is_awaited(name):
+        session = SESSIONS.of(state).get(session_id)
+        if (
+            session is None
+            or now < _compute_next_expiry_step_time(session)
+            or self._has_pending_decision(session_id)
+        ):
             return
-        cause = f"session:{name}@{state.applied}"
-        if session.is_expired(now) and (texts := _own_texts(session, state, now)):
+        cause = f"session:{session_id}@{state.applied}"
+        if session.is_expired(now) and (texts := _list_unshared_texts(session, state, now)):
             await context.propose(Erased(texts, "the session was deleted"), cause)
-        await context.propose(Received(SessionDue(session.item, name)), cause)
+        await context.propose(Received(SessionDue(session.item, session_id)), cause)
 
-    def _is_awaited(self, name: SessionId) -> bool:
-        """Whether a decision on the session's age, or on a copy of it, is pending."""
+    def _has_pending_decision(self, session_id: SessionId) -> bool:
+        """Return whether a decision on the session's expiry, or on making a copy of it, is pending."""
         return any(
-            (isinstance(one, SessionDue) and one.session == name)
-            or (isinstance(one, SessionCalled) and one.source and one.source.session == name)
-            for one in self._context.inbounds.values()
+            (isinstance(inbound, SessionDue) and inbound.session == session_id)
+            or (
+                isinstance(inbound, SessionCalled)
+                and inbound.source
+                and inbound.source.session == session_id
+            )
+            for inbound in self._context.inbounds.values()
         )

@@ -1,4 +1,4 @@
-"""The events about sessions. Notes have none: many never reach the log."""
+"""Produces the events that a session was opened, joined or closed. Notes have none, since many never reach the log."""
 
 from collections.abc import Iterator
 
@@ -10,7 +10,7 @@ from bot.state.feature_tables.sessions import SESSIONS
 OPENED, JOINED, CLOSED = TYPES = ("session.opened", "session.joined", "session.closed")
 
 
-def _changes(step: Transition) -> Iterator[Change]:
+def _list_session_events(step: Transition) -> Iterator[Change]:
     if not isinstance(step.payload, Decided):
         return
     for fact in step.payload.facts:
@@ -24,8 +24,10 @@ def _changes(step: Transition) -> Iterator[Change]:
             yield Change(OPENED, fact.item, data=data)
         elif isinstance(fact, SessionClosed):
             yield Change(CLOSED, fact.item, data=data)
-        elif before is None or all(one.name != data["by"] for one in before.participants):
+        elif before is None or all(
+            participant.name != data["by"] for participant in before.participants
+        ):
             yield Change(JOINED, fact.item, data=data)
 
 
-EVENTS = (EventSource(TYPES, _changes),)
+EVENTS = (EventSource(TYPES, _list_session_events),)

@@ -33,16 +33,19 @@ class SessionOpened(Fact):
 
 @kind("session-joined")
 class SessionJoined(Fact):
-    """``by`` joins the session. ``editors`` are added to its Yjs client ids."""
+    """The fact that ``by`` joins the session."""
 
     item: IssueId
     session: SessionId
     by: Holder
     editors: tuple[int, ...] = ()
+    """The Yjs client ids that are added to those of the participant."""
 
 
 @kind("session-noted")
 class SessionNoted(Fact):
+    """The fact that ``by`` wrote a note that goes through the log."""
+
     item: IssueId
     session: SessionId
     by: Holder
@@ -52,6 +55,8 @@ class SessionNoted(Fact):
 
 @kind("session-erased")
 class SessionErased(Fact):
+    """The fact that parts of the session's Yjs document are to be erased."""
+
     item: IssueId
     session: SessionId
     erasures: tuple[Erasure, ...]
@@ -59,17 +64,20 @@ class SessionErased(Fact):
 
 @kind("session-warned")
 class SessionWarned(Fact):
+    """The fact that the warning about the session's end has been dealt with."""
+
     item: IssueId
     session: SessionId
 
 
 @kind("session-closed")
 class SessionClosed(Fact):
-    """``by`` is ``None`` if the session expired."""
+    """The fact that a session was closed."""
 
     item: IssueId
     session: SessionId
     by: Holder | None = None
+    """Who closed the session, or ``None`` if it expired."""
 
 
 @kind("session-deleted")
@@ -78,59 +86,72 @@ class SessionDeleted(Fact):
     session: SessionId
 
 
-Changing = TypeVar(
+SessionUpdateFact = TypeVar(
     "SessionUpdateFact",
     bound=SessionJoined | SessionNoted | SessionErased | SessionWarned | SessionClosed,
 )
 
 
-def _open(branch: State, fact: SessionOpened, index: Index, now: Instant) -> None:
-    """A decision sees only the sessions of its own items, so another item may have the id."""
+def _store_new_session(branch: State, fact: SessionOpened, index: Index, now: Instant) -> None:
+    """Add the opened session to the state, as a copy of its source if it has one, unless its id is taken.
+
+    A decision sees only the sessions of its own items, so a session of another item may have the id.
+    """
     sessions = SESSIONS.of(branch)
     source = fact.source
     if fact.session in sessions:
         return
-    new = Session(fact.item, fact.strategy, fact.replicas, index, now, source=source)
-    if source and (old := sessions.get(source.session)):
-        logged = tuple(takewhile(lambda one: one.at <= source.at, old.logged))
-        new = replace(new, participants=old.participants, logged=logged, erasures=old.erasures)
-    SESSIONS.put(branch, fact.session, new, index)
+    session = Session(fact.item, fact.strategy, fact.replicas, index, now, source=source)
+    if source and (original := sessions.get(source.session)):
+        logged = tuple(takewhile(lambda note: note.at <= source.at, original.logged))
+        session = replace(
+            session, participants=original.participants, logged=logged, erasures=original.erasures
+        )
+    SESSIONS.put(branch, fact.session, session, index)
 
 
-def _joined(old: Session, fact: SessionJoined, now: Instant) -> Session:
+def _add_participant(session: Session, fact: SessionJoined, now: Instant) -> Session:
     name = str(fact.by)
-    everybody = {one.name: one for one in old.participants}
-    known = everybody.get(name, Participant(name, now))
-    everybody[name] = replace(known, editors=known.editors + fact.editors)
-    return replace(old, participants=tuple(everybody.values()))
+    participants = {participant.name: participant for participant in session.participants}
+    joining = participants.get(name, Participant(name, now))
+    participants[name] = replace(joining, editors=joining.editors + fact.editors)
+    return replace(session, participants=tuple(participants.values()))
 
 
-def _noted(old: Session, fact: SessionNoted, now: Instant) -> Session:
+def _append_note(session: Session, fact: SessionNoted, now: Instant) -> Session:
     return replace(
-        old, logged=(*old.logged, LoggedNote(str(fact.by), now, fact.note_kind, fact.words))
+        session, logged=(*session.logged, LoggedNote(str(fact.by), now, fact.note_kind, fact.words))
     )
 
 
-def _changing(
-    sort: type[Changing], change: Callable[[Session, Changing, Instant], Session]
-) -> Fold[Changing]:
-    def fold(branch: State, fact: Changing, index: Index, now: Instant) -> None:
-        old = SESSIONS.of(branch).get(fact.session)
-        if old is not None and old.item == fact.item:
-            SESSIONS.put(branch, fact.session, change(old, fact, now), index)
+def _make_update_fold(
+    fact_type: type[SessionUpdateFact],
+    update: Callable[[Session, SessionUpdateFact, Instant], Session],
+) -> Fold[SessionUpdateFact]:
+    """Return a fold that applies ``update`` to the session that a fact names, if that session belongs to the
+    fact's item.
+    """
 
-    return Fold(sort, fold)
+    def fold(branch: State, fact: SessionUpdateFact, index: Index, now: Instant) -> None:
+        session = SESSIONS.of(branch).get(fact.session)
+        if session is not None and session.item == fact.item:
+            SESSIONS.put(branch, fact.session, update(session, fact, now), index)
+
+    return Fold(fact_type, fold)
 
 
 FOLDS = (
-    Fold(SessionOpened, _open),
-    _changing(SessionJoined, _joined),
-    _changing(SessionNoted, _noted),
-    _changing(
-        SessionErased, lambda old, fact, now: replace(old, erasures=old.erasures + fact.erasures)
+    Fold(SessionOpened, _store_new_session),
+    _make_update_fold(SessionJoined, _add_participant),
+    _make_update_fold(SessionNoted, _append_note),
+    _make_update_fold(
+        SessionErased,
+        lambda session, fact, now: replace(session, erasures=session.erasures + fact.erasures),
     ),
-    _changing(SessionWarned, lambda old, fact, now: replace(old, warned=True)),
-    _changing(SessionClosed, lambda old, fact, now: replace(old, closed=now, closer=fact.by)),
+    _make_update_fold(SessionWarned, lambda session, fact, now: replace(session, warned=True)),
+    _make_update_fold(
+        SessionClosed, lambda session, fact, now: replace(session, closed=now, closer=fact.by)
+    ),
     Fold(
         SessionDeleted, lambda branch, fact, index, now: SESSIONS.drop(branch, fact.session, index)
     ),

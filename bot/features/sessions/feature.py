@@ -1,23 +1,23 @@
-"""What this feature adds to the tables of the core."""
+"""Registers the feature for the sessions that people and agents share."""
 
 from bot.features.sessions import age, rules
-from bot.features.sessions.commands import ROW
+from bot.features.sessions.commands import COMMAND_SPEC
 from bot.features.sessions.events import EVENTS
 from bot.features.sessions.facts import FOLDS
-from bot.features.sessions.handlers import MEANING
-from bot.features.sessions.replies import WORDINGS
-from bot.features.sessions.texts import SENTENCES
+from bot.features.sessions.handlers import COMMAND_HANDLER
+from bot.features.sessions.replies import MESSAGE_RENDERERS
+from bot.features.sessions.texts import LOG_DESCRIPTIONS
 from bot.orchestrator.feature import Feature
 from bot.state.feature_tables.sessions import SESSIONS
 
 SHARING = Feature(
-    commands=(ROW,),
-    command_handlers=(MEANING,),
+    commands=(COMMAND_SPEC,),
+    command_handlers=(COMMAND_HANDLER,),
     folds=FOLDS,
     tables=(SESSIONS,),
-    message_renderers=WORDINGS,
-    log_descriptions=SENTENCES,
-    rules=(rules.called, age.aged),
+    message_renderers=MESSAGE_RENDERERS,
+    log_descriptions=LOG_DESCRIPTIONS,
+    rules=(rules.answer_session_call, age.advance_session_expiry),
     workers=(age.AgeWatcher,),
     event_sources=EVENTS,
 )

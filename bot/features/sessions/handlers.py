@@ -1,20 +1,20 @@
-"""What `/ecos session` does."""
+"""Carries out the command `/ecos session`."""
 
 from hashlib import sha256
 
 from bot.commands.arguments import ArgumentSlot
-from bot.features.sessions.commands import ASKING, CREATE, NOTING, Session
+from bot.features.sessions.commands import CREATE_VERB, NOTE_VERBS, READ_ONLY_VERBS, Session
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
-from bot.features.sessions.limits import ends_soon, nearly_full
+from bot.features.sessions.limits import find_nearly_reached_limits, is_ending_soon
 from bot.features.sessions.messages import (
-    News,
-    Reason,
+    SessionRefusalReason,
     SessionRefused,
     SessionReply,
+    SessionReplyKind,
     SessionShown,
     SessionsListed,
 )
-from bot.features.sessions.rules import act
+from bot.features.sessions.rules import evaluate_session_call
 from bot.frozen import replace
 from bot.orchestrator.inputs.command_answer import (
     CommandAnswer,
@@ -40,96 +40,126 @@ from bot.state.feature_tables.sessions import (
 from bot.vocabulary import IssueId, Permission
 
 
-def _answer(command: Session, speaker: Speaker, situation: Situation) -> CommandAnswer:
+def _handle_session_command(
+    command: Session, speaker: Speaker, situation: Situation
+) -> CommandAnswer:
+    """Check the speaker's right on the issue, and carry out the verb of `/ecos session`."""
     if speaker.origin is None:  # `ecos session` calls the tools
         return CommandAnswer(MistakeNoted(MistakeKind.NO_THREAD, command="session"))
     item = resolve_command_item(command.issue, ArgumentSlot.ISSUE, command, speaker, situation)
     if isinstance(item, MistakeNoted):
         return CommandAnswer(item)
-    needed = Permission.READ if command.verb in ASKING else Permission.TRIAGE
-    if not get_speaker_right(item.repo, speaker, situation).is_at_least(needed):
+    permission = Permission.READ if command.verb in READ_ONLY_VERBS else Permission.TRIAGE
+    if not get_speaker_right(item.repo, speaker, situation).is_at_least(permission):
         return CommandAnswer(
-            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "session", needed.name.lower())
+            MistakeNoted(MistakeKind.NOT_PERMITTED_THERE, None, "session", permission.name.lower())
         )
     if command.verb == "list":
         return CommandAnswer(SessionsListed(item if command.issue else None))
-    if command.verb == CREATE:
-        return _create(command, item, build_claim_holder(speaker, situation.known), situation)
-    known = (
-        name for name, _ in list_item_sessions(item, situation.known) if command.id in (None, name)
+    if command.verb == CREATE_VERB:
+        return _create_session(
+            command, item, build_claim_holder(speaker, situation.known), situation
+        )
+    matching_ids = (
+        session_id
+        for session_id, _ in list_item_sessions(item, situation.known)
+        if command.id in (None, session_id)
     )
-    if (name := next(known, None)) is None:
-        return CommandAnswer(SessionRefused(item, Reason.NO_SESSION))
-    if command.verb in ASKING:
-        return CommandAnswer(_shown(command, item, name, situation))
-    return _change(command, name, speaker, situation)
+    if (session_id := next(matching_ids, None)) is None:
+        return CommandAnswer(SessionRefused(item, SessionRefusalReason.NO_SESSION))
+    if command.verb in READ_ONLY_VERBS:
+        return CommandAnswer(_build_show_message(command, item, session_id, situation))
+    return _change_session(command, session_id, speaker, situation)
 
 
-def _create(command: Session, item: IssueId, by: Holder, situation: Situation) -> CommandAnswer:
+def _create_session(
+    command: Session, item: IssueId, holder: Holder, situation: Situation
+) -> CommandAnswer:
+    """Open a session for ``item`` with the command's options, or join the one that is open already."""
     strategy = (command.sync_strategy or Strategy.EVENTUAL).lower()
     replicas = command.replicas or "1"
     if strategy not in {*Strategy}:
-        return CommandAnswer(SessionRefused(item, Reason.BAD_STRATEGY))
+        return CommandAnswer(SessionRefused(item, SessionRefusalReason.BAD_STRATEGY))
     if not (replicas.isdecimal() and 1 <= int(replicas) <= MAX_SESSION_REPLICAS):
-        return CommandAnswer(SessionRefused(item, Reason.BAD_REPLICAS))
-    known = list_item_sessions(item, situation.known)
-    seed = f"{situation.cause}/{item.repo}/{item.number}/{len(known)}"
-    name = SessionId(sha256(seed.encode()).hexdigest()[:8])
+        return CommandAnswer(SessionRefused(item, SessionRefusalReason.BAD_REPLICAS))
+    existing = list_item_sessions(item, situation.known)
+    seed = f"{situation.cause}/{item.repo}/{item.number}/{len(existing)}"
+    session_id = SessionId(sha256(seed.encode()).hexdigest()[:8])
     call = SessionCalled(
         item=item,
         verb=SessionVerb.OPEN,
-        session=name,
-        by=by,
+        session=session_id,
+        by=holder,
         strategy=Strategy(strategy),
         replicas=int(replicas),
     )
-    if known and known[0][1].closed is None:
-        return _done(call, SessionReply(item, known[0][0], News.EXISTS), situation)
-    return _done(call, SessionReply(item, name, News.OPENED), situation)
+    if existing and existing[0][1].closed is None:
+        return _apply_call(
+            call, SessionReply(item, existing[0][0], SessionReplyKind.EXISTS), situation
+        )
+    return _apply_call(call, SessionReply(item, session_id, SessionReplyKind.OPENED), situation)
 
 
-def _shown(command: Session, item: IssueId, name: SessionId, situation: Situation) -> Message:
-    """A time without a zone is UTC. Without an id, it means the newest session that existed then."""
+def _build_show_message(
+    command: Session, item: IssueId, session_id: SessionId, situation: Situation
+) -> Message:
+    """Return the message that shows a session as it is now or as it was at the command's timestamp, or a refusal.
+
+    A timestamp without a zone is UTC. With a timestamp and no id, the command means the newest session that
+    existed then.
+    """
     if command.timestamp is None:
-        return SessionShown(item, name)
+        return SessionShown(item, session_id)
     until = parse_iso_time(command.timestamp)
-    meant = (
-        one for one in list_item_sessions(item, situation.known) if command.id in (None, one[0])
+    candidates = (
+        candidate
+        for candidate in list_item_sessions(item, situation.known)
+        if command.id in (None, candidate[0])
     )
     if (
         until is not None
         and until <= situation.now
-        and (then := find_last_opened_session(meant, until))
+        and (session_at_time := find_last_opened_session(candidates, until))
     ):
-        return SessionShown(item, then[0], until)
-    return SessionRefused(item, Reason.BAD_TIME)
+        return SessionShown(item, session_at_time[0], until)
+    return SessionRefused(item, SessionRefusalReason.BAD_TIME)
 
 
-def _change(
-    command: Session, name: SessionId, speaker: Speaker, situation: Situation
+def _change_session(
+    command: Session, session_id: SessionId, speaker: Speaker, situation: Situation
 ) -> CommandAnswer:
-    session = SESSIONS.of(situation.known)[name]
+    """Join a session, close it, or write a note in it. A note gets a reply only if the session is near a limit."""
+    session = SESSIONS.of(situation.known)[session_id]
     item = session.item
-    verb = SessionVerb.NOTE if command.verb in NOTING else SessionVerb(command.verb)
-    call = SessionCalled(item, verb, name, build_claim_holder(speaker, situation.known))
+    verb = SessionVerb.NOTE if command.verb in NOTE_VERBS else SessionVerb(command.verb)
+    call = SessionCalled(item, verb, session_id, build_claim_holder(speaker, situation.known))
     if verb is SessionVerb.JOIN:
-        return _done(call, SessionShown(item, name), situation)
+        return _apply_call(call, SessionShown(item, session_id), situation)
     if verb is SessionVerb.CLOSE:
-        return _done(call, SessionReply(item, name, News.CLOSED), situation)
+        return _apply_call(call, SessionReply(item, session_id, SessionReplyKind.CLOSED), situation)
     words = Span(speaker.text, command.text.start, command.text.end) if command.text else None
-    warns = nearly_full(session) or ends_soon(session, situation.now)
-    message = SessionReply(item, name, News.NOTED) if warns else None
-    return _done(replace(call, note_kind=NoteKind(command.verb), words=words), message, situation)
+    needs_warning = find_nearly_reached_limits(session) or is_ending_soon(session, situation.now)
+    message = SessionReply(item, session_id, SessionReplyKind.NOTED) if needs_warning else None
+    return _apply_call(
+        replace(call, note_kind=NoteKind(command.verb), words=words), message, situation
+    )
 
 
-def _done(call: SessionCalled, message: Message | None, situation: Situation) -> CommandAnswer:
-    done = act(call, situation.known, situation.now)
-    return CommandAnswer(done) if isinstance(done, SessionRefused) else CommandAnswer(message, done)
+def _apply_call(
+    call: SessionCalled, message: Message | None, situation: Situation
+) -> CommandAnswer:
+    """Return the answer with ``message`` and the facts that follow from ``call``, or with its refusal."""
+    outcome = evaluate_session_call(call, situation.known, situation.now)
+    return (
+        CommandAnswer(outcome)
+        if isinstance(outcome, SessionRefused)
+        else CommandAnswer(message, outcome)
+    )
 
 
-MEANING = CommandHandler(
+COMMAND_HANDLER = CommandHandler(
     Session,
-    _answer,
+    _handle_session_command,
     elsewhere=lambda command, where, state: find_other_repository(command.issue, where, state),
     in_order=True,
 )

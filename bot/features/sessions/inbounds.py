@@ -1,4 +1,4 @@
-"""The inbounds besides comments: calls of agents and of the terminal, and timers of sessions."""
+"""The inbounds about sessions other than comments: calls of agents and of the terminal, and expiry timers."""
 
 from enum import StrEnum
 
@@ -21,20 +21,24 @@ class SessionVerb(StrEnum):
 
 @kind("session-called")
 class SessionCalled(FeatureInbound):
-    """A call by somebody who may work on ``item``. The fields after ``by`` belong to the verbs, in their order.
+    """A request to open, join, write in, erase from or close a session, by somebody who may work on ``item``.
 
-    To open: ``session`` is the new one's id. Without a ``source``, an open session of ``item`` is joined instead.
-    To join: ``editors`` become the caller's, unless they are somebody else's.
+    Each field after ``by`` belongs to one verb, in the order of the verbs.
     """
 
     item: IssueId
     verb: SessionVerb
     session: SessionId
+    """The id of the session. For the verb ``OPEN``, it is the id of the new one."""
     by: Holder
     strategy: Strategy = Strategy.EVENTUAL
     replicas: int = 1
     source: RestoreSource | None = None
+    """The session to copy when opening. Without a source, an open session of ``item`` is joined instead, if
+    there is one.
+    """
     editors: tuple[int, ...] = ()
+    """The Yjs client ids that become the caller's when joining, unless they are somebody else's."""
     note_kind: NoteKind = NoteKind.NOTE
     words: Span | None = None
     erasures: tuple[Erasure, ...] = ()
@@ -42,7 +46,7 @@ class SessionCalled(FeatureInbound):
 
 @kind("session-due")
 class SessionDue(FeatureInbound):
-    """It is time to announce the session's end, to close it, or to delete it."""
+    """The inbound that says that it is time to announce the session's end, to close it, or to delete it."""
 
     item: IssueId
     session: SessionId

@@ -1,4 +1,4 @@
-"""When a session is near a limit."""
+"""Checks whether a session is near one of its limits."""
 
 from bot.state.feature_tables.sessions import (
     LIMIT_WARNING_FRACTION,
@@ -10,19 +10,25 @@ from bot.state.feature_tables.sessions import (
 from bot.vocabulary import Instant
 
 
-def ends_soon(session: Session, now: Instant) -> bool:
+def is_ending_soon(session: Session, now: Instant) -> bool:
+    """Return whether the session is open and so near its end that people are warned."""
     return session.closed is None and now >= session.ends_at - SESSION_WARNING_LEAD_TIME
 
 
-def nearly_full(session: Session, filled: float = 0.0) -> dict[str, int]:
-    """The limits to warn of, each with the percentage used. ``filled``: as in ``Contents``."""
+def find_nearly_reached_limits(session: Session, used_size_share: float = 0.0) -> dict[str, int]:
+    """Return the limits of an open session that need a warning, each with the percentage that is used.
+
+    ``used_size_share`` is the used share of the size limit, as in ``Contents``.
+    """
     if session.closed is not None:
         return {}
     shares = {
-        "size": filled,
+        "size": used_size_share,
         "notes": len(session.logged) / MAX_LOGGED_NOTES,
         "participants": len(session.participants) / MAX_SESSION_PARTICIPANTS,
     }
     return {
-        what: int(100 * share) for what, share in shares.items() if share >= LIMIT_WARNING_FRACTION
+        limit: int(100 * share)
+        for limit, share in shares.items()
+        if share >= LIMIT_WARNING_FRACTION
     }

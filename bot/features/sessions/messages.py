@@ -1,4 +1,7 @@
-"""What ecos answers about sessions. No message contains a note: they are read when the reply is written."""
+"""The messages with which ecos answers about sessions.
+
+No message contains a note, since the notes are read when the reply is written.
+"""
 
 from enum import StrEnum
 from typing import ClassVar
@@ -9,7 +12,7 @@ from bot.record.session import SessionId
 from bot.vocabulary import Instant, IssueId
 
 
-class Reason(StrEnum):
+class SessionRefusalReason(StrEnum):
     NO_ITEM = "no-item"
     NO_SESSION = "no-session"
     CLOSED = "closed"
@@ -31,10 +34,12 @@ class SessionRefused(Message):
     failed: ClassVar[bool] = True
 
     item: IssueId
-    reason: Reason
+    reason: SessionRefusalReason
 
 
-class News(StrEnum):
+class SessionReplyKind(StrEnum):
+    """What a reply reports about a session."""
+
     OPENED = "opened"
     EXISTS = "exists"
     NOTED = "noted"
@@ -45,11 +50,13 @@ class News(StrEnum):
 class SessionReply(Message):
     item: IssueId
     session: SessionId
-    news: News
+    news: SessionReplyKind
 
 
 @kind("session-ending")
 class SessionEnding(Message):
+    """The notice that a session will close at the time ``ends``."""
+
     waits: ClassVar[bool] = True
 
     item: IssueId
@@ -59,15 +66,16 @@ class SessionEnding(Message):
 
 @kind("session-shown")
 class SessionShown(Message):
-    """``until``: show the session as it was at that time."""
+    """The reply that shows the contents of a session."""
 
     item: IssueId
     session: SessionId
     until: Instant | None = None
+    """If set, the session is shown as it was at this time."""
 
 
 @kind("sessions-listed")
 class SessionsListed(Message):
-    """Without ``item``: all that the readers may see."""
+    """The reply that lists the sessions of ``item``, or without an item all sessions that the readers may see."""
 
     item: IssueId | None = None

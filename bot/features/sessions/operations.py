@@ -1,4 +1,4 @@
-"""The tools for sessions."""
+"""Declares the tools with which agents and the terminal use sessions."""
 
 from typing import TYPE_CHECKING
 
@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from bot.features.sessions.tools.service import SessionTools
 
 
-def _tools(parts: Parts) -> "SessionTools":
+def _get_session_tools(parts: Parts) -> "SessionTools":
     from bot.features.sessions.tools.service import SessionTools
 
     return parts[SessionTools]
@@ -22,21 +22,21 @@ CREATE = Tool(
     "session.create",
     types.SessionCreate,
     types.SessionReport,
-    lambda bot: _tools(bot).create,
+    lambda bot: _get_session_tools(bot).create,
     title="Create a session",
 )
 JOIN = Tool(
     "session.join",
     types.SessionJoin,
     types.SessionReport,
-    lambda bot: _tools(bot).join,
+    lambda bot: _get_session_tools(bot).join,
     title="Join a session",
 )
 NOTE = Tool(
     "session.note",
     types.SessionNote,
     types.SessionNoted,
-    lambda bot: _tools(bot).note,
+    lambda bot: _get_session_tools(bot).add_note,
     local=True,
     title="Write in a session",
 )
@@ -44,7 +44,7 @@ SHOW = Tool(
     "session.show",
     types.SessionShow,
     types.SessionReport,
-    lambda bot: _tools(bot).show,
+    lambda bot: _get_session_tools(bot).show,
     READS,
     local=True,
     title="Read a session",
@@ -53,7 +53,7 @@ LIST = Tool(
     "session.list",
     types.SessionList,
     types.SessionRows,
-    lambda bot: _tools(bot).rows,
+    lambda bot: _get_session_tools(bot).list_sessions,
     READS,
     local=True,
     title="List sessions",
@@ -62,14 +62,14 @@ RESTORE = Tool(
     "session.restore",
     types.SessionRestore,
     types.SessionReport,
-    lambda bot: _tools(bot).restore,
+    lambda bot: _get_session_tools(bot).restore,
     title="Restore a session",
 )
 ERASE = Tool(
     "session.erase",
     types.SessionErase,
     types.SessionOutcome,
-    lambda bot: _tools(bot).erase,
+    lambda bot: _get_session_tools(bot).erase,
     FINAL,
     title="Erase a note",
 )
@@ -77,7 +77,7 @@ CLOSE = Tool(
     "session.close",
     types.SessionClose,
     types.SessionOutcome,
-    lambda bot: _tools(bot).close,
+    lambda bot: _get_session_tools(bot).close,
     FINAL,
     title="Close a session",
 )

@@ -1,4 +1,7 @@
-"""The facts that follow from a call on a session. Pure; callers (comments, agents, terminal) check the rights."""
+"""Pure rules for the facts that follow from a call on a session.
+
+The callers (comments, agents and the terminal) check the rights.
+"""
 
 from bot.features.sessions.facts import (
     SessionClosed,
@@ -8,7 +11,7 @@ from bot.features.sessions.facts import (
     SessionOpened,
 )
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
-from bot.features.sessions.messages import Reason, SessionRefused
+from bot.features.sessions.messages import SessionRefusalReason, SessionRefused
 from bot.frozen import replace
 from bot.orchestrator.inputs.decision import EMPTY_DECISION, Decision
 from bot.orchestrator.inputs.situation import Situation
@@ -28,39 +31,50 @@ from bot.state.feature_tables.sessions import (
 from bot.state.model import State
 from bot.vocabulary import Instant
 
-Outcome = tuple[Fact, ...] | Reason
+FactsOrRefusal = tuple[Fact, ...] | SessionRefusalReason
 
 
-def called(inbound: Inbound, situation: Situation) -> Decision:
-    """Answer a call; an answer without a message says that it was done."""
+def answer_session_call(inbound: Inbound, situation: Situation) -> Decision:
+    """Decide a call on a session, and answer the caller. An answer without a message says that the call was
+    carried out.
+    """
     if not isinstance(inbound, SessionCalled):
         return EMPTY_DECISION
-    done = act(inbound, situation.known, situation.now)
-    if isinstance(done, SessionRefused):
-        return Decision((OperatorAnswered((done,)),))
-    return Decision((*done, OperatorAnswered(())))
+    outcome = evaluate_session_call(inbound, situation.known, situation.now)
+    if isinstance(outcome, SessionRefused):
+        return Decision((OperatorAnswered((outcome,)),))
+    return Decision((*outcome, OperatorAnswered(())))
 
 
-def act(call: SessionCalled, state: State, now: Instant) -> tuple[Fact, ...] | SessionRefused:
-    """The facts that follow from ``call``; none if it changes nothing."""
-    done = _open(call, state, now) if call.verb is SessionVerb.OPEN else _change(call, state)
-    return SessionRefused(call.item, done) if isinstance(done, Reason) else done
+def evaluate_session_call(
+    call: SessionCalled, state: State, now: Instant
+) -> tuple[Fact, ...] | SessionRefused:
+    """Return the facts that follow from ``call``, or its refusal. There are no facts if the call changes nothing."""
+    outcome = (
+        _decide_open(call, state, now)
+        if call.verb is SessionVerb.OPEN
+        else _decide_change(call, state)
+    )
+    return (
+        SessionRefused(call.item, outcome) if isinstance(outcome, SessionRefusalReason) else outcome
+    )
 
 
-def _open(call: SessionCalled, state: State, now: Instant) -> Outcome:
+def _decide_open(call: SessionCalled, state: State, now: Instant) -> FactsOrRefusal:
+    """Return the facts that open a new or copied session, or that join the item's open one, or the reason to refuse."""
     if call.item not in state.items:
-        return Reason.NO_ITEM
-    known = list_item_sessions(call.item, state)
-    if call.source is None and known and known[0][1].closed is None:
-        return _join(replace(call, session=known[0][0]), known[0][1].participants)
-    old = dict(known).get(call.source.session) if call.source else None
-    if call.source and (old is None or old.is_expired(now)):
-        return Reason.NO_SESSION
+        return SessionRefusalReason.NO_ITEM
+    existing = list_item_sessions(call.item, state)
+    if call.source is None and existing and existing[0][1].closed is None:
+        return _decide_join(replace(call, session=existing[0][0]), existing[0][1].participants)
+    original = dict(existing).get(call.source.session) if call.source else None
+    if call.source and (original is None or original.is_expired(now)):
+        return SessionRefusalReason.NO_SESSION
     if call.session in SESSIONS.of(state):
-        return Reason.ID_TAKEN
-    if len(known) >= MAX_SESSIONS_PER_ISSUE:
-        return Reason.SESSIONS_FULL
-    strategy = old.strategy if old else call.strategy
+        return SessionRefusalReason.ID_TAKEN
+    if len(existing) >= MAX_SESSIONS_PER_ISSUE:
+        return SessionRefusalReason.SESSIONS_FULL
+    strategy = original.strategy if original else call.strategy
     opened = SessionOpened(
         item=call.item,
         session=call.session,
@@ -69,49 +83,54 @@ def _open(call: SessionCalled, state: State, now: Instant) -> Outcome:
         replicas=call.replicas,
         source=call.source,
     )
-    joined = _join(call, old.participants if old else ())
-    return joined if isinstance(joined, Reason) else (opened, *joined)
+    joined = _decide_join(call, original.participants if original else ())
+    return joined if isinstance(joined, SessionRefusalReason) else (opened, *joined)
 
 
-def _change(call: SessionCalled, state: State) -> Outcome:
+def _decide_change(call: SessionCalled, state: State) -> FactsOrRefusal:
+    """Return the facts for a call that joins, writes in, erases from or closes a session, or the reason to refuse."""
     session = SESSIONS.of(state).get(call.session)
     if session is None or session.item != call.item:
-        return Reason.NO_SESSION
+        return SessionRefusalReason.NO_SESSION
     if call.verb is SessionVerb.ERASE:
-        new = tuple(sorted({*call.erasures} - {*session.erasures}))
-        return (SessionErased(call.item, call.session, new),) if new else ()
+        new_erasures = tuple(sorted({*call.erasures} - {*session.erasures}))
+        return (SessionErased(call.item, call.session, new_erasures),) if new_erasures else ()
     if session.closed is not None:
-        return Reason.CLOSED
+        return SessionRefusalReason.CLOSED
     if call.verb is SessionVerb.CLOSE:
         return (SessionClosed(call.item, call.session, call.by),)
     if call.verb is SessionVerb.NOTE:
-        return _note(call, session)
-    return _join(call, session.participants)
+        return _decide_note(call, session)
+    return _decide_join(call, session.participants)
 
 
-def _join(call: SessionCalled, everybody: tuple[Participant, ...]) -> Outcome:
-    known = next((one for one in everybody if one.name == str(call.by)), None)
-    had = known.editors if known else ()
-    new = {*call.editors}.difference(had)
-    if known and not new:
+def _decide_join(call: SessionCalled, participants: tuple[Participant, ...]) -> FactsOrRefusal:
+    """Return the facts that add the caller and its new Yjs client ids to a session, or the reason to refuse."""
+    existing = next(
+        (participant for participant in participants if participant.name == str(call.by)), None
+    )
+    own_editors = existing.editors if existing else ()
+    new_editors = {*call.editors}.difference(own_editors)
+    if existing and not new_editors:
         return ()
-    if known is None and len(everybody) >= MAX_SESSION_PARTICIPANTS:
-        return Reason.PARTICIPANTS_FULL
-    if any(new.intersection(one.editors) for one in everybody):
-        return Reason.EDITOR_TAKEN
-    if len(had) + len(new) > MAX_EDITORS_PER_PARTICIPANT:
-        return Reason.EDITORS_FULL
-    return (SessionJoined(call.item, call.session, call.by, tuple(sorted(new))),)
+    if existing is None and len(participants) >= MAX_SESSION_PARTICIPANTS:
+        return SessionRefusalReason.PARTICIPANTS_FULL
+    if any(new_editors.intersection(participant.editors) for participant in participants):
+        return SessionRefusalReason.EDITOR_TAKEN
+    if len(own_editors) + len(new_editors) > MAX_EDITORS_PER_PARTICIPANT:
+        return SessionRefusalReason.EDITORS_FULL
+    return (SessionJoined(call.item, call.session, call.by, tuple(sorted(new_editors))),)
 
 
-def _note(call: SessionCalled, session: Session) -> Outcome:
+def _decide_note(call: SessionCalled, session: Session) -> FactsOrRefusal:
+    """Return the facts that log a note and make its writer a participant, or the reason to refuse."""
     words = call.words
     if words is None or words.end <= words.start:
-        return Reason.EMPTY
+        return SessionRefusalReason.EMPTY
     if words.end - words.start > MAX_NOTE_CHARACTERS:
-        return Reason.TOO_LONG
+        return SessionRefusalReason.TOO_LONG
     if len(session.logged) >= MAX_LOGGED_NOTES:
-        return Reason.NOTES_FULL
-    joined = _join(call, session.participants)
+        return SessionRefusalReason.NOTES_FULL
+    joined = _decide_join(call, session.participants)
     noted = SessionNoted(call.item, call.session, call.by, call.note_kind, words)
-    return joined if isinstance(joined, Reason) else (*joined, noted)
+    return joined if isinstance(joined, SessionRefusalReason) else (*joined, noted)

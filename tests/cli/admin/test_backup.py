@@ -7,7 +7,7 @@ import apsw
 
 from bot.cli.orchestrate.folder import make
 from bot.config.folder import own_writes_in, sessions_in
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.yjs.store import EditStore
 from bot.github.own.journal import SCHEMA, Journal
 from bot.messaging.database import Database
 from bot.system.private_files import write_private_file
@@ -56,8 +56,8 @@ def test_a_damaged_ledger_is_copied_and_told(ecos: Ecos, folder: Path, tmp_path:
 
 
 def test_sessions_go_into_a_group_and_its_backup(ecos: Ecos, folder: Path, tmp_path: Path) -> None:
-    with closing(Store(sessions_in(folder))) as store:
-        store.extend("0a", "a", [b"words"])
+    with closing(EditStore(sessions_in(folder))) as store:
+        store.append_edits("0a", "a", [b"words"])
     make(folder, ["a"], None)
     backup, new = str(tmp_path / "backup"), tmp_path / "new"
     assert "backup.sessions" in ecos("backup", backup).out
@@ -70,8 +70,8 @@ def test_sessions_go_into_a_group_and_its_backup(ecos: Ecos, folder: Path, tmp_p
 
     assert not sessions_in(folder).exists()
     assert Path(f"{backup}.sessions").stat().st_mode & 0o077 == 0
-    with closing(Store(sessions_in(new))) as store:
-        assert store.read("0a", "a", 0, 100) == [b"words"]
+    with closing(EditStore(sessions_in(new))) as store:
+        assert store.read_edits("0a", "a", 0, 100) == [b"words"]
 
 
 def test_damaged_sessions_do_not_cost_the_ledger(ecos: Ecos, folder: Path, tmp_path: Path) -> None:

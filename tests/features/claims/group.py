@@ -10,7 +10,7 @@ from random import Random
 from typing import Any
 
 from bot.api.arguments import Arguments, JsonObject
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.yjs.store import EditStore
 from bot.log.history import Change, Vote
 from bot.log.outcome import OutcomeUnknown
 from bot.log.port import TERM_STARTED, Fence, Receipt
@@ -28,7 +28,7 @@ class Member(Life):
     def __init__(self, group: "GroupHarness") -> None:
         super().__init__(group)
         self._group, self.lag = group, 0
-        self.services = Services(self, Store(None))
+        self.services = Services(self, EditStore(None))
         with self._events.running():
             self._start(self.replica.shell.run(self.replica.state.applied))
 

@@ -19,9 +19,9 @@ from bot.features.claims.teams.staffing import Staffing
 from bot.features.claims.tools import arguments as tools
 from bot.features.claims.tools.service import ClaimTools
 from bot.features.sessions.tools.service import SessionTools
-from bot.features.sessions.tools.view import nearest
+from bot.features.sessions.tools.view import format_context_sessions
 from bot.features.sessions.yjs import store
-from bot.features.sessions.yjs.service import Sessions
+from bot.features.sessions.yjs.service import SessionService
 from bot.lab.sandbox import acts
 from bot.messaging.access import Access
 from bot.messaging.events.feed import Feed
@@ -58,17 +58,19 @@ def operation_of(asked: object) -> Operation[Any, Any]:
 class Services:
     """What one process has above its replica to serve agents."""
 
-    def __init__(self, life: Life, edits: store.Store) -> None:
+    def __init__(self, life: Life, edits: store.EditStore) -> None:
         replica, history, salt = life.replica, life._history, life._river.salt
         ports, self._events = replica._ports, life._events
         access = Access(lambda: replica.state, ports.github, ports.now)
         self.feed = Feed(history, Store(None, history), access.state)
-        self.sessions = Sessions(edits, access.state, history.text, ports.now, salt().hex())
-        ports = replace(ports, folded=self._folded, session=self.sessions.contents)
+        self.sessions = SessionService(edits, access.state, history.text, ports.now, salt().hex())
+        ports = replace(ports, folded=self._folded, session=self.sessions.read_contents)
         with self._events.running():
-            self._following = asyncio.create_task(self.sessions.documents.follow())
+            self._following = asyncio.create_task(self.sessions.documents.sync_with_log())
         self.calls = calls = Calls(replica, ports, salt)
-        self.claims = ClaimTools(calls, self.feed, partial(nearest, self.sessions), Grants(history))
+        self.claims = ClaimTools(
+            calls, self.feed, partial(format_context_sessions, self.sessions), Grants(history)
+        )
         self.runs = RunService(calls, self.claims, Grants(history), Group())
         self.staffing = Staffing(
             Roster(calls, access, self.claims.list_released_issues), TeamPlanner()
@@ -84,7 +86,7 @@ class Services:
     def _folded(self, *around: Any) -> None:
         self.claims.on_entry_folded(*around)
         self.runs.on_entry_folded(around[-1])
-        self.sessions.folded(*around)
+        self.sessions.handle_folded_entry(*around)
 
     async def request(
         self, grant: Grant, asked: object, operation: Operation[Any, Any] | None = None
@@ -116,7 +118,7 @@ def grant_of(who: str) -> Grant:
 
 class AgentHarness(ReplicaHarness):
     def __init__(self, policy: Policy = replace(policy(), agents=AGENTS), **more: Any) -> None:
-        self._edits = store.Store(None)
+        self._edits = store.EditStore(None)
         super().__init__(policy=policy, **more)
         self.flow()
 

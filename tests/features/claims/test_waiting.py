@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.claims.tools import next_issue
 from bot.features.claims.tools.arguments import Ask, Claim, Inbox, Next, Release
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.yjs.store import EditStore
 from bot.lab.sandbox import acts
 from bot.vocabulary import HOUR
 from tests.features.claims.group import GroupHarness
@@ -43,7 +43,7 @@ def test_a_call_at_a_follower_is_woken_and_outlasts_the_leader() -> None:
 
 class Polled(PollingHarness, AgentHarness):
     def __init__(self, user: str | None) -> None:
-        self._edits = Store(None)
+        self._edits = EditStore(None)
         PollingHarness.__init__(self, user, policy=replace(policy(), agents=AGENTS))
 
 

@@ -11,7 +11,7 @@ from bot.dashboard.web import Dashboard
 from bot.errors import UserMistake
 from bot.features.awareness.needs import Wait, describe_entry, list_needs
 from bot.features.claims.tools.arguments import Claim, Context, Discovered, Note
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.yjs.store import EditStore
 from bot.github.port import Answer
 from bot.lab.sandbox import acts
 from bot.orchestrator.say.audience import Audience
@@ -73,7 +73,7 @@ class Laptop(PollingHarness, AgentHarness):
     """``token`` changes GitHub's answers, as another token would. The chore waits for the keys."""
 
     def __init__(self, monkeypatch, story=STORY, user="anna", **settings):
-        self._edits, self.token = Store(None), wide
+        self._edits, self.token = EditStore(None), wide
         send = Life.send
 
         async def send_with_token(life, call):

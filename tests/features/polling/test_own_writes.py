@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.claims.tools.arguments import Context, Discovered
 from bot.features.drafts.facts import DraftApproved
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.yjs.store import EditStore
 from bot.github.own.journal import SCHEMA
 from bot.github.own.seal import sealed
 from bot.github.port import Call
@@ -44,7 +44,7 @@ KINDS = {"comment-created", "reaction-created", "label-added", "sub-issue-added"
 
 class WithAgents(PollingHarness, AgentHarness):
     def __init__(self) -> None:
-        self._edits = Store(None)
+        self._edits = EditStore(None)
         PollingHarness.__init__(self, "anna", policy=replace(policy(), agents=AGENTS))
 
 

@@ -13,7 +13,7 @@ from bot.features.drafts.split.origin import parse_split_origin
 from bot.features.drafts.split.writes import FilePart
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.features.links.order import OVERRULED_PREDECESSORS
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.yjs.store import EditStore
 from bot.github.own.seal import sealed
 from bot.github.writes.marker import reply_marker, write_counted
 from bot.lab.sandbox import acts
@@ -48,7 +48,7 @@ WAYS = pytest.mark.parametrize(
 
 class Laptop(PollingHarness, AgentHarness):
     def __init__(self, way, language="en"):
-        self._edits = Store(None)
+        self._edits = EditStore(None)
         rules = replace(policy(language=language, agent_rules={"label": "ready"}), agents=AGENTS)
         PollingHarness.__init__(self, "anna" if way == "token" else None, policy=rules)
         if way == "webhooks":

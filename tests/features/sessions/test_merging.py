@@ -15,8 +15,8 @@ from bot.consensus.gossip.port import ITEM_LIMIT
 from bot.errors import UserMistake
 from bot.features.sessions.yjs import authorship
 from bot.features.sessions.yjs.document import Document
-from bot.features.sessions.yjs.edit import Edit, Eraser, unpacked
-from bot.features.sessions.yjs.update import Insertion, Update, decode, encode
+from bot.features.sessions.yjs.edit import Edit, Eraser, unpack_edit
+from bot.features.sessions.yjs.update import Insertion, Update, decode_update, encode_update
 from tests.features.sessions.writers import NOW, Writer, canonical, merged, whole
 
 
@@ -31,14 +31,14 @@ def converges(seed: int) -> None:
         updates += writer.send(replica)
         writer.load(replica)
         for update in dice.sample(updates, min(2, len(updates))):
-            dice.choice(replicas).add(update)
+            dice.choice(replicas).add_update(update)
     alone = Writer("nobody", 1)
     for writer in writers:
         alone.doc.apply_update(writer.doc.get_update())
         updates += writer.send(merged(updates))
     for replica, writer in zip(replicas, writers, strict=True):
         for update in dice.sample(updates, len(updates)):
-            replica.add(update)
+            replica.add_update(update)
         writer.load(replica)
         assert whole(replica) == whole(merged(updates))
         assert whole(replica)[:2] == (canonical(alone.doc.get_update()), str(alone.pad))
@@ -69,8 +69,10 @@ def nobody_forges(seed: int) -> None:
             case _:
                 over = Insertion(eve.client, 0, 1, "x", left=(1, document.clocks[1] - 1))
                 with suppress(UserMistake):
-                    checked = authorship.check(Update((over,)), document, "eve", {eve.client}, NOW)
-                    document.add(encode(checked.accepted))
+                    checked = authorship.check_update(
+                        Update((over,)), document, "eve", {eve.client}, NOW
+                    )
+                    document.add_update(encode_update(checked.accepted))
         clock = document.clocks[1]
         with suppress(UserMistake):
             eve.send(document)
@@ -88,10 +90,10 @@ def erasing_keeps_the_rest(seed: int) -> None:
     updates = ada.send(old)
     bob.load(old)
     bob.pad += "B"
-    erase = Eraser(old.erasures([one for one in old.notes if one.text == "secret"], pad=True))
+    erase = Eraser(old.build_erasures([one for one in old.notes if one.text == "secret"], pad=True))
     ada.pad += "A"
     updates += ada.send(Document())  # to a replica that was cut off
-    updates = [unpacked(erase(Edit(NOW, "ada", one).packed())).update for one in updates]
+    updates = [unpack_edit(erase(Edit(NOW, "ada", one).to_bytes())).update for one in updates]
     updates += bob.send(new := merged(dice.sample(updates, len(updates))))
     bob.load(new)
     assert b"secret" not in b"".join((*updates, bob.doc.get_update()))
@@ -104,15 +106,19 @@ def damaged_updates_do_no_harm(seed: int) -> None:
     for _ in range(12):
         ada.edit(dice)
     for _ in range(30):
-        data, document = bytearray(encode(decode(ada.doc.get_update()))), Document()
+        data, document = bytearray(encode_update(decode_update(ada.doc.get_update()))), Document()
         data[dice.randrange(len(data))] = dice.choice((dice.randrange(256), dice.randrange(12)))
         with suppress(UserMistake):
-            document.add(
-                encode(authorship.check(decode(bytes(data)), document, "ada", {1}, NOW).accepted)
+            document.add_update(
+                encode_update(
+                    authorship.check_update(
+                        decode_update(bytes(data)), document, "ada", {1}, NOW
+                    ).accepted
+                )
             )
         (reader := Writer("reader", 2)).load(document)
         assert sorted(str(reader.pad)) == sorted(document.pad)
-        assert reader.doc.get_state() == document.state()
+        assert reader.doc.get_state() == document.encode_state_vector()
 
 
 @pytest.mark.parametrize("seeds", [10, pytest.param(1_000, marks=pytest.mark.long)])
@@ -135,16 +141,26 @@ def plant(monkeypatch: pytest.MonkeyPatch, function: Any, old: str, new: str) ->
 @pytest.mark.parametrize(
     ("holds", "function", "old", "new"),
     [
-        (converges, Document.add, "due.append(heappop(waiting)[1])", "heappop(waiting)"),
-        (converges, Insertion.part, "(self.client, start - 1)", "self.left"),
-        (converges, authorship.check, "tuple(in_pad)", "()"),
-        (nobody_forges, authorship.check, " if one.client in clients", ""),
-        (nobody_forges, authorship.check, "tuple(in_pad)", "tuple(known)"),
-        (nobody_forges, authorship.check, "near in document.keyed or ", ""),
-        (nobody_forges, authorship._check_note, "owner != name or ", ""),
-        (nobody_forges, authorship._check_note, " or (note and note.by != name)", ""),
-        (erasing_keeps_the_rest, Eraser._erased, "if erased", "if erased or not one.key"),
-        (erasing_keeps_the_rest, Eraser._erased, "if erased", "if erased and one.key"),
+        (converges, Document.add_update, "due.append(heappop(waiting)[1])", "heappop(waiting)"),
+        (converges, Insertion.slice_by_clock, "(self.client, start - 1)", "self.left"),
+        (converges, authorship.check_update, "tuple(in_pad)", "()"),
+        (nobody_forges, authorship.check_update, " if one.client in clients", ""),
+        (nobody_forges, authorship.check_update, "tuple(in_pad)", "tuple(known)"),
+        (nobody_forges, authorship.check_update, "near in document.keyed or ", ""),
+        (nobody_forges, authorship._validate_note, "owner != name or ", ""),
+        (nobody_forges, authorship._validate_note, " or (note and note.by != name)", ""),
+        (
+            erasing_keeps_the_rest,
+            Eraser._erase_from_insertion,
+            "if erased",
+            "if erased or not one.key",
+        ),
+        (
+            erasing_keeps_the_rest,
+            Eraser._erase_from_insertion,
+            "if erased",
+            "if erased and one.key",
+        ),
     ],
 )
 def test_a_planted_bug_is_found_within_ten_seeds(
@@ -194,6 +210,6 @@ def test_a_large_update_is_split_for_gossip() -> None:
     ],
 )
 def test_an_edit_inside_of_an_emoji_is_refused(update: Update) -> None:
-    document = merged([encode(Update((Insertion(1, 0, 6, "a😀😀b"),)))])
+    document = merged([encode_update(Update((Insertion(1, 0, 6, "a😀😀b"),)))])
     with pytest.raises(UserMistake, match="whole characters"):
-        authorship.check(update, document, "bob", {2}, NOW)
+        authorship.check_update(update, document, "bob", {2}, NOW)

@@ -12,7 +12,7 @@ from websockets.exceptions import InvalidStatus
 from bot.api.server import MESSAGE_SIZE
 from bot.features.sessions import route
 from bot.features.sessions.yjs import service
-from bot.features.sessions.yjs.binary import pack
+from bot.features.sessions.yjs.binary import pack_values
 from bot.lab.sandbox import acts
 from bot.system.clock import wall_clock
 from bot.vocabulary import Visibility
@@ -73,7 +73,7 @@ async def test_the_token_comes_as_header_subprotocol_or_query(ecos: Served) -> N
         (socket_to(f"{url}?token={token}"), None),
     ):
         async with way as socket:
-            assert (await socket.recv(), socket.subprotocol) == (pack(0, 0, b"\0"), chosen)
+            assert (await socket.recv(), socket.subprotocol) == (pack_values(0, 0, b"\0"), chosen)
     for wrong in ("", f"?token={token}x", "?token=%ff%C3%A9"):
         assert await status(url + wrong) == 401
 
@@ -193,7 +193,7 @@ async def test_a_new_client_may_write_and_leave_at_once(ecos: Served) -> None:
 @in_a_session
 async def test_an_editor_is_warned_before_the_session_is_full(ecos: Served) -> None:
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(service, "SIZE", 10_000)
+        patch.setattr(service, "MAX_SESSION_BYTES", 10_000)
         ada = await ecos.editor("ada")
         for _ in range(9):
             ada.note("x" * 1_000)
@@ -205,7 +205,7 @@ async def test_an_editor_is_warned_before_the_session_is_full(ecos: Served) -> N
 @in_a_session
 async def test_a_large_update_is_stored_whole_or_refused(ecos: Served) -> None:
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(service, "SIZE", 150_000)
+        patch.setattr(service, "MAX_SESSION_BYTES", 150_000)
         ada, bob = await ecos.editor("ada"), await ecos.editor("bob")
         ada.type(text := "words 😀" * 10_000)
         await bob.until(lambda: str(bob.pad) == text)
@@ -217,8 +217,10 @@ async def test_a_large_update_is_stored_whole_or_refused(ecos: Served) -> None:
 @in_a_session
 async def test_a_malformed_message_ends_only_its_connection(ecos: Served) -> None:
     bob = await ecos.editor("bob")
-    states = [pack(1, pack(1, 5, 1, one)) for one in ("{", "[]", '{"a":NaN}', "[" * 9_000)]
-    syncs = [pack(0, step, b"\5") for step in range(4)]
+    states = [
+        pack_values(1, pack_values(1, 5, 1, one)) for one in ("{", "[]", '{"a":NaN}', "[" * 9_000)
+    ]
+    syncs = [pack_values(0, step, b"\5") for step in range(4)]
     messages: list[str | bytes] = ["text", b"", b"\x09", b"\xff" * 20, *states, *syncs]
     for message in messages:
         (ada := await ecos.editor("ada")).send(message)
@@ -233,8 +235,8 @@ async def test_a_malformed_message_ends_only_its_connection(ecos: Served) -> Non
 @in_a_session
 async def test_connections_are_limited_for_each_agent_and_in_all(ecos: Served) -> None:
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(route, "MOST", 3)
-        patch.setattr(route, "MOST_OF_ONE", 2)
+        patch.setattr(route, "MAX_CONNECTIONS", 3)
+        patch.setattr(route, "MAX_CONNECTIONS_PER_AGENT", 2)
         for name, times in (("ada", 2), ("bob", 1)):
             for _ in range(times):
                 await ecos.editor(name)

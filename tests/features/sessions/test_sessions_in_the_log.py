@@ -6,9 +6,9 @@ from typing import Any
 from bot.errors import Outage
 from bot.features.sessions.inbounds import SessionCalled
 from bot.features.sessions.inbounds import SessionVerb as Verb
-from bot.features.sessions.messages import Reason, SessionRefused
-from bot.features.sessions.rules import act
-from bot.features.sessions.texts import refusal
+from bot.features.sessions.messages import SessionRefusalReason, SessionRefused
+from bot.features.sessions.rules import evaluate_session_call
+from bot.features.sessions.texts import render_refusal
 from bot.features.sessions.tools.arguments import SessionNote
 from bot.frozen import replace
 from bot.lab.sandbox import acts
@@ -67,7 +67,7 @@ def test_a_client_id_has_one_owner_and_each_participant_joins_once() -> None:
     team.sends("bob", Verb.JOIN, editors=(7, 8))
     team.sends("ada", Verb.JOIN, editors=(8,))
     again = SessionCalled(team.id(CHORE), Verb.JOIN, ONE, Holder("bob"), editors=(8,))
-    assert act(again, team.state, team.now) == ()
+    assert evaluate_session_call(again, team.state, team.now) == ()
     team.sends("bob", Verb.CLOSE)
 
     assert [(one.name, one.editors) for one in team.session().participants] == [
@@ -113,11 +113,11 @@ def test_each_limit_refuses() -> None:
         note, verb=Verb.OPEN, session=SessionId("ffffffff"), source=RestoreSource(ONE, team.now)
     )
 
-    def reason(call: SessionCalled, count: int = 1, **changes: Any) -> Reason | None:
+    def reason(call: SessionCalled, count: int = 1, **changes: Any) -> SessionRefusalReason | None:
         state = team.state.create_branch()
         for nth in range(1, count + 1):
             SESSIONS.put(state, SessionId(f"{nth:08}"), replace(team.session(), **changes), None)
-        done = act(call, state, team.now)
+        done = evaluate_session_call(call, state, team.now)
         return done.reason if isinstance(done, SessionRefused) else None
 
     logged = (LoggedNote("ada", team.now, NoteKind.NOTE, words),) * sessions.MAX_LOGGED_NOTES
@@ -127,16 +127,26 @@ def test_each_limit_refuses() -> None:
         reason(replace(note, editors=editors[1:]), logged=logged[1:], participants=crowd[1:])
         is None
     )
-    assert reason(note, logged=logged) is Reason.NOTES_FULL
-    assert reason(note, participants=crowd) is Reason.PARTICIPANTS_FULL
-    assert reason(replace(note, editors=editors)) is Reason.EDITORS_FULL
-    assert reason(replace(note, words=replace(words, end=words.end + 1))) is Reason.TOO_LONG
-    assert reason(note, item=team.id("Vault#7")) is Reason.NO_SESSION
+    assert reason(note, logged=logged) is SessionRefusalReason.NOTES_FULL
+    assert reason(note, participants=crowd) is SessionRefusalReason.PARTICIPANTS_FULL
+    assert reason(replace(note, editors=editors)) is SessionRefusalReason.EDITORS_FULL
+    assert (
+        reason(replace(note, words=replace(words, end=words.end + 1)))
+        is SessionRefusalReason.TOO_LONG
+    )
+    assert reason(note, item=team.id("Vault#7")) is SessionRefusalReason.NO_SESSION
     assert reason(copy, sessions.MAX_SESSIONS_PER_ISSUE - 1) is None
-    assert reason(copy, sessions.MAX_SESSIONS_PER_ISSUE) is Reason.SESSIONS_FULL
-    assert reason(copy, closed=team.now - sessions.CLOSED_SESSION_RETENTION) is Reason.NO_SESSION
-    assert reason(replace(copy, session=ONE)) is Reason.ID_TAKEN
-    assert all(refusal(SessionRefused(note.item, one), to) for one in Reason for to in Language)
+    assert reason(copy, sessions.MAX_SESSIONS_PER_ISSUE) is SessionRefusalReason.SESSIONS_FULL
+    assert (
+        reason(copy, closed=team.now - sessions.CLOSED_SESSION_RETENTION)
+        is SessionRefusalReason.NO_SESSION
+    )
+    assert reason(replace(copy, session=ONE)) is SessionRefusalReason.ID_TAKEN
+    assert all(
+        render_refusal(SessionRefused(note.item, one), to)
+        for one in SessionRefusalReason
+        for to in Language
+    )
 
 
 def test_a_reply_shows_the_document_without_the_notes_of_deleted_comments() -> None:

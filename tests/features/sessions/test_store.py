@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from bot.errors import Outage
-from bot.features.sessions.yjs.service import Sessions
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.yjs.service import SessionService
+from bot.features.sessions.yjs.store import EditStore
 from bot.record.session import NoteKind, SessionId, Strategy
 from bot.state.feature_tables.sessions import SESSIONS, Session
 from bot.state.model import State
@@ -18,27 +18,29 @@ pytestmark = pytest.mark.anyio
 NAME = SessionId("1f0c7a2e")
 
 
-def sessions_of(store: Store, applied: int, *, there: bool) -> Sessions:
+def sessions_of(store: EditStore, applied: int, *, there: bool) -> SessionService:
     state = State()
     state.applied = Index(applied)
     if there:
         session = Session(IssueId(RepoId(1), 29), Strategy.EVENTUAL, 1, Index(5), NOW)
         SESSIONS.put(state, NAME, session, None)
-    return Sessions(store, lambda: state, lambda _: None, lambda: NOW, str(applied))
+    return SessionService(store, lambda: state, lambda _: None, lambda: NOW, str(applied))
 
 
 async def test_notes_stay_while_the_log_is_behind_and_go_with_their_session(tmp_path: Path) -> None:
-    with closing(Store(tmp_path / "db")) as store:
-        note = await sessions_of(store, 5, there=True).note(NAME, "ada", NoteKind.NOTE, "secret")
-    with closing(Store(tmp_path / "db")) as store:
-        await sessions_of(store, 4, there=False).documents.follow()
-        assert (await sessions_of(store, 6, there=True).contents(NAME)).notes == (note,)
-        await sessions_of(store, 7, there=False).documents.follow()
+    with closing(EditStore(tmp_path / "db")) as store:
+        note = await sessions_of(store, 5, there=True).add_note(
+            NAME, "ada", NoteKind.NOTE, "secret"
+        )
+    with closing(EditStore(tmp_path / "db")) as store:
+        await sessions_of(store, 4, there=False).documents.sync_with_log()
+        assert (await sessions_of(store, 6, there=True).read_contents(NAME)).notes == (note,)
+        await sessions_of(store, 7, there=False).documents.sync_with_log()
         assert not any(b"secret" in (tmp_path / one).read_bytes() for one in ("db", "db-wal"))
 
 
 async def test_a_damaged_file_is_reported_and_kept(tmp_path: Path) -> None:
     (tmp_path / "db").write_text("no database" * 100)
     with pytest.raises(Outage, match="restore it from a backup"):
-        await sessions_of(Store(tmp_path / "db"), 5, there=True).contents(NAME)
+        await sessions_of(EditStore(tmp_path / "db"), 5, there=True).read_contents(NAME)
     assert (tmp_path / "db").read_text() == "no database" * 100

@@ -18,7 +18,7 @@ from bot.features.sessions.tools.arguments import (
     SessionShow,
 )
 from bot.features.sessions.yjs import service
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.yjs.store import EditStore
 from bot.messaging.events.formats import timestamp
 from tests.features.claims.harness import AgentHarness
 
@@ -104,7 +104,7 @@ def test_wrong_input_says_what_to_do() -> None:
 
 
 def test_a_warning_comes_before_the_session_is_full(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(service, "SIZE", 12_500)
+    monkeypatch.setattr(service, "MAX_SESSION_BYTES", 12_500)
     (harness := AgentHarness()).call("ada", SessionCreate(PLAN))
     warned = [harness.call("ada", SessionNote(PLAN, "x" * 1_000))["warnings"] for _ in range(10)]
     assert [len(one) for one in warned] == [0] * 8 + [1] * 2
@@ -150,7 +150,7 @@ def test_a_restore_ends_without_its_caller(harness: AgentHarness) -> None:
 def test_a_ledger_without_its_documents_is_noticed() -> None:
     harness = AgentHarness()
     assert not harness.call("ada", SessionCreate(PLAN))["warnings"]
-    harness._edits = Store(None)
+    harness._edits = EditStore(None)
     harness.die()
     assert "FILE.sessions" in harness.call("ada", SessionShow(PLAN))["warnings"][0]
 

@@ -7,9 +7,9 @@ from pycrdt import Doc, Map, Text
 
 from bot.features.sessions.yjs import authorship
 from bot.features.sessions.yjs.document import Document
-from bot.features.sessions.yjs.edit import pieces
-from bot.features.sessions.yjs.ranges import Ranges
-from bot.features.sessions.yjs.update import Update, decode, encode
+from bot.features.sessions.yjs.edit import split_update
+from bot.features.sessions.yjs.ranges import IdRangeSet
+from bot.features.sessions.yjs.update import Update, decode_update, encode_update
 from bot.record.session import NoteKind
 from bot.vocabulary import Instant
 
@@ -40,34 +40,38 @@ class Writer:
         else:
             self.pad.insert(start, dice.choice(("a", "été ", "😀", "line\n")))
 
-    def check(self, document: Document) -> authorship.Checked:
-        update = decode(self.doc.get_update())
-        return authorship.check(update, document, self.name, {self.client}, NOW)
+    def check(self, document: Document) -> authorship.CheckedUpdate:
+        update = decode_update(self.doc.get_update())
+        return authorship.check_update(update, document, self.name, {self.client}, NOW)
 
     def send(self, document: Document) -> list[bytes]:
         """Returns what was accepted."""
-        updates = [*map(encode, pieces(self.check(document).accepted))]
+        updates = [*map(encode_update, split_update(self.check(document).accepted))]
         for one in updates:
-            document.add(one)
+            document.add_update(one)
         return updates
 
     def load(self, document: Document) -> None:
-        self.doc.apply_update(document.beyond(self.doc.get_state()))
+        self.doc.apply_update(document.encode_missing_update(self.doc.get_state()))
 
 
 def canonical(data: bytes) -> bytes:
     """A whole document with one insertion for each id, since Yjs may join or split them as it likes."""
-    update = decode(data)
-    each = (one.part(at, at + 1) for one in update.insertions for at in range(one.clock, one.end))
-    return encode(Update(tuple(each), tuple(Ranges(update.deletions))))
+    update = decode_update(data)
+    each = (
+        one.slice_by_clock(at, at + 1)
+        for one in update.insertions
+        for at in range(one.clock, one.end)
+    )
+    return encode_update(Update(tuple(each), tuple(IdRangeSet(update.deletions))))
 
 
 def whole(document: Document) -> tuple[bytes, str, list[Any]]:
-    return canonical(document.beyond(b"\0")), document.pad, sorted(document.notes)
+    return canonical(document.encode_missing_update(b"\0")), document.pad, sorted(document.notes)
 
 
 def merged(updates: list[bytes]) -> Document:
     document = Document()
     for one in updates:
-        document.add(one)
+        document.add_update(one)
     return document

@@ -5,7 +5,7 @@ from itertools import count
 
 import yaml
 
-from bot.features.sessions.yjs.store import Store
+from bot.features.sessions.yjs.store import EditStore
 from bot.features.standing_back.kept_answers import KeptAnswerDue
 from bot.github.own.journal import SCHEMA
 from bot.github.port import Answer
@@ -105,7 +105,7 @@ class Laptop(AgentHarness):
     """It starts ``now``, with an empty data folder or with a copy of ``folder``, which ``copy_folder`` has made."""
 
     def __init__(self, world, line, seed, now, folder=None):
-        self._line, self._edits, self._folder = line, Store(None), folder
+        self._line, self._edits, self._folder = line, EditStore(None), folder
         limits = Limits(polling=PollingSettings(), asleep=TOLERANCE_MS)
         VirtualReplica.__init__(self, world, POLICY, Course(seed, limits=limits, token=TOKEN), now)
 

@@ -6,10 +6,11 @@ from msgspec import Meta
 
 from bot.api.arguments import Arguments, Item, JsonObject
 
-Named = Annotated[str, Meta(max_length=300, description="its id, or its issue")]
+SessionReference = Annotated[str, Meta(max_length=300, description="its id, or its issue")]
 Timestamp = Annotated[str, Meta(max_length=40, description="2025-11-05T20:00:00Z")]
 Size = Annotated[int, Meta(ge=2_000, le=10_000_000, description="characters")]
-SIZE = 16_000
+DEFAULT_REPORT_SIZE = 16_000
+"""The default limit for the size of a session's report, in characters."""
 
 
 class SessionCreate(Arguments, frozen=True):
@@ -23,14 +24,14 @@ class SessionCreate(Arguments, frozen=True):
 class SessionJoin(Arguments, frozen=True):
     """Join a session, and read it."""
 
-    session: Named
-    size: Size = SIZE
+    session: SessionReference
+    size: Size = DEFAULT_REPORT_SIZE
 
 
 class SessionNote(Arguments, frozen=True):
     """Write in a session. With todo, doing or done, the text names a task."""
 
-    session: Named
+    session: SessionReference
     text: str
     kind: Literal["note", "finding", "decision", "todo", "doing", "done"] = "note"
 
@@ -38,9 +39,9 @@ class SessionNote(Arguments, frozen=True):
 class SessionShow(Arguments, frozen=True):
     """Read a session, as it is or as it was."""
 
-    session: Named
+    session: SessionReference
     timestamp: Timestamp | None = None
-    size: Size = SIZE
+    size: Size = DEFAULT_REPORT_SIZE
 
 
 class SessionList(Arguments, frozen=True):
@@ -52,24 +53,26 @@ class SessionList(Arguments, frozen=True):
 class SessionRestore(Arguments, frozen=True):
     """Copy a session as it was into a new one."""
 
-    session: Named
+    session: SessionReference
     timestamp: Timestamp
 
 
 class SessionErase(Arguments, frozen=True):
     """Erase a note of yours for good."""
 
-    session: Named
+    session: SessionReference
     note: Annotated[str, Meta(max_length=20, description="its id")]
 
 
 class SessionClose(Arguments, frozen=True):
     """Close a session for everybody. Its findings are proposed for the issue."""
 
-    session: Named
+    session: SessionReference
 
 
 class SessionHead(TypedDict, total=False):
+    """The fields that identify a session and give its status and lifetime."""
+
     session: str
     item: str
     status: str
@@ -89,7 +92,7 @@ class SessionNoted(SessionOutcome, total=False):
 
 
 class SessionEntry(TypedDict, total=False):
-    """``status``: of a task. ``cut``: the text was shortened."""
+    """One note or task in the report of a session."""
 
     id: str
     by: str
@@ -97,16 +100,21 @@ class SessionEntry(TypedDict, total=False):
     at: str
     text: str
     status: str
+    """The status of a task. Other notes have none."""
     cut: bool
+    """Whether the text was shortened."""
 
 
 class SessionReport(SessionOutcome, total=False):
-    """``as_of`` and ``since``: of a session's past. ``path``: where editors connect."""
+    """The result of a tool that returns the contents of a session."""
 
     as_of: str
+    """The time at which the session is shown, if the report is of its past."""
     since: str
+    """A sentence on what has happened since, if the report is of the session's past or of a restored copy."""
     sync: JsonObject
     path: str
+    """The URL path at which Yjs editors connect."""
     participants: list[JsonObject]
     tasks: list[SessionEntry]
     decisions: list[SessionEntry]

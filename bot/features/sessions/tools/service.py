@@ -1,4 +1,4 @@
-"""The handlers of the tools for sessions. The rights are those on the session's issue."""
+"""The handlers of the tools for sessions. A caller's rights in a session are its rights on the session's issue."""
 
 import asyncio
 import dataclasses
@@ -13,12 +13,16 @@ from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.features.sessions.inbounds import SessionCalled, SessionVerb
 from bot.features.sessions.messages import SessionRefused
-from bot.features.sessions.rules import act
-from bot.features.sessions.texts import refusal
+from bot.features.sessions.rules import evaluate_session_call
+from bot.features.sessions.texts import render_refusal
 from bot.features.sessions.tools import arguments as tools
 from bot.features.sessions.tools import view
-from bot.features.sessions.yjs.service import Sessions
-from bot.features.sessions.yjs.warnings import CLOSED, MISSING, warnings
+from bot.features.sessions.yjs.service import SessionService
+from bot.features.sessions.yjs.warnings import (
+    DOCUMENT_MISSING_MESSAGE,
+    SESSION_CLOSED_MESSAGE,
+    list_limit_warnings,
+)
 from bot.frozen import replace
 from bot.messaging.events.formats import timestamp
 from bot.messaging.group import Group, commit
@@ -41,307 +45,430 @@ from bot.state.feature_tables.sessions import (
 from bot.state.reach import find_unreachable_repos
 from bot.vocabulary import Instant, Permission, TextId
 
-LISTED = 200
-WHOLE = {"all": "Everything", "pad": "The pad"}
+MAX_LISTED_SESSIONS = 200
+BULK_ERASURE_TARGETS = {"all": "Everything", "pad": "The pad"}
+"""The words that erase more than a single note, each with its name in the resulting message."""
 
 
 class SessionTools:
-    def __init__(self, calls: Calls, sessions: Sessions, group: Group) -> None:
+    """Handles the calls of the ``session.*`` tools."""
+
+    def __init__(self, calls: Calls, sessions: SessionService, group: Group) -> None:
         self._calls = calls
         self._sessions = sessions
         self._group = group
 
-    async def create(self, caller: Caller, asked: tools.SessionCreate) -> tools.SessionReport:
-        item = caller.workable(asked.item)
-        new = self._new_id()
-        running = 1 + len(self._sessions.standings(new))
-        too_few = f"{asked.replicas} replicas were asked for, and this ecos has {running}"
-        joins = any(one.closed is None for _, one in list_item_sessions(item, caller.state))
-        if asked.replicas > running and not joins:
+    async def create(self, caller: Caller, request: tools.SessionCreate) -> tools.SessionReport:
+        """Open a session for an issue, or join its open one, and return the session's contents."""
+        item = caller.workable(request.item)
+        new_id = self._generate_session_id()
+        replica_count = 1 + len(self._sessions.list_replica_standings(new_id))
+        too_few = f"{request.replicas} replicas were asked for, and this ecos has {replica_count}"
+        has_open_session = any(
+            existing.closed is None for _, existing in list_item_sessions(item, caller.state)
+        )
+        if request.replicas > replica_count and not has_open_session:
             raise UserMistake(
                 f"{too_few}: leave the number out, or start a group with `ecos orchestrate`"
             )
-        strategy = Strategy(asked.sync_strategy or Strategy.EVENTUAL)
-        await commit_call(
+        strategy = Strategy(request.sync_strategy or Strategy.EVENTUAL)
+        await commit_session_call(
             self._calls,
             SessionCalled(
                 item=item,
                 verb=SessionVerb.OPEN,
-                session=new,
+                session=new_id,
                 by=caller.holder,
                 strategy=strategy,
-                replicas=asked.replicas,
+                replicas=request.replicas,
             ),
         )
-        name, session = _named(caller, asked.item)
-        message = f"Session {name} is open for {caller.name(item)}."
-        if name != new:
-            message = f"{caller.name(item)} has the open session {name} already; you joined it."
-            if asked.sync_strategy and session.strategy is not strategy:
+        session_id, session = _resolve_session(caller, request.item)
+        message = f"Session {session_id} is open for {caller.name(item)}."
+        if session_id != new_id:
+            message = (
+                f"{caller.name(item)} has the open session {session_id} already; you joined it."
+            )
+            if request.sync_strategy and session.strategy is not strategy:
                 message += f" It stays {session.strategy}: close it to create another."
-        if asked.replicas > running:
+        if request.replicas > replica_count:
             message += f" {too_few}: `ecos orchestrate` starts a group."
-        self._sessions.saw(name, str(caller.holder))
-        return await self._shown(caller, name, {"message": message})
+        self._sessions.mark_present(session_id, str(caller.holder))
+        return await self._build_report(caller, session_id, {"message": message})
 
-    async def join(self, caller: Caller, asked: tools.SessionJoin) -> tools.SessionReport:
-        await commit_call(self._calls, call := _call(caller, asked.session, SessionVerb.JOIN))
-        self._sessions.saw(call.session, str(caller.holder))
+    async def join(self, caller: Caller, request: tools.SessionJoin) -> tools.SessionReport:
+        await commit_session_call(
+            self._calls, call := _build_session_call(caller, request.session, SessionVerb.JOIN)
+        )
+        self._sessions.mark_present(call.session, str(caller.holder))
         message = f"You joined session {call.session} of {caller.name(call.item)}."
-        return await self._shown(caller, call.session, {"message": message}, asked.size)
+        return await self._build_report(caller, call.session, {"message": message}, request.size)
 
-    async def note(self, caller: Caller, asked: tools.SessionNote) -> tools.SessionNoted:
-        name, session = await self._current(caller, asked.session)
-        call = _call(caller, name, SessionVerb.NOTE)
-        by = str(caller.holder)
-        kind = NoteKind(asked.kind)
-        words = checked("note", asked.text)
+    async def add_note(self, caller: Caller, request: tools.SessionNote) -> tools.SessionNoted:
+        """Write a note: through the log in a strong session, and otherwise into this replica's Yjs document."""
+        session_id, session = await self._resolve_with_catch_up(caller, request.session)
+        call = _build_session_call(caller, session_id, SessionVerb.NOTE)
+        author = str(caller.holder)
+        kind = NoteKind(request.kind)
+        words = checked("note", request.text)
         if session.closed is not None:
-            raise UserMistake(CLOSED)
-        before = (
-            view.task_before(words, await self._sessions.notes(name)) if kind in TASK_KINDS else ""
+            raise UserMistake(SESSION_CLOSED_MESSAGE)
+        task_remark = (
+            view.describe_previous_task_status(
+                words, await self._sessions.read_local_notes(session_id)
+            )
+            if kind in TASK_KINDS
+            else ""
         )
         if session.strategy is Strategy.STRONG:
             text = self._calls.text(words, session.item)
             span = Span(text.id, 0, len(words))
-            await commit_call(self._calls, replace(call, note_kind=kind, words=span), text)
-            note = LoggedNote(by, caller.ports.now(), kind, span).load_note(lambda _: words)
+            await commit_session_call(self._calls, replace(call, note_kind=kind, words=span), text)
+            note = LoggedNote(author, caller.ports.now(), kind, span).load_note(lambda _: words)
             assert note is not None
         else:
-            note = await self._sessions.note(name, by, kind, words)
-        self._sessions.saw(name, by)
-        message = f"Noted as {note.id} in session {name} of {caller.name(session.item)}.{before}"
-        return {**self._done(caller, name, message), "id": note.id}
+            note = await self._sessions.add_note(session_id, author, kind, words)
+        self._sessions.mark_present(session_id, author)
+        message = f"Noted as {note.id} in session {session_id} of {caller.name(session.item)}.{task_remark}"
+        return {**self._build_outcome(caller, session_id, message), "id": note.id}
 
-    async def show(self, caller: Caller, asked: tools.SessionShow) -> tools.SessionReport:
-        name, session = await self._current(caller, asked.session)
-        if asked.timestamp is None:
-            message = f"Session {name} of {caller.name(session.item)}."
-            return await self._shown(caller, name, {"message": message}, asked.size)
-        name, session, at = _then(caller, asked.session, asked.timestamp)
-        then = await self._sessions.contents(name, at)
-        now = await self._sessions.contents(name)
-        joined = [one.name for one in session.participants if one.since <= at]
-        message = f"Session {name} of {caller.name(session.item)} as of {timestamp(at)}."
-        past = {"as_of": timestamp(at), "since": view.since(session, at, then, now)}
-        body = view.body(then, joined, set(), asked.size)
-        return _report({**self._done(caller, name, message), **past, **body}, asked.size)
-
-    async def rows(self, caller: Caller, asked: tools.SessionList) -> tools.SessionRows:
-        item = caller.item(asked.item) if asked.item else None
-        found = sorted(
-            (one.closed is not None, -one.index, name, one)
-            for name, one in SESSIONS.of(caller.state).items()
-            if one.item.repo in caller.sees and item in (None, one.item)
+    async def show(self, caller: Caller, request: tools.SessionShow) -> tools.SessionReport:
+        """Return the contents of a session as they are now, or as they were at the requested time."""
+        session_id, session = await self._resolve_with_catch_up(caller, request.session)
+        if request.timestamp is None:
+            message = f"Session {session_id} of {caller.name(session.item)}."
+            return await self._build_report(caller, session_id, {"message": message}, request.size)
+        session_id, session, as_of = _resolve_session_at_time(
+            caller, request.session, request.timestamp
         )
-        listed: list[tools.SessionRow] = [
-            {**view.head(caller, name, one), "participants": [who.name for who in one.participants]}
-            for *_, name, one in found[:LISTED]
+        past_contents = await self._sessions.read_contents(session_id, as_of)
+        current_contents = await self._sessions.read_contents(session_id)
+        participant_names = [
+            participant.name for participant in session.participants if participant.since <= as_of
         ]
-        more = f"; the first {LISTED} are listed, so name an issue" if found[LISTED:] else ""
-        return {"ok": True, "message": f"Sessions: {len(found)}{more}.", "sessions": listed}
-
-    async def restore(self, caller: Caller, asked: tools.SessionRestore) -> tools.SessionReport:
-        (name, session, at) = _then(caller, asked.session, asked.timestamp)
-        new = self._new_id()
-        call = replace(
-            _call(caller, name, SessionVerb.OPEN), session=new, source=RestoreSource(name, at)
+        message = f"Session {session_id} of {caller.name(session.item)} as of {timestamp(as_of)}."
+        past = {
+            "as_of": timestamp(as_of),
+            "since": view.describe_changes_since(session, as_of, past_contents, current_contents),
+        }
+        body = view.format_session_contents(past_contents, participant_names, set(), request.size)
+        return _fit_report(
+            {**self._build_outcome(caller, session_id, message), **past, **body}, request.size
         )
-        then = await self._sessions.contents(name, at)
-        now = await self._sessions.contents(name)
+
+    async def list_sessions(self, caller: Caller, request: tools.SessionList) -> tools.SessionRows:
+        """List the sessions that the caller may see: open before closed, and then the newest first."""
+        item = caller.item(request.item) if request.item else None
+        visible_sessions = sorted(
+            (session.closed is not None, -session.index, session_id, session)
+            for session_id, session in SESSIONS.of(caller.state).items()
+            if session.item.repo in caller.sees and item in (None, session.item)
+        )
+        rows: list[tools.SessionRow] = [
+            {
+                **view.format_session_head(caller, session_id, session),
+                "participants": [participant.name for participant in session.participants],
+            }
+            for *_, session_id, session in visible_sessions[:MAX_LISTED_SESSIONS]
+        ]
+        more = (
+            f"; the first {MAX_LISTED_SESSIONS} are listed, so name an issue"
+            if visible_sessions[MAX_LISTED_SESSIONS:]
+            else ""
+        )
+        return {
+            "ok": True,
+            "message": f"Sessions: {len(visible_sessions)}{more}.",
+            "sessions": rows,
+        }
+
+    async def restore(self, caller: Caller, request: tools.SessionRestore) -> tools.SessionReport:
+        """Copy a session as it was at the requested time into a new session, and return the contents of the copy."""
+        (session_id, session, as_of) = _resolve_session_at_time(
+            caller, request.session, request.timestamp
+        )
+        new_id = self._generate_session_id()
+        call = replace(
+            _build_session_call(caller, session_id, SessionVerb.OPEN),
+            session=new_id,
+            source=RestoreSource(session_id, as_of),
+        )
+        past_contents = await self._sessions.read_contents(session_id, as_of)
+        current_contents = await self._sessions.read_contents(session_id)
 
         async def copy() -> None:
-            await commit_call(self._calls, replace(call, replicas=session.replicas))
-            await self._sessions.copy(name, at, new)
+            await commit_session_call(self._calls, replace(call, replicas=session.replicas))
+            await self._sessions.copy_edits(session_id, as_of, new_id)
 
         await asyncio.shield(copy())  # if the caller leaves, the new session must not stay empty
-        message = f"Session {new} is a copy of {name} as of {timestamp(at)}."
+        message = f"Session {new_id} is a copy of {session_id} as of {timestamp(as_of)}."
         if session.closed is None:
-            message += f" {name} stays open; {caller.name(session.item)} now means {new}."
-        if then.unheard:
+            message += f" {session_id} stays open; {caller.name(session.item)} now means {new_id}."
+        if past_contents.unheard:
             message += " Some replicas did not answer, so notes may be missing."
-        more = {"message": message, "since": view.since(session, at, then, now)}
-        return await self._shown(caller, new, more)
+        extra_fields = {
+            "message": message,
+            "since": view.describe_changes_since(session, as_of, past_contents, current_contents),
+        }
+        return await self._build_report(caller, new_id, extra_fields)
 
-    async def erase(self, caller: Caller, asked: tools.SessionErase) -> tools.SessionOutcome:
+    async def erase(self, caller: Caller, request: tools.SessionErase) -> tools.SessionOutcome:
+        """Erase one note, the pad, or everything in a session."""
         if caller.grant == OPERATOR:  # `ecos erase` also erases what is out of reach
             repos = caller.sees | find_unreachable_repos(caller.state)
             caller = dataclasses.replace(caller, sees=repos, works=repos)
-        call = _call(caller, asked.session, SessionVerb.ERASE)
-        what = asked.note.strip().lower()
-        message = await _erase(caller, call, what, self._calls, self._sessions)
-        return self._done(caller, call.session, message)
+        call = _build_session_call(caller, request.session, SessionVerb.ERASE)
+        target = request.note.strip().lower()
+        message = await _erase_from_sessions(caller, call, target, self._calls, self._sessions)
+        return self._build_outcome(caller, call.session, message)
 
-    async def close(self, caller: Caller, asked: tools.SessionClose) -> tools.SessionOutcome:
-        await commit_call(self._calls, call := _call(caller, asked.session, SessionVerb.CLOSE))
-        notes = (await self._sessions.contents(call.session)).notes
+    async def close(self, caller: Caller, request: tools.SessionClose) -> tools.SessionOutcome:
+        await commit_session_call(
+            self._calls, call := _build_session_call(caller, request.session, SessionVerb.CLOSE)
+        )
+        notes = (await self._sessions.read_contents(call.session)).notes
         result = "It has no findings or decisions to propose."
-        if any(one.kind in (NoteKind.FINDING, NoteKind.DECISION) for one in notes):
+        if any(note.kind in (NoteKind.FINDING, NoteKind.DECISION) for note in notes):
             result = f"Its findings and decisions will be proposed in {caller.name(call.item)}."
-        other, session = _named(caller, str(caller.name(call.item)))
+        other_id, session = _resolve_session(caller, str(caller.name(call.item)))
         if session.closed is None:
-            result += f" {caller.name(call.item)} now means {other}, which is still open."
-        return self._done(caller, call.session, f"Session {call.session} is closed. {result}")
+            result += f" {caller.name(call.item)} now means {other_id}, which is still open."
+        return self._build_outcome(
+            caller, call.session, f"Session {call.session} is closed. {result}"
+        )
 
-    async def _current(self, caller: Caller, words: str) -> tuple[SessionId, Session]:
-        """For the tools that a replica also answers while it is cut off: all but eventual sessions need the group."""
+    async def _resolve_with_catch_up(
+        self, caller: Caller, reference: str
+    ) -> tuple[SessionId, Session]:
+        """Resolve a reference to a session, first catching up with the group unless it is a known eventual session.
+
+        This is for the tools that a replica also answers while it is cut off. All but eventual sessions need
+        the group.
+        """
         try:
-            if (found := _named(caller, words))[1].strategy is Strategy.EVENTUAL:
-                return found
+            if (resolved := _resolve_session(caller, reference))[1].strategy is Strategy.EVENTUAL:
+                return resolved
         except UserMistake:
             pass  # it may be new
         await self._group.catch_up()
-        return _named(caller, words)
+        return _resolve_session(caller, reference)
 
-    async def _shown(
-        self, caller: Caller, name: SessionId, more: JsonObject, size: int = tools.SIZE
+    async def _build_report(
+        self,
+        caller: Caller,
+        session_id: SessionId,
+        extra_fields: JsonObject,
+        size: int = tools.DEFAULT_REPORT_SIZE,
     ) -> tools.SessionReport:
-        contents = await self._sessions.contents(name)
-        session = _named(caller, name)[1]
-        result = {**self._done(caller, name, ""), **more}
-        result["sync"] = view.sync(name, session, self._sessions)
+        """Build the report with a session's current contents and ``extra_fields``, cut to ``size`` characters."""
+        contents = await self._sessions.read_contents(session_id)
+        session = _resolve_session(caller, session_id)[1]
+        result = {**self._build_outcome(caller, session_id, ""), **extra_fields}
+        result["sync"] = view.describe_sync_status(session_id, session, self._sessions)
         if session.strategy is Strategy.EVENTUAL:
-            result["path"] = f"/sessions/{name}"
-        joined = [one.name for one in session.participants]
-        result |= view.body(contents, joined, self._sessions.present(name), size)
-        return _report(result, size)
+            result["path"] = f"/sessions/{session_id}"
+        participant_names = [participant.name for participant in session.participants]
+        result |= view.format_session_contents(
+            contents, participant_names, self._sessions.list_present_participants(session_id), size
+        )
+        return _fit_report(result, size)
 
-    def _done(self, caller: Caller, name: SessionId, message: str) -> tools.SessionOutcome:
-        session = _named(caller, name)[1]
-        warned = [*warnings(session, self._sessions.filled(name), caller.ports.now())]
-        warned += [MISSING] if self._sessions.is_missing(name) else []
+    def _build_outcome(
+        self, caller: Caller, session_id: SessionId, message: str
+    ) -> tools.SessionOutcome:
+        """Build the result of a successful call, with ``message``, the session's basic fields and its warnings."""
+        session = _resolve_session(caller, session_id)[1]
+        all_warnings = [
+            *list_limit_warnings(
+                session, self._sessions.get_used_size_share(session_id), caller.ports.now()
+            )
+        ]
+        all_warnings += (
+            [DOCUMENT_MISSING_MESSAGE] if self._sessions.is_document_missing(session_id) else []
+        )
         return {
             "ok": True,
             "message": message,
-            **view.head(caller, name, session),
-            "warnings": warned,
+            **view.format_session_head(caller, session_id, session),
+            "warnings": all_warnings,
         }
 
-    def _new_id(self) -> SessionId:
+    def _generate_session_id(self) -> SessionId:
         return SessionId(self._calls.salt()[-4:].hex())
 
 
-def _report(result: JsonObject, size: int) -> tools.SessionReport:
-    return cast("tools.SessionReport", fitted(result, size, view.LISTS, ("pad",)))
+def _fit_report(result: JsonObject, size: int) -> tools.SessionReport:
+    """Shorten the lists and the pad of a report so that it fits into ``size`` characters."""
+    return cast("tools.SessionReport", fitted(result, size, view.REPORT_LIST_FIELDS, ("pad",)))
 
 
-async def commit_call(calls: Calls, call: SessionCalled, *texts: Text) -> None:
-    """Raises UserMistake if it is refused, and Outage. A call that changes nothing does not enter the log."""
-    tried = act(call, calls.replica.state, calls.ports.now())
-    changes = tried and isinstance(tried, tuple)
-    messages = (await calls.decide(call, *texts))[1] if changes else (tried,)
+async def commit_session_call(calls: Calls, call: SessionCalled, *texts: Text) -> None:
+    """Put a call on a session into the log, and wait for its decision.
+
+    A call that changes nothing does not enter the log. Raises UserMistake if the call is refused, and Outage.
+    """
+    dry_run = evaluate_session_call(call, calls.replica.state, calls.ports.now())
+    has_effect = dry_run and isinstance(dry_run, tuple)
+    messages = (await calls.decide(call, *texts))[1] if has_effect else (dry_run,)
     for message in messages:
         if isinstance(message, SessionRefused):
-            raise UserMistake(str(refusal(message)))
+            raise UserMistake(str(render_refusal(message)))
 
 
-def _meant(caller: Caller, words: str) -> list[tuple[SessionId, Session]]:
-    """At least one. Raises UserMistake, the same for a hidden session as for one that does not exist."""
-    if re.search("[#/]", words):
-        if found := list_item_sessions(item := caller.item(words), caller.state):
-            return found
+def _find_referenced_sessions(caller: Caller, reference: str) -> list[tuple[SessionId, Session]]:
+    """Return the session with the id ``reference``, or all sessions of the issue that it names. There is at least one.
+
+    Raises UserMistake, which is the same for a hidden session as for one that does not exist.
+    """
+    if re.search("[#/]", reference):
+        if item_sessions := list_item_sessions(item := caller.item(reference), caller.state):
+            return item_sessions
         raise UserMistake(f"{caller.name(item)} has no session: create one first")
-    session = SESSIONS.of(caller.state).get(name := SessionId(words.strip().lower()))
+    session = SESSIONS.of(caller.state).get(session_id := SessionId(reference.strip().lower()))
     if session is None or session.item.repo not in caller.sees:
         raise UserMistake(
-            f"{quoted(words)} is no session that you can see: give its id, or its issue as REPO#12"
+            f"{quoted(reference)} is no session that you can see: give its id, or its issue as REPO#12"
         )
-    return [(name, session)]
+    return [(session_id, session)]
 
 
-def _named(caller: Caller, words: str) -> tuple[SessionId, Session]:
-    return _meant(caller, words)[0]
+def _resolve_session(caller: Caller, reference: str) -> tuple[SessionId, Session]:
+    """Return the session with the id ``reference``, or the current session of the issue that it names."""
+    return _find_referenced_sessions(caller, reference)[0]
 
 
-def _then(caller: Caller, words: str, time: str) -> tuple[SessionId, Session, Instant]:
-    """Of the sessions of an issue, the last one that had been opened by then. A time to come means now."""
-    found = _meant(caller, words)
+def _resolve_session_at_time(
+    caller: Caller, reference: str, time: str
+) -> tuple[SessionId, Session, Instant]:
+    """Return the session that ``reference`` meant at ``time``, with its id and the parsed time.
+
+    Of the sessions of an issue, that is the last one that had been opened by then. A time in the future means
+    now.
+    """
+    candidates = _find_referenced_sessions(caller, reference)
     instant = parse_iso_time(time)
     if instant is None:
         raise UserMistake(f"{quoted(time)} is no time: write 2025-11-05T20:00:00Z")
-    if then := find_last_opened_session(found, at := min(instant, caller.ports.now())):
-        return *then, at
-    first = timestamp(min(one.opened for _, one in found))
-    raise UserMistake(f"the session was opened at {first}: give a later time")
+    if session_at_time := find_last_opened_session(
+        candidates, as_of := min(instant, caller.ports.now())
+    ):
+        return *session_at_time, as_of
+    first_opened = timestamp(min(session.opened for _, session in candidates))
+    raise UserMistake(f"the session was opened at {first_opened}: give a later time")
 
 
-def _call(caller: Caller, words: str, verb: SessionVerb) -> SessionCalled:
-    """Raises UserMistake unless the caller may work on the session's issue."""
-    name, session = _named(caller, words)
-    return SessionCalled(caller.may_work_on(session.item), verb, name, caller.holder)
+def _build_session_call(caller: Caller, reference: str, verb: SessionVerb) -> SessionCalled:
+    """Build a call of ``verb`` on the referenced session. Raises UserMistake unless the caller may work on
+    its issue.
+    """
+    session_id, session = _resolve_session(caller, reference)
+    return SessionCalled(caller.may_work_on(session.item), verb, session_id, caller.holder)
 
 
-async def _erase(
-    caller: Caller, call: SessionCalled, what: str, calls: Calls, sessions: Sessions
+async def _erase_from_sessions(
+    caller: Caller, call: SessionCalled, target: str, calls: Calls, sessions: SessionService
 ) -> str:
-    """``what``: a key of ``WHOLE``, or the id of a note, which goes from all sessions. Returns a message."""
-    contents = await sessions.contents(call.session)
-    notes = {one for one in contents.notes if what in ("all", one.id)}
-    tasks = {normalize_task_name(one.text) for one in notes if one.kind in TASK_KINDS}
+    """Erase ``target`` from a session and its copies, and return a message that says what was done.
+
+    ``target`` is a key of ``BULK_ERASURE_TARGETS``, or the id of a note. A note is erased from all sessions
+    of the issue.
+    """
+    contents = await sessions.read_contents(call.session)
+    notes = {note for note in contents.notes if target in ("all", note.id)}
+    tasks = {normalize_task_name(note.text) for note in notes if note.kind in TASK_KINDS}
     notes |= {
-        one
-        for one in contents.notes
-        if one.kind in TASK_KINDS and normalize_task_name(one.text) in tasks
+        note
+        for note in contents.notes
+        if note.kind in TASK_KINDS and normalize_task_name(note.text) in tasks
     }
-    every = dict(list_item_sessions(call.item, caller.state))
-    await _check_erasure(caller, call, what, notes, every)
-    meant = _with_copies(call.session, every) if what in WHOLE else {*every}
-    kept = {one.words.text for name in every.keys() - meant for one in every[name].logged}
-    pad = await sessions.erasures(call.session, (), pad=what in WHOLE)
-    changed = []
-    shared = False
+    item_sessions = dict(list_item_sessions(call.item, caller.state))
+    await _validate_erasure(caller, call, target, notes, item_sessions)
+    affected_ids = (
+        _collect_session_and_copies(call.session, item_sessions)
+        if target in BULK_ERASURE_TARGETS
+        else {*item_sessions}
+    )
+    kept_texts = {
+        logged_note.words.text
+        for session_id in item_sessions.keys() - affected_ids
+        for logged_note in item_sessions[session_id].logged
+    }
+    pad_erasures = await sessions.build_erasures(
+        call.session, (), pad=target in BULK_ERASURE_TARGETS
+    )
+    changed_copies = []
+    has_shared_notes = False
     texts = {
-        name: {one.words.text for one in every[name].logged if one.load_note(caller.words) in notes}
-        for name in meant
+        session_id: {
+            logged_note.words.text
+            for logged_note in item_sessions[session_id].logged
+            if logged_note.load_note(caller.words) in notes
+        }
+        for session_id in affected_ids
     }
-    for name in sorted(meant):
-        if erasures := (*await sessions.erasures(name, notes, pad=False), *pad):
-            await commit_call(calls, replace(call, session=name, erasures=erasures))
-        if gone := texts[name] - kept:
-            await _erase_texts(calls, sorted(gone), f"{call.by} erased it in session {name}")
-        if (erasures or gone) and name != call.session:
-            changed.append(name)
-        shared = shared or gone != texts[name]
-    await sessions.documents.follow()
-    erased = (
-        f"{WHOLE.get(what, f'Note {what}')} of session {call.session} is erased.",
-        changed and f"So is its copy in {', '.join(changed)}.",
+    for session_id in sorted(affected_ids):
+        if erasures := (
+            *await sessions.build_erasures(session_id, notes, pad=False),
+            *pad_erasures,
+        ):
+            await commit_session_call(calls, replace(call, session=session_id, erasures=erasures))
+        if erasable_texts := texts[session_id] - kept_texts:
+            await _erase_texts(
+                calls, sorted(erasable_texts), f"{call.by} erased it in session {session_id}"
+            )
+        if (erasures or erasable_texts) and session_id != call.session:
+            changed_copies.append(session_id)
+        has_shared_notes = has_shared_notes or erasable_texts != texts[session_id]
+    await sessions.documents.sync_with_log()
+    sentences = (
+        f"{BULK_ERASURE_TARGETS.get(target, f'Note {target}')} of session {call.session} is erased.",
+        changed_copies and f"So is its copy in {', '.join(changed_copies)}.",
         notes and "If a reply or an approved section on GitHub shows it, remove it there.",
-        shared and "Some notes stay, since the original session shares them: erase them there.",
+        has_shared_notes
+        and "Some notes stay, since the original session shares them: erase them there.",
         contents.unheard
         and "Unreachable replicas erase it when they return. Edits that only they have are not erased.",
     )
-    return " ".join(str(one) for one in erased if one)
+    return " ".join(str(sentence) for sentence in sentences if sentence)
 
 
-async def _erase_texts(calls: Calls, texts: list[TextId], why: str) -> None:
-    """Returns when this replica has erased them."""
-    entry = codec.encode(Erased(tuple(texts), why), f"call:{calls.salt().hex()}")
+async def _erase_texts(calls: Calls, texts: list[TextId], reason: str) -> None:
+    """Log the erasure of ``texts``, and return when this replica has erased them."""
+    entry = codec.encode(Erased(tuple(texts), reason), f"call:{calls.salt().hex()}")
     index = await commit(calls.ports.log, entry)
     await calls.replica.wait_until(lambda: calls.replica.state.applied >= index)
 
 
-async def _check_erasure(
+async def _validate_erasure(
     caller: Caller,
     call: SessionCalled,
-    what: str,
+    target: str,
     notes: set[Note],
-    every: dict[SessionId, Session],
+    item_sessions: dict[SessionId, Session],
 ) -> None:
-    """A comment may contain several notes, and the ledger may have several versions of it."""
-    if what not in WHOLE:
+    """Raise UserMistake if ``target`` does not exist, was written in a comment, or is not the caller's to erase.
+
+    A note from a comment cannot be erased here, since a comment may contain several notes, and the ledger may
+    have several versions of it.
+    """
+    if target not in BULK_ERASURE_TARGETS:
         if not notes:
             raise UserMistake(
-                f"session {call.session} has no note {quoted(what)}: give a note's id"
+                f"session {call.session} has no note {quoted(target)}: give a note's id"
             )
-        logged = (one for session in every.values() for one in session.logged)
-        if any(one.words.start and one.load_note(caller.words) in notes for one in logged):
+        logged = (
+            logged_note for session in item_sessions.values() for logged_note in session.logged
+        )
+        if any(
+            logged_note.words.start and logged_note.load_note(caller.words) in notes
+            for logged_note in logged
+        ):
             raise UserMistake(
                 "this note was written on GitHub: delete its comment, or give the comment's address to "
                 "`ecos erase`; both erase all notes of that comment"
             )
     if caller.holder != TERMINAL_HOLDER and (
-        what in WHOLE or {one.by for one in notes} != {str(call.by)}
+        target in BULK_ERASURE_TARGETS or {note.by for note in notes} != {str(call.by)}
     ):
         roles = await caller.access.roles(caller.grant, [call.item.repo])
         if not roles[call.item.repo].is_at_least(Permission.MAINTAIN):
@@ -350,6 +477,15 @@ async def _check_erasure(
             )
 
 
-def _with_copies(name: SessionId, every: dict[SessionId, Session]) -> set[SessionId]:
-    copies = (other for other, one in every.items() if one.source and one.source.session == name)
-    return ({name} & every.keys()).union(*(_with_copies(one, every) for one in copies))
+def _collect_session_and_copies(
+    session_id: SessionId, item_sessions: dict[SessionId, Session]
+) -> set[SessionId]:
+    """Return the id of a session together with the ids of all its copies, including the copies of copies."""
+    copies = (
+        other_id
+        for other_id, session in item_sessions.items()
+        if session.source and session.source.session == session_id
+    )
+    return ({session_id} & item_sessions.keys()).union(
+        *(_collect_session_and_copies(copy_id, item_sessions) for copy_id in copies)
+    )

@@ -1,6 +1,8 @@
-"""Decides which part of a client's update is accepted: its own new edits whose predecessors are here. Pure.
+"""Decides which part of a client's update is accepted: its own new edits whose predecessors are here. This
+module is pure.
 
-A client that connects also sends what it got from others. That part is left to gossip, since it could be forged.
+A client that connects also sends what it got from others. That part is left to gossip, since it could be
+forged.
 """
 
 import re
@@ -9,99 +11,136 @@ from collections.abc import Collection, Iterator, Sequence
 
 from bot.errors import UserMistake
 from bot.features.sessions.yjs.document import Document
-from bot.features.sessions.yjs.ranges import Ranges
-from bot.features.sessions.yjs.update import UNCHANGED, Insertion, Update
+from bot.features.sessions.yjs.ranges import IdRangeSet
+from bot.features.sessions.yjs.update import IMMUTABLE_NOTE_MESSAGE, Insertion, Update
 from bot.frozen import dataclass
 from bot.record.session import Note
 from bot.state.feature_tables.sessions import MAX_NOTE_CHARACTERS
 from bot.vocabulary import Duration, Instant
 
-AHEAD = Duration(300_000)
-"""How far a client's clock may be ahead."""
-_KEY = re.compile(r"[\w.:-]{1,64}", re.ASCII)
+MAX_CLOCK_SKEW = Duration(300_000)
+"""How far a client's wall clock may be ahead of the replica's."""
+_NOTE_KEY_PATTERN = re.compile(r"[\w.:-]{1,64}", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
-class Checked:
-    """``early``: a part depends on edits that this replica lacks, so the client has to send it again.
-
-    ``foreign``: the other clients whose new edits the update has. ``deletes_notes``: it tried to; that was left out.
-    """
+class CheckedUpdate:
+    """The accepted part of a client's update, and what was left out of it."""
 
     accepted: Update
     early: bool
+    """Whether a part depends on edits that this replica lacks, so that the client has to send it again."""
     foreign: frozenset[int]
+    """The other Yjs clients whose new edits the update contains."""
     deletes_notes: bool
+    """Whether the update tried to delete notes. Those deletions were left out."""
 
 
-def check(
-    update: Update, document: Document, name: str, clients: Collection[int], now: Instant
-) -> Checked:
-    """``clients``: the ids under which ``name`` may write. Raises UserMistake."""
+def check_update(
+    update: Update, document: Document, agent_name: str, own_clients: Collection[int], now: Instant
+) -> CheckedUpdate:
+    """Validate a client's update against ``document``, and return the part that is accepted. Raises UserMistake.
+
+    ``own_clients`` holds the Yjs client ids under which the agent may write.
+    """
     clocks = defaultdict(int, document.clocks)
-    new = [one for one in update.insertions if one.end > clocks[one.client]]
-    own = [one for one in new if one.client in clients]
-    keyed = {(one.client, one.clock) for one in own if one.key is not None}
-    for one in own:
-        _check_note(one, name, now)
-        if any(near in document.keyed or near in keyed for near in (one.left, one.right) if near):
-            raise UserMistake(UNCHANGED)
-    insertions = tuple(_in_order(own, clocks))
-    deletions = document.deleted.outside(Ranges(sorted(update.deletions)))
-    gone = Ranges((one.client, one.clock, one.end) for one in insertions if not one.content)
-    known = gone.outside((one, start, min(end, clocks[one])) for one, start, end in deletions)
-    notes = Ranges((client, clock, clock + 1) for client, clock in keyed)
-    in_pad = notes.outside(document.keyed.outside(known))
-    accepted = Update(insertions, tuple(in_pad))
-    _check_cuts(accepted, document)
-    early = any(one.end > clocks[one.client] for one in own)
-    return Checked(
+    new_insertions = [
+        insertion for insertion in update.insertions if insertion.end > clocks[insertion.client]
+    ]
+    own_insertions = [insertion for insertion in new_insertions if insertion.client in own_clients]
+    note_ids = {
+        (insertion.client, insertion.clock)
+        for insertion in own_insertions
+        if insertion.key is not None
+    }
+    for insertion in own_insertions:
+        _validate_note(insertion, agent_name, now)
+        if any(
+            neighbor in document.note_ids or neighbor in note_ids
+            for neighbor in (insertion.left, insertion.right)
+            if neighbor
+        ):
+            raise UserMistake(IMMUTABLE_NOTE_MESSAGE)
+    insertions = tuple(_order_by_dependencies(own_insertions, clocks))
+    deletions = document.deleted_ids.subtract_from(IdRangeSet(sorted(update.deletions)))
+    inserted_as_deleted = IdRangeSet(
+        (insertion.client, insertion.clock, insertion.end)
+        for insertion in insertions
+        if not insertion.content
+    )
+    known_deletions = inserted_as_deleted.subtract_from(
+        (client, start, min(end, clocks[client])) for client, start, end in deletions
+    )
+    new_note_ranges = IdRangeSet((client, clock, clock + 1) for client, clock in note_ids)
+    pad_deletions = new_note_ranges.subtract_from(document.note_ids.subtract_from(known_deletions))
+    accepted = Update(insertions, tuple(pad_deletions))
+    _reject_split_surrogates(accepted, document)
+    has_early_insertions = any(
+        insertion.end > clocks[insertion.client] for insertion in own_insertions
+    )
+    return CheckedUpdate(
         accepted=accepted,
-        early=early or any(end > clocks[client] for client, _, end in deletions),
-        foreign=frozenset(one.client for one in new).difference(clients),
-        deletes_notes=in_pad != known,
+        early=has_early_insertions or any(end > clocks[client] for client, _, end in deletions),
+        foreign=frozenset(insertion.client for insertion in new_insertions).difference(own_clients),
+        deletes_notes=pad_deletions != known_deletions,
     )
 
 
-def _check_note(one: Insertion, name: str, now: Instant) -> None:
-    if one.key is None:
+def _validate_note(insertion: Insertion, agent_name: str, now: Instant) -> None:
+    """Raise UserMistake if ``insertion`` is a note with a wrong author, key, length or time."""
+    if insertion.key is None:
         return
-    owner, _, rest = one.key.partition("/")
-    note = one.content if isinstance(one.content, Note) else None
-    if owner != name or (note and note.by != name):
-        raise UserMistake(f"write in your own name: `by` is {name}, and keys begin with {name}/")
-    if not _KEY.fullmatch(rest):
-        raise UserMistake(f"a key is {name}/ and up to 64 letters, digits, '.', ':', '-' and '_'")
+    owner, _, key_suffix = insertion.key.partition("/")
+    note = insertion.content if isinstance(insertion.content, Note) else None
+    if owner != agent_name or (note and note.by != agent_name):
+        raise UserMistake(
+            f"write in your own name: `by` is {agent_name}, and keys begin with {agent_name}/"
+        )
+    if not _NOTE_KEY_PATTERN.fullmatch(key_suffix):
+        raise UserMistake(
+            f"a key is {agent_name}/ and up to 64 letters, digits, '.', ':', '-' and '_'"
+        )
     if note and (not note.text.strip() or len(note.text) > MAX_NOTE_CHARACTERS):
         raise UserMistake(f"a note has 1 to {MAX_NOTE_CHARACTERS:,} characters")
-    if note and note.at > now + AHEAD:
+    if note and note.at > now + MAX_CLOCK_SKEW:
         raise UserMistake("`at` is in the future: use Date.now(), and check your clock")
 
 
-def _check_cuts(update: Update, document: Document) -> None:
-    """Refuse an edit that splits a surrogate pair: Yjs and pycrdt would get different texts."""
+def _reject_split_surrogates(update: Update, document: Document) -> None:
+    """Raise UserMistake if an edit splits a surrogate pair, since Yjs and pycrdt would then get different texts."""
     cuts = {(client, edge) for client, *edges in update.deletions for edge in edges}
-    cuts.update(one.right for one in update.insertions if one.right)
-    cuts.update((one.left[0], one.left[1] + 1) for one in update.insertions if one.left)
-    new = (half for one in update.insertions for half in one.halves)
-    if cuts & document.halves or not cuts.isdisjoint(new):
+    cuts.update(insertion.right for insertion in update.insertions if insertion.right)
+    cuts.update(
+        (insertion.left[0], insertion.left[1] + 1)
+        for insertion in update.insertions
+        if insertion.left
+    )
+    new_halves = (half for insertion in update.insertions for half in insertion.low_surrogate_ids)
+    if cuts & document.low_surrogate_ids or not cuts.isdisjoint(new_halves):
         raise UserMistake("an edit splits an emoji in the pad: insert and delete whole characters")
 
 
-def _in_order(own: Sequence[Insertion], clocks: defaultdict[int, int]) -> Iterator[Insertion]:
-    """The insertions in dependency order, as far as that is possible. Advances ``clocks``."""
+def _order_by_dependencies(
+    insertions: Sequence[Insertion], clocks: defaultdict[int, int]
+) -> Iterator[Insertion]:
+    """Yield the insertions in dependency order, leaving out those whose predecessors are missing.
+
+    ``clocks`` is advanced past each insertion that is yielded.
+    """
     queues: defaultdict[int, deque[Insertion]] = defaultdict(deque)
-    for one in own:
-        queues[one.client].append(one)
-    due = [*queues]
-    blocked = defaultdict[int, list[int]](list)
-    while due:
-        queue = queues[client := due.pop()]
+    for insertion in insertions:
+        queues[insertion.client].append(insertion)
+    ready_clients = [*queues]
+    blocked_clients = defaultdict[int, list[int]](list)
+    while ready_clients:
+        queue = queues[client := ready_clients.pop()]
         while queue:
-            if missing := [other for other, clock in queue[0].needs if clock >= clocks[other]]:
-                blocked[missing[0]].append(client)
+            if missing := [
+                other for other, clock in queue[0].dependencies if clock >= clocks[other]
+            ]:
+                blocked_clients[missing[0]].append(client)
                 break
-            if (one := queue.popleft()).end > clocks[client]:
-                yield one.part(clocks[client], one.end)
-                clocks[client] = one.end
-                due += blocked.pop(client, ())
+            if (insertion := queue.popleft()).end > clocks[client]:
+                yield insertion.slice_by_clock(clocks[client], insertion.end)
+                clocks[client] = insertion.end
+                ready_clients += blocked_clients.pop(client, ())

@@ -7,61 +7,80 @@ from heapq import heappop, heappush
 from typing import Any
 
 from bot.errors import UserMistake
-from bot.features.sessions.yjs.binary import Reader, pack
-from bot.features.sessions.yjs.ranges import Ranges
-from bot.features.sessions.yjs.update import NOTES, PAD, Id, Insertion, Update, decode, encode
+from bot.features.sessions.yjs.binary import BinaryReader, pack_values
+from bot.features.sessions.yjs.ranges import IdRangeSet
+from bot.features.sessions.yjs.update import (
+    NOTES_MAP_NAME,
+    PAD_TEXT_NAME,
+    Insertion,
+    Update,
+    YjsId,
+    decode_update,
+    encode_update,
+)
 from bot.record.session import Erasure, Note
 from bot.state.feature_tables.sessions import LoggedNote
 from bot.vocabulary import TextId
 
-RESERVED = range(2**32, 2**33)
-"""Client ids under which replicas write. Yjs picks lower ones; pycrdt picks one of these once in two million."""
-LOG = RESERVED[0]
-"""The client of the notes from the log. Each replica adds them by itself, with the same clocks."""
+RESERVED_CLIENT_IDS = range(2**32, 2**33)
+"""The Yjs client ids under which replicas write. Yjs picks lower ones; pycrdt picks one of these once in two
+million.
+"""
+LOG_CLIENT_ID = RESERVED_CLIENT_IDS[0]
+"""The Yjs client id of the notes that come from the log. Each replica adds them by itself, with the same clocks."""
 
 
 class Document:
-    """``clocks``: how much of each client is merged. ``keyed``: the ids that are not part of the pad.
+    """The Yjs document of one session, with indexes of its notes and of the ids that it contains."""
 
-    ``notes`` and ``written`` include updates that wait for earlier ones. ``merged`` is called with each merged update.
-    """
-
-    def __init__(self, merged: Callable[[bytes], None] = lambda _: None) -> None:
+    def __init__(self, on_merged: Callable[[bytes], None] = lambda _: None) -> None:
+        """Create an empty document. ``on_merged`` is called with each update that is merged."""
         self.clocks: dict[int, int] = {}
-        self.keyed = Ranges()
-        self.deleted = Ranges()
-        self.written = Ranges()
-        self.notes: defaultdict[Note, set[Id]] = defaultdict(set)
-        self.halves: set[Id] = set()
-        self._merged = merged
+        """For each Yjs client, the clock up to which its edits are merged."""
+        self.note_ids = IdRangeSet()
+        """The merged ids that belong to notes, and so are not part of the pad."""
+        self.deleted_ids = IdRangeSet()
+        self.inserted_ids = IdRangeSet()
+        """The ids of all insertions, including those of updates that wait for earlier ones."""
+        self.notes: defaultdict[Note, set[YjsId]] = defaultdict(set)
+        """Each note with its ids, including the notes of updates that wait for earlier ones."""
+        self.low_surrogate_ids: set[YjsId] = set()
+        """The ids of the second UTF-16 unit of each character that has two."""
+        self._on_merged = on_merged
         from pycrdt import Doc, Map, Text  # noqa: PLC0415 a bot without sessions does not load it
 
         self._pad = Text()
-        self._doc: Doc[Any] = Doc({NOTES: Map(), PAD: self._pad})
-        self._waiting: defaultdict[int, list[tuple[int, bytes]]] = defaultdict(list)
+        self._doc: Doc[Any] = Doc({NOTES_MAP_NAME: Map(), PAD_TEXT_NAME: self._pad})
+        self._waiting_updates: defaultdict[int, list[tuple[int, bytes]]] = defaultdict(list)
+        """For each client, a heap of the updates that wait for an edit of that client, by the clock that they need."""
 
     @property
     def pad(self) -> str:
         return str(self._pad)
 
-    def for_check(self) -> "Document":
-        """A copy against which a thread can check an update, while this one changes."""
+    def copy_for_validation(self) -> "Document":
+        """Return a copy against which another thread can check an update while this document changes."""
         other = copy(self)
         other.clocks = {**self.clocks}
-        other.keyed = self.keyed.copy()
-        other.deleted = self.deleted.copy()
+        other.note_ids = self.note_ids.copy()
+        other.deleted_ids = self.deleted_ids.copy()
         return other
 
-    def state(self) -> bytes:
+    def encode_state_vector(self) -> bytes:
         return self._doc.get_state()
 
-    def beyond(self, state: bytes) -> bytes:
-        """The update for a client with this state vector. Raises UserMistake."""
-        reader = Reader(state)
-        theirs = {reader.number(): reader.number() for _ in range(reader.number())}
-        common = (pack(one, min(end, theirs.get(one, 0))) for one, end in self.clocks.items())
+    def encode_missing_update(self, state_vector: bytes) -> bytes:
+        """Return the update with all that a client with this state vector lacks. Raises UserMistake."""
+        reader = BinaryReader(state_vector)
+        client_clocks = {
+            reader.read_varint(): reader.read_varint() for _ in range(reader.read_varint())
+        }
+        common_clocks = (
+            pack_values(client, min(end, client_clocks.get(client, 0)))
+            for client, end in self.clocks.items()
+        )
         try:
-            return self._doc.get_update(pack(len(self.clocks)) + b"".join(common))
+            return self._doc.get_update(pack_values(len(self.clocks)) + b"".join(common_clocks))
         except BaseException as error:
             if type(error).__name__ != "PanicException":  # pycrdt does not export it
                 raise
@@ -69,59 +88,97 @@ class Document:
                 "a client has damaged the pad: `ecos session --erase pad` repairs it"
             ) from error
 
-    def add(self, update: bytes) -> None:
-        due = [update]
-        while due:
-            read = decode(data := due.pop())
-            for one in read.insertions:
-                self.written.add(one.client, one.clock, one.end)
-                if isinstance(one.content, Note):
-                    self.notes[one.content].add((one.client, one.clock))
-            if missing := self._missing(read):
-                heappush(self._waiting[missing[0]], (missing[1], data))
+    def add_update(self, update: bytes) -> None:
+        """Merge an encoded update and all that waited for it, or keep it until the edits that it depends on
+        have come.
+        """
+        ready_updates = [update]
+        while ready_updates:
+            decoded = decode_update(data := ready_updates.pop())
+            for insertion in decoded.insertions:
+                self.inserted_ids.add(insertion.client, insertion.clock, insertion.end)
+                if isinstance(insertion.content, Note):
+                    self.notes[insertion.content].add((insertion.client, insertion.clock))
+            if missing := self._find_missing_dependency(decoded):
+                heappush(self._waiting_updates[missing[0]], (missing[1], data))
                 continue
-            self._merge(read, data)
-            for client in self._waiting.keys() & {one.client for one in read.insertions}:
-                waiting = self._waiting[client]
+            self._merge_update(decoded, data)
+            for client in self._waiting_updates.keys() & {
+                insertion.client for insertion in decoded.insertions
+            }:
+                waiting = self._waiting_updates[client]
                 while waiting and waiting[0][0] < self.clocks[client]:
-                    due.append(heappop(waiting)[1])
+                    ready_updates.append(heappop(waiting)[1])
 
-    def add_logged(
+    def add_logged_notes(
         self, logged: Sequence[LoggedNote], words: Callable[[TextId], str | None]
     ) -> None:
-        for clock in range(self.clocks.get(LOG, 0), len(logged)):
+        """Add those notes from the log that the document does not have yet."""
+        for clock in range(self.clocks.get(LOG_CLIENT_ID, 0), len(logged)):
             note = logged[clock].load_note(words)
             key = note.key if note else f"/{clock}"
-            self.add(encode(Update((Insertion(LOG, clock, 1, note, key),))))
+            self.add_update(encode_update(Update((Insertion(LOG_CLIENT_ID, clock, 1, note, key),))))
 
-    def erasures(self, notes: Collection[Note], *, pad: bool) -> tuple[Erasure, ...]:
-        """The erasures for ``notes``, except logged ones, and with ``pad`` for all that was ever in the pad."""
-        ids = (one for note in notes for one in self.notes.get(note, ()) if one[0] != LOG)
-        of_notes = Ranges((client, clock, clock + 1) for client, clock in ids)
-        of_pad = (one for one in self.written if pad and self.keyed.outside([one]))
-        return (*(Erasure(*one) for one in of_notes), *(Erasure(*one, pad=True) for one in of_pad))
+    def build_erasures(self, notes: Collection[Note], *, pad: bool) -> tuple[Erasure, ...]:
+        """Return the erasures that remove ``notes``, except logged ones, and with ``pad`` all that was ever
+        in the pad.
+        """
+        ids = (
+            note_id
+            for note in notes
+            for note_id in self.notes.get(note, ())
+            if note_id[0] != LOG_CLIENT_ID
+        )
+        note_ranges = IdRangeSet((client, clock, clock + 1) for client, clock in ids)
+        pad_ranges = (
+            id_range
+            for id_range in self.inserted_ids
+            if pad and self.note_ids.subtract_from([id_range])
+        )
+        return (
+            *(Erasure(*id_range) for id_range in note_ranges),
+            *(Erasure(*id_range, pad=True) for id_range in pad_ranges),
+        )
 
-    def _missing(self, update: Update) -> Id | None:
-        own = Ranges((one.client, one.clock, one.end) for one in update.insertions)
-        needed = [need for one in update.insertions for need in one.needs]
+    def _find_missing_dependency(self, update: Update) -> YjsId | None:
+        """Return an id that ``update`` depends on and that neither it nor the document contains, or ``None``."""
+        own_ids = IdRangeSet(
+            (insertion.client, insertion.clock, insertion.end) for insertion in update.insertions
+        )
+        needed = [need for insertion in update.insertions for need in insertion.dependencies]
         needed += ((client, end - 1) for client, _, end in update.deletions)
-        unknown = (one for one in needed if one[1] >= self.clocks.get(one[0], 0))
-        return next((one for one in unknown if one not in own), None)
+        unknown = (
+            needed_id for needed_id in needed if needed_id[1] >= self.clocks.get(needed_id[0], 0)
+        )
+        return next((needed_id for needed_id in unknown if needed_id not in own_ids), None)
 
-    def _merge(self, update: Update, data: bytes) -> None:
-        """If an insertion arrives without its content, the copy that has the content is deleted."""
-        gone = [(one.client, one.clock, one.end) for one in update.insertions if not one.content]
-        deletions = Ranges((*update.deletions, *gone))
-        known = ((one, self.clocks.get(one.client, 0)) for one in update.insertions)
-        new = tuple(one.part(max(one.clock, at), one.end) for one, at in known if one.end > at)
-        if gone or new != update.insertions:
-            data = encode(Update(new, tuple(deletions)))
+    def _merge_update(self, update: Update, data: bytes) -> None:
+        """Apply the new part of an update whose dependencies are all here, and bring the indexes up to date.
+
+        If an insertion arrives without its content, the copy that has the content is deleted.
+        """
+        contentless_ranges = [
+            (insertion.client, insertion.clock, insertion.end)
+            for insertion in update.insertions
+            if not insertion.content
+        ]
+        deletions = IdRangeSet((*update.deletions, *contentless_ranges))
+        with_merged_clocks = (
+            (insertion, self.clocks.get(insertion.client, 0)) for insertion in update.insertions
+        )
+        new_insertions = tuple(
+            insertion.slice_by_clock(max(insertion.clock, merged_clock), insertion.end)
+            for insertion, merged_clock in with_merged_clocks
+            if insertion.end > merged_clock
+        )
+        if contentless_ranges or new_insertions != update.insertions:
+            data = encode_update(Update(new_insertions, tuple(deletions)))
         self._doc.apply_update(data)
-        for one in new:
-            self.clocks[one.client] = one.end
-            self.halves.update(one.halves)
-            if one.key is not None:
-                self.keyed.add(one.client, one.clock, one.end)
+        for insertion in new_insertions:
+            self.clocks[insertion.client] = insertion.end
+            self.low_surrogate_ids.update(insertion.low_surrogate_ids)
+            if insertion.key is not None:
+                self.note_ids.add(insertion.client, insertion.clock, insertion.end)
         for deletion in deletions:
-            self.deleted.add(*deletion)
-        self._merged(data)
+            self.deleted_ids.add(*deletion)
+        self._on_merged(data)

@@ -1,4 +1,4 @@
-"""The documents of one replica. Keeps store and rooms in step with the log, and implements gossip's ``Streams``."""
+"""The session documents of one replica: keeps their store and rooms in step with the log, and serves gossip."""
 
 import asyncio
 from collections.abc import Callable, Mapping, Sequence
@@ -7,124 +7,144 @@ from time import monotonic
 import structlog
 
 from bot.errors import UserMistake
-from bot.features.sessions.yjs.edit import Eraser, unpacked
+from bot.features.sessions.yjs.edit import Eraser, unpack_edit
 from bot.features.sessions.yjs.room import Room
-from bot.features.sessions.yjs.store import Store
-from bot.features.sessions.yjs.warnings import MISSING
+from bot.features.sessions.yjs.store import EditStore
+from bot.features.sessions.yjs.warnings import DOCUMENT_MISSING_MESSAGE
 from bot.record.session import SessionId, Strategy
 from bot.state.feature_tables.sessions import SESSIONS, Session
 from bot.state.model import State
 from bot.vocabulary import TextId
 
-IDLE = 600.0
-"""Seconds after which a document without editors leaves memory."""
+IDLE_TIMEOUT_SECONDS = 600.0
+"""The time after which a document without editors is unloaded from memory."""
 
 
-class Documents:
-    """Its methods raise Outage if the store fails. ``missing``: the sessions that it lacked at the start."""
+class SessionDocuments:
+    """The stored and the loaded Yjs documents of all sessions on this replica.
+
+    It implements gossip's ``Streams``. Its methods raise Outage if the store fails.
+    """
 
     def __init__(
-        self, store: Store, state: Callable[[], State], words: Callable[[TextId], str | None]
+        self, store: EditStore, state: Callable[[], State], words: Callable[[TextId], str | None]
     ) -> None:
         self.store = store
         self.rooms: dict[str, Room] = {}
-        self.missing: set[str] = set()
-        self.read = store.read
+        self.missing_at_start: set[str] = set()
+        """The sessions that the log had and the store lacked at the start."""
+        self.read = store.read_edits
         self._state = state
         self._words = words
-        self._wanted: dict[str, Session] = {}
+        self._eventual_sessions: dict[str, Session] = {}
         self._lengths: dict[str, dict[str, int]] = {}
-        self._followed: object = None
-        self._turn = asyncio.Lock()
+        self._synced_table: object = None
+        self._lock = asyncio.Lock()
 
     def lengths(self) -> Mapping[str, Mapping[str, int]]:
+        """Return the number of stored edits by session and origin, for the sessions that have a document."""
         return self._lengths
 
     def extend(
         self, topic: str, origin: str, updates: Sequence[bytes], *, own: bool = False
     ) -> None:
-        """Edits that arrive after their erasure are stored without the words. ``own`` ones are merged at once."""
-        edits = [*map(Eraser(self._wanted[topic].erasures), updates)]
-        self.store.extend(topic, origin, edits)
+        """Store new edits of the session ``topic``, and merge them into its document if that is loaded.
+
+        Edits that arrive after their erasure are stored without their content. With ``own``, the edits are
+        merged at once, and otherwise in the background.
+        """
+        edits = [*map(Eraser(self._eventual_sessions[topic].erasures), updates)]
+        self.store.append_edits(topic, origin, edits)
         if (room := self.rooms.get(topic)) and not own:
-            room.add_soon(unpacked(one).update for one in edits)
+            room.merge_in_background(unpack_edit(edit).update for edit in edits)
         elif room:
-            for one in edits:
-                room.document.add(unpacked(one).update)
+            for edit in edits:
+                room.document.add_update(unpack_edit(edit).update)
 
-    async def room(self, name: SessionId) -> Room:
-        """The session's room, loaded and up to date with the log. Raises UserMistake if the session is gone."""
+    async def get_or_load_room(self, session_id: SessionId) -> Room:
+        """Return the session's room, loaded and up to date with the log. Raises UserMistake if the session is gone."""
         while True:
-            await self.follow()
-            if name not in self._wanted:
-                raise UserMistake(f"the session {name} was deleted")
-            if (room := self.rooms.get(name)) and room.backlog:
+            await self.sync_with_log()
+            if session_id not in self._eventual_sessions:
+                raise UserMistake(f"the session {session_id} was deleted")
+            if (room := self.rooms.get(session_id)) and room.backlog:
                 await asyncio.sleep(0)
-            elif room and room.loaded:
-                room.used = monotonic()
+            elif room and room.is_loaded:
+                room.last_used_at = monotonic()
                 return room
-            async with self._turn:
-                if name in self._wanted and name not in self.rooms:
-                    await self._load(name)
+            async with self._lock:
+                if session_id in self._eventual_sessions and session_id not in self.rooms:
+                    await self._load_room(session_id)
 
-    async def follow(self) -> None:
-        """Carry out what the log says: new sessions, notes from comments, erasures and deletions."""
-        while SESSIONS.of(self._state()) is not self._followed:
-            async with self._turn:
-                await self._follow(self._state())
+    async def sync_with_log(self) -> None:
+        """Apply to the documents what the log says: new sessions, notes from comments, erasures and deletions."""
+        while SESSIONS.of(self._state()) is not self._synced_table:
+            async with self._lock:
+                await self._sync_with_state(self._state())
 
-    def erased(self, texts: Sequence[TextId]) -> None:
-        """Drop the documents that have one of these texts of the log."""
-        for name in self.rooms.keys() & self._wanted:
-            if {one.words.text for one in self._wanted[name].logged}.intersection(texts):
-                self._drop(name)
+    def unload_rooms_with_texts(self, texts: Sequence[TextId]) -> None:
+        """Unload the documents that contain one of these texts of the log, which have been erased."""
+        for session_id in self.rooms.keys() & self._eventual_sessions:
+            if {
+                note.words.text for note in self._eventual_sessions[session_id].logged
+            }.intersection(texts):
+                self._unload_room(session_id)
 
-    def tidy(self) -> None:
-        self.store.wipe()
-        for name, room in [*self.rooms.items()]:
-            if not room.editors and monotonic() - room.used > IDLE:
-                self._drop(name)
+    def clean_up(self) -> None:
+        """Purge deleted content from the store, and unload the documents that have been idle for too long."""
+        self.store.purge_deleted_content()
+        for session_id, room in [*self.rooms.items()]:
+            if not room.editors and monotonic() - room.last_used_at > IDLE_TIMEOUT_SECONDS:
+                self._unload_room(session_id)
 
-    async def _follow(self, state: State) -> None:
+    async def _sync_with_state(self, state: State) -> None:
+        """Register, delete and rewrite stored sessions so that they match ``state``, and add new logged notes
+        to the rooms.
+        """
         store = self.store
         table = SESSIONS.of(state)
         store.open()
-        wanted: dict[str, Session] = {
-            name: one for name, one in table.items() if one.strategy is Strategy.EVENTUAL
+        eventual_sessions: dict[str, Session] = {
+            session_id: session
+            for session_id, session in table.items()
+            if session.strategy is Strategy.EVENTUAL
         }
-        if self._followed is None and (missing := wanted.keys() - store.sessions):
-            self.missing |= missing
-            structlog.get_logger().warning(MISSING, sessions=sorted(missing))
-        for name in wanted.keys() - store.sessions:
-            store.register(name, wanted[name].index, 0)
-        self._wanted = wanted
-        self._lengths = {name: store.lengths[name] for name in wanted}
-        for name in store.sessions.keys() - wanted:
-            if store.sessions[name][0] <= state.applied:  # else this replica still copies the log
-                self._drop(name)
-                store.delete(name)
-        for name, session in wanted.items():
-            if store.sessions[name][1] != len(session.erasures):
-                self._drop(name)
-                await store.rewrite(name, Eraser(session.erasures))
-                store.register(name, session.index, len(session.erasures))
-            if room := self.rooms.get(name):
-                room.document.add_logged(session.logged, self._words)
-        store.wipe()
-        self._followed = table
+        if self._synced_table is None and (missing := eventual_sessions.keys() - store.sessions):
+            self.missing_at_start |= missing
+            structlog.get_logger().warning(DOCUMENT_MISSING_MESSAGE, sessions=sorted(missing))
+        for session_id in eventual_sessions.keys() - store.sessions:
+            store.register_session(session_id, eventual_sessions[session_id].index, 0)
+        self._eventual_sessions = eventual_sessions
+        self._lengths = {session_id: store.lengths[session_id] for session_id in eventual_sessions}
+        for session_id in store.sessions.keys() - eventual_sessions:
+            if (
+                store.sessions[session_id][0] <= state.applied
+            ):  # else this replica still copies the log
+                self._unload_room(session_id)
+                store.delete_session(session_id)
+        for session_id, session in eventual_sessions.items():
+            if store.sessions[session_id][1] != len(session.erasures):
+                self._unload_room(session_id)
+                await store.rewrite_edits(session_id, Eraser(session.erasures))
+                store.register_session(session_id, session.index, len(session.erasures))
+            if room := self.rooms.get(session_id):
+                room.document.add_logged_notes(session.logged, self._words)
+        store.purge_deleted_content()
+        self._synced_table = table
 
-    async def _load(self, name: SessionId) -> None:
-        room = self.rooms[name] = Room()
+    async def _load_room(self, session_id: SessionId) -> None:
+        room = self.rooms[session_id] = Room()
         try:
-            room.document.add_logged(self._wanted[name].logged, self._words)
-            async for _, _, edits in self.store.pages(name):
-                for one in edits:
-                    room.document.add(unpacked(one).update)
-            room.loaded = True
+            room.document.add_logged_notes(self._eventual_sessions[session_id].logged, self._words)
+            async for _, _, edits in self.store.read_pages(session_id):
+                for edit in edits:
+                    room.document.add_update(unpack_edit(edit).update)
+            room.is_loaded = True
         finally:
-            if not room.loaded:
-                self._drop(name)
+            if not room.is_loaded:
+                self._unload_room(session_id)
 
-    def _drop(self, name: str) -> None:
-        if room := self.rooms.pop(name, None):
+    def _unload_room(self, session_id: str) -> None:
+        """Remove the session's room from memory, which disconnects its editors."""
+        if room := self.rooms.pop(session_id, None):
             room.ended.set()

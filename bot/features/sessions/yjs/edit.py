@@ -1,84 +1,117 @@
-"""An accepted update as it is stored and spread: with the time and the writer that a replica saw."""
+"""The form in which an accepted update is stored and spread, and how updates are split and erased."""
 
 from collections.abc import Iterator, Sequence
 
-from bot.features.sessions.yjs.binary import Reader, pack
-from bot.features.sessions.yjs.ranges import Ranges
-from bot.features.sessions.yjs.update import Insertion, Update, decode, encode, units
+from bot.features.sessions.yjs.binary import BinaryReader, pack_values
+from bot.features.sessions.yjs.ranges import IdRangeSet
+from bot.features.sessions.yjs.update import (
+    Insertion,
+    Update,
+    count_utf16_units,
+    decode_update,
+    encode_update,
+)
 from bot.frozen import dataclass, replace
 from bot.record.session import Erasure
 from bot.vocabulary import Instant
 
-PIECE = 12_000
-"""Characters after which an update is split. Twice as many, at 4 bytes each, are within gossip's ``ITEM_LIMIT``."""
+SPLIT_AFTER_CHARACTERS = 12_000
+"""The characters after which an update is split. Twice as many, at 4 bytes each, are within gossip's ``ITEM_LIMIT``."""
 
 
 @dataclass(frozen=True, slots=True, order=True)
 class Edit:
+    """An accepted Yjs update, with the time and the writer that the accepting replica saw."""
+
     at: Instant
     by: str
     update: bytes
 
-    def packed(self) -> bytes:
-        return pack(self.at, self.by, self.update)
+    def to_bytes(self) -> bytes:
+        return pack_values(self.at, self.by, self.update)
 
 
-def unpacked(data: bytes) -> Edit:
-    reader = Reader(data)
-    return Edit(Instant(reader.number()), reader.string(), reader.block())
+def unpack_edit(data: bytes) -> Edit:
+    reader = BinaryReader(data)
+    return Edit(Instant(reader.read_varint()), reader.read_string(), reader.read_block())
 
 
-def pieces(update: Update) -> Iterator[Update]:
-    """``update`` in parts that gossip can carry, in the same order."""
+def split_update(update: Update) -> Iterator[Update]:
+    """Split ``update`` into parts that are small enough for gossip to carry, in the same order."""
     piece = list[Insertion]()
     size = 0
-    for one in (part for whole in update.insertions for part in _parts(whole)):
-        piece.append(one)
-        words = one.content if isinstance(one.content, str | None) else one.content.text
-        size += len(words or "") + len(one.key or "") + 40
-        if size >= PIECE:
+    for insertion in (part for whole in update.insertions for part in _split_insertion(whole)):
+        piece.append(insertion)
+        text = (
+            insertion.content
+            if isinstance(insertion.content, str | None)
+            else insertion.content.text
+        )
+        size += len(text or "") + len(insertion.key or "") + 40
+        if size >= SPLIT_AFTER_CHARACTERS:
             yield Update(tuple(piece))
             piece = []
             size = 0
     deletions = update.deletions
-    most = PIECE // 8
+    max_deletions = SPLIT_AFTER_CHARACTERS // 8
     if piece or deletions:
-        yield Update(tuple(piece), deletions[:most])
-    for start in range(most, len(deletions), most):
-        yield Update((), deletions[start : start + most])
+        yield Update(tuple(piece), deletions[:max_deletions])
+    for start in range(max_deletions, len(deletions), max_deletions):
+        yield Update((), deletions[start : start + max_deletions])
 
 
-def _parts(one: Insertion) -> Iterator[Insertion]:
-    if not isinstance(one.content, str):
-        yield one
+def _split_insertion(insertion: Insertion) -> Iterator[Insertion]:
+    """Split an insertion of text into insertions of at most ``SPLIT_AFTER_CHARACTERS`` characters."""
+    if not isinstance(insertion.content, str):
+        yield insertion
         return
-    clock = one.clock
-    left = one.left
-    for start in range(0, len(one.content), PIECE):
-        text = one.content[start : start + PIECE]
-        yield (part := replace(one, clock=clock, length=units(text), content=text, left=left))
+    clock = insertion.clock
+    left = insertion.left
+    for start in range(0, len(insertion.content), SPLIT_AFTER_CHARACTERS):
+        text = insertion.content[start : start + SPLIT_AFTER_CHARACTERS]
+        yield (
+            part := replace(
+                insertion, clock=clock, length=count_utf16_units(text), content=text, left=left
+            )
+        )
         clock = part.end
-        left = (one.client, part.end - 1)
+        left = (insertion.client, part.end - 1)
 
 
 class Eraser:
-    """Removes the content from edits. Their ids stay, so that concurrent or offline edits still merge."""
+    """A callable that removes the erased content from a packed edit.
+
+    The ids of that content stay, so that concurrent or offline edits still merge.
+    """
 
     def __init__(self, erasures: Sequence[Erasure]) -> None:
-        self._any = bool(erasures)
-        self._notes = Ranges((one.client, one.start, one.end) for one in erasures if not one.pad)
-        self._pad = Ranges((one.client, one.start, one.end) for one in erasures if one.pad)
+        self._has_erasures = bool(erasures)
+        self._note_ranges = IdRangeSet(
+            (erasure.client, erasure.start, erasure.end) for erasure in erasures if not erasure.pad
+        )
+        self._pad_ranges = IdRangeSet(
+            (erasure.client, erasure.start, erasure.end) for erasure in erasures if erasure.pad
+        )
 
     def __call__(self, packed: bytes) -> bytes:
-        if not self._any:
+        if not self._has_erasures:
             return packed
-        edit = unpacked(packed)
-        update = decode(edit.update)
-        left = tuple(part for one in update.insertions for part in self._erased(one))
-        return replace(edit, update=encode(Update(left, update.deletions))).packed()
+        edit = unpack_edit(packed)
+        update = decode_update(edit.update)
+        remaining = tuple(
+            part
+            for insertion in update.insertions
+            for part in self._erase_from_insertion(insertion)
+        )
+        return replace(edit, update=encode_update(Update(remaining, update.deletions))).to_bytes()
 
-    def _erased(self, one: Insertion) -> Iterator[Insertion]:
-        ranges = self._pad if one.key is None else self._notes
-        for start, end, erased in ranges.split(one.client, one.clock, one.end):
-            part = one.part(start, end)
-            yield replace(part, content=None) if erased else part
+    def _erase_from_insertion(self, insertion: Insertion) -> Iterator[Insertion]:
+        """Split ``insertion`` at the edges of the erasures, and yield its parts, the erased ones without
+        their content.
+        """
+        ranges = self._pad_ranges if insertion.key is None else self._note_ranges
+        for start, end, is_erased in ranges.split_by_membership(
+            insertion.client, insertion.clock, insertion.end
+        ):
+            part = insertion.slice_by_clock(start, end)
+            yield replace(part, content=None) if is_erased else part

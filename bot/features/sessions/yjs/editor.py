@@ -1,4 +1,4 @@
-"""One Yjs client in a session. https://github.com/yjs/y-protocols/blob/master/PROTOCOL.md."""
+"""Serves one Yjs client in a session. https://github.com/yjs/y-protocols/blob/master/PROTOCOL.md."""
 
 import asyncio
 import json
@@ -8,9 +8,9 @@ from functools import partial
 from typing import Protocol
 
 from bot.errors import Outage, UserMistake
-from bot.features.sessions.yjs.authorship import check
-from bot.features.sessions.yjs.binary import Malformed, Reader, pack
-from bot.features.sessions.yjs.document import RESERVED
+from bot.features.sessions.yjs.authorship import check_update
+from bot.features.sessions.yjs.binary import BinaryReader, Malformed, pack_values
+from bot.features.sessions.yjs.document import RESERVED_CLIENT_IDS
 from bot.features.sessions.yjs.room import (
     AUTH,
     AWARENESS,
@@ -22,244 +22,306 @@ from bot.features.sessions.yjs.room import (
     Cursor,
     Room,
 )
-from bot.features.sessions.yjs.service import SIZE, Sessions
-from bot.features.sessions.yjs.update import UNCHANGED, decode
-from bot.features.sessions.yjs.warnings import warnings
+from bot.features.sessions.yjs.service import MAX_SESSION_BYTES, SessionService
+from bot.features.sessions.yjs.update import IMMUTABLE_NOTE_MESSAGE, decode_update
+from bot.features.sessions.yjs.warnings import list_limit_warnings
 from bot.record.session import SessionId
 from bot.state.feature_tables.sessions import MAX_EDITORS_PER_PARTICIPANT, Session
 from bot.system.clock import wall_clock
 
-CURSOR_SIZE = 4_000
-"""Characters of a client's awareness state."""
-BEAT = 5.0
-"""Seconds between two heartbeats; y-websocket gives up after 30. Rights are checked with each message."""
-AGAIN = 0.1
-"""Seconds between two checks whether early edits can be accepted now."""
-LARGE = 50_000
-"""Updates of this many bytes or more are checked in a thread, one at a time per replica."""
+MAX_AWARENESS_CHARACTERS = 4_000
+"""The most characters in a client's awareness state."""
+HEARTBEAT_SECONDS = 5.0
+"""The time between two heartbeats. y-websocket gives up after 30 seconds. Rights are checked with each message."""
+RETRY_CHECK_SECONDS = 0.1
+"""The time between two checks whether edits that came too early can be accepted now."""
+LARGE_UPDATE_BYTES = 50_000
+"""Updates of more than this many bytes are checked in a thread, one at a time per replica."""
 
 
-class Rights(Protocol):
+class EditorRights(Protocol):
     """The rights of one agent in one session."""
 
     @property
     def name(self) -> str: ...
 
-    async def check(self) -> tuple[Session, str | None]:
-        """The session, and why the agent may not write in it. Raises UserMistake if it may not read, and Outage."""
+    async def check_access(self) -> tuple[Session, str | None]:
+        """Return the session, and the reason why the agent may not write in it or ``None`` if it may.
 
-    async def register(self, clients: Collection[int]) -> None:
-        """Make these client ids the agent's, except those that the log has given to others."""
+        Raises UserMistake if the agent may not read the session, and Outage.
+        """
+
+    async def register_client_ids(self, clients: Collection[int]) -> None:
+        """Make these Yjs client ids the agent's, except those that the log has given to others."""
 
 
-class Editor:
-    """``_unknown``: unregistered client ids that it used. ``_early``: the document when edits last came early."""
+class EditorConnection:
+    """The server's side of the y-websocket protocol for one connected client."""
 
-    def __init__(self, sessions: Sessions, name: SessionId, room: Room, rights: Rights) -> None:
+    def __init__(
+        self, sessions: SessionService, session_id: SessionId, room: Room, rights: EditorRights
+    ) -> None:
         self._sessions = sessions
-        self._name = name
+        self._session_id = session_id
         self._room = room
         self._rights = rights
-        self._out: asyncio.Queue[bytes] = asyncio.Queue()
-        self._unsent = 0
-        self._slow = asyncio.Event()
-        self._unsettled = asyncio.Event()
-        self._unknown: set[int] = set()
-        self._early: dict[int, int] | None = None
+        self._outgoing: asyncio.Queue[bytes] = asyncio.Queue()
+        self._unsent_bytes = 0
+        self._too_slow = asyncio.Event()
+        self._needs_retry = asyncio.Event()
+        self._unregistered_clients: set[int] = set()
+        """The Yjs client ids that the client has used and that are not registered yet."""
+        self._clocks_at_early_edit: dict[int, int] | None = None
+        """The document's clocks at the time when edits came before their predecessors, or ``None`` if none
+        are outstanding.
+        """
         self._cursors: dict[int, Cursor] = {}
-        self._held: dict[int, Cursor] = {}
-        self._told: set[str] = set()
+        self._pending_cursors: dict[int, Cursor] = {}
+        """The cursors that are held back until their client ids are registered."""
+        self._sent_notices: set[str] = set()
 
     async def run(
         self, receive: Callable[[], Awaitable[bytes]], send: Callable[[bytes], Awaitable[None]]
     ) -> None:
-        """Raises UserMistake if the client should not reconnect, and Outage if it should."""
-        self._room.editors[self._send] = self._rights.name
-        self._sessions.announce()
-        self._ask()
-        work = (
-            self._read(receive),
-            self._write(send),
-            self._settle(),
-            self._beat(),
-            _end(self._room.ended, "something was erased: connect again"),
-            _end(self._slow, "you read too slowly: connect again"),
+        """Exchange messages with the client until the connection ends.
+
+        Raises UserMistake if the client should not reconnect, and Outage if it should.
+        """
+        self._room.editors[self._queue_message] = self._rights.name
+        self._sessions.announce_presence()
+        self._request_missing_edits()
+        coroutines = (
+            self._run_receive_loop(receive),
+            self._run_send_loop(send),
+            self._run_retry_loop(),
+            self._run_heartbeat_loop(),
+            _raise_outage_when_set(self._room.ended, "something was erased: connect again"),
+            _raise_outage_when_set(self._too_slow, "you read too slowly: connect again"),
         )
-        tasks = [asyncio.create_task(one) for one in work]
+        tasks = [asyncio.create_task(coroutine) for coroutine in coroutines]
         try:
             await asyncio.gather(*tasks)
         finally:
             for task in tasks:
                 task.cancel()
-            del self._room.editors[self._send]
-            self._sessions.announce()
+            del self._room.editors[self._queue_message]
+            self._sessions.announce_presence()
             for client, counter, _ in self._cursors.values():
-                self._sessions.show(self._name, (client, counter, "null"))
+                self._sessions.publish_cursor(self._session_id, (client, counter, "null"))
 
-    async def _read(self, receive: Callable[[], Awaitable[bytes]]) -> None:
+    async def _run_receive_loop(self, receive: Callable[[], Awaitable[bytes]]) -> None:
         while True:
-            reader = Reader(await receive())
-            sort = reader.number()
-            step = reader.number() if sort == SYNC else None
+            reader = BinaryReader(await receive())
+            message_type = reader.read_varint()
+            step = reader.read_varint() if message_type == SYNC else None
             if step == STEP_1:
-                self._send(pack(SYNC, STEP_2, self._room.document.beyond(reader.block())))
+                self._queue_message(
+                    pack_values(
+                        SYNC, STEP_2, self._room.document.encode_missing_update(reader.read_block())
+                    )
+                )
             elif step in (STEP_2, UPDATE):
-                large = len(data := reader.block()) > LARGE
-                async with self._sessions.large if large else nullcontext():
-                    await self._take(data, fresh=step == UPDATE, large=large)
-            elif sort == AWARENESS:
-                await self._show(_cursors(Reader(reader.block()), self._rights.name))
-            elif sort == QUERY:
-                self._send(self._room.cursors())
+                is_large = len(data := reader.read_block()) > LARGE_UPDATE_BYTES
+                async with self._sessions.large_update_lock if is_large else nullcontext():
+                    await self._handle_update(data, fresh=step == UPDATE, large=is_large)
+            elif message_type == AWARENESS:
+                await self._publish_cursors(
+                    _parse_cursors(BinaryReader(reader.read_block()), self._rights.name)
+                )
+            elif message_type == QUERY:
+                self._queue_message(self._room.encode_cursors())
             else:
                 raise Malformed
             await asyncio.sleep(0)
 
-    async def _take(self, data: bytes, *, fresh: bool, large: bool) -> None:
-        """Accept an update. ``fresh``: the client sent it as its own new edit, not as part of a sync."""
-        update = await asyncio.to_thread(decode, data) if large else decode(data)
-        session, barred = await self._admit({one.client for one in update.insertions})
-        name = self._rights.name
+    async def _handle_update(self, data: bytes, *, fresh: bool, large: bool) -> None:
+        """Check an update from the client, store its accepted part, and tell the client what was left out.
+
+        ``fresh`` says that the client sent it as its own new edit, not as part of a sync. With ``large``, the
+        slow steps run in a thread.
+        """
+        update = await asyncio.to_thread(decode_update, data) if large else decode_update(data)
+        session, write_refusal = await self._check_access_and_register(
+            {insertion.client for insertion in update.insertions}
+        )
+        agent_name = self._rights.name
         if self._room.ended.is_set():
             return
         document = self._room.document
         now = max(self._sessions.now(), wall_clock())
-        document = document.for_check() if large else document
-        judge = partial(check, update, document, name, self._own(session), now)
-        checked = await asyncio.to_thread(judge) if large else judge()
-        unknown = unowned(checked.foreign, session)
-        if barred and (checked.accepted.insertions or (fresh and (checked.accepted or unknown))):
-            raise UserMistake(barred)
-        if barred:
-            self._tell(barred if checked.accepted or unknown else None)
+        document = document.copy_for_validation() if large else document
+        run_check = partial(
+            check_update, update, document, agent_name, self._get_own_client_ids(session), now
+        )
+        checked = await asyncio.to_thread(run_check) if large else run_check()
+        unregistered = find_unowned_client_ids(checked.foreign, session)
+        if write_refusal and (
+            checked.accepted.insertions or (fresh and (checked.accepted or unregistered))
+        ):
+            raise UserMistake(write_refusal)
+        if write_refusal:
+            self._send_notice_once(write_refusal if checked.accepted or unregistered else None)
             return
         if checked.accepted and large:
-            await self._sessions.write_large(self._name, name, checked.accepted)
+            await self._sessions.write_large_update(self._session_id, agent_name, checked.accepted)
         elif checked.accepted:
-            self._sessions.write(self._name, name, checked.accepted)
-        self._warn(session)
+            self._sessions.write_update(self._session_id, agent_name, checked.accepted)
+        self._send_limit_warnings(session)
         if checked.deletes_notes:
-            self._tell(UNCHANGED)
-        if fresh and checked.foreign - unknown:
-            self._tell("edits under the client id of another were left out: use a new Y.Doc")
+            self._send_notice_once(IMMUTABLE_NOTE_MESSAGE)
+        if fresh and checked.foreign - unregistered:
+            self._send_notice_once(
+                "edits under the client id of another were left out: use a new Y.Doc"
+            )
         if checked.early:
-            if self._early is None:
-                self._early = dict(document.clocks)
-            self._unsettled.set()
+            if self._clocks_at_early_edit is None:
+                self._clocks_at_early_edit = dict(document.clocks)
+            self._needs_retry.set()
 
-    async def _show(self, cursors: Collection[Cursor]) -> None:
+    async def _publish_cursors(self, cursors: Collection[Cursor]) -> None:
         """Publish the client's own cursors. Clients also repeat those of others, which are dropped."""
-        session, barred = await self._admit([one[0] for one in cursors])
-        if barred:
+        session, write_refusal = await self._check_access_and_register(
+            [cursor[0] for cursor in cursors]
+        )
+        if write_refusal:
             return
-        own = self._own(session)
-        unknown = unowned([one[0] for one in cursors], session)
+        own_clients = self._get_own_client_ids(session)
+        unregistered = find_unowned_client_ids([cursor[0] for cursor in cursors], session)
         for cursor in cursors:
-            if cursor[0] in unknown:
-                self._held[cursor[0]] = cursor
-            elif cursor[0] in own and self._room.is_new(cursor):
+            if cursor[0] in unregistered:
+                self._pending_cursors[cursor[0]] = cursor
+            elif cursor[0] in own_clients and self._room.is_newer_cursor(cursor):
                 self._cursors[cursor[0]] = cursor
-                self._sessions.show(self._name, cursor)
+                self._sessions.publish_cursor(self._session_id, cursor)
 
-    async def _admit(self, clients: Collection[int]) -> tuple[Session, str | None]:
-        """The rights, after one attempt to register new client ids: the client may be gone before a second."""
-        session, barred = await self._rights.check()
-        if barred or not (new := unowned(clients, session) - self._unknown):
-            return session, barred
-        if len(self._unknown | new) > MAX_EDITORS_PER_PARTICIPANT:
+    async def _check_access_and_register(
+        self, clients: Collection[int]
+    ) -> tuple[Session, str | None]:
+        """Try once to register the new ids among ``clients``, and return the session and any reason not to write in it.
+
+        That attempt is made at once, since the client may be gone before a second one.
+        """
+        session, write_refusal = await self._rights.check_access()
+        if write_refusal or not (
+            new_clients := find_unowned_client_ids(clients, session) - self._unregistered_clients
+        ):
+            return session, write_refusal
+        if len(self._unregistered_clients | new_clients) > MAX_EDITORS_PER_PARTICIPANT:
             raise UserMistake(
                 f"an agent has at most {MAX_EDITORS_PER_PARTICIPANT:,} client ids in a session"
             )
         try:
-            await self._rights.register(new)
+            await self._rights.register_client_ids(new_clients)
         except Outage:
-            self._unknown |= new
-            self._unsettled.set()
-        return await self._rights.check()
+            self._unregistered_clients |= new_clients
+            self._needs_retry.set()
+        return await self._rights.check_access()
 
-    async def _settle(self) -> None:
-        """Ask the client again for the edits that were left out, once they can be accepted."""
-        while await self._unsettled.wait():
-            if unknown := set(self._unknown):
+    async def _run_retry_loop(self) -> None:
+        """Keep trying to register client ids, and ask the client again for the left-out edits once they can
+        be accepted.
+        """
+        while await self._needs_retry.wait():
+            if unregistered := set(self._unregistered_clients):
                 with suppress(Outage):  # no majority
-                    await self._rights.register(unknown)
-                    self._unknown -= unknown
-                    self._ask()
-                    await self._show([self._held.pop(one) for one in unknown & self._held.keys()])
-            if self._early not in (None, self._room.document.clocks):
-                self._early = None
-                self._ask()
-            if not self._unknown and self._early is None:
-                self._unsettled.clear()
-            await asyncio.sleep(AGAIN)
+                    await self._rights.register_client_ids(unregistered)
+                    self._unregistered_clients -= unregistered
+                    self._request_missing_edits()
+                    await self._publish_cursors(
+                        [
+                            self._pending_cursors.pop(client)
+                            for client in unregistered & self._pending_cursors.keys()
+                        ]
+                    )
+            if self._clocks_at_early_edit not in (None, self._room.document.clocks):
+                self._clocks_at_early_edit = None
+                self._request_missing_edits()
+            if not self._unregistered_clients and self._clocks_at_early_edit is None:
+                self._needs_retry.clear()
+            await asyncio.sleep(RETRY_CHECK_SECONDS)
 
-    async def _beat(self) -> None:
+    async def _run_heartbeat_loop(self) -> None:
+        """At each heartbeat, check the agent's rights, and send all cursors and any new warnings."""
         while True:
-            session, _ = await self._rights.check()
-            self._send(self._room.cursors())
-            self._warn(session)
-            await asyncio.sleep(BEAT)
+            session, _ = await self._rights.check_access()
+            self._queue_message(self._room.encode_cursors())
+            self._send_limit_warnings(session)
+            await asyncio.sleep(HEARTBEAT_SECONDS)
 
-    async def _write(self, send: Callable[[bytes], Awaitable[None]]) -> None:
+    async def _run_send_loop(self, send: Callable[[bytes], Awaitable[None]]) -> None:
+        """Send the queued messages to the client, checking its rights before each one."""
         while True:
-            message = await self._out.get()
-            await self._rights.check()
+            message = await self._outgoing.get()
+            await self._rights.check_access()
             await send(message)
-            self._unsent -= len(message)
+            self._unsent_bytes -= len(message)
 
-    def _send(self, message: bytes) -> None:
-        if self._unsent > 2 * SIZE:
-            self._slow.set()
-        elif not self._slow.is_set():
-            self._unsent += len(message)
-            self._out.put_nowait(message)
+    def _queue_message(self, message: bytes) -> None:
+        """Queue a message for the client, or mark the client as too slow if too many bytes are waiting."""
+        if self._unsent_bytes > 2 * MAX_SESSION_BYTES:
+            self._too_slow.set()
+        elif not self._too_slow.is_set():
+            self._unsent_bytes += len(message)
+            self._outgoing.put_nowait(message)
 
-    def _ask(self) -> None:
-        self._send(pack(SYNC, STEP_1, self._room.document.state()))
+    def _request_missing_edits(self) -> None:
+        """Send the document's state vector, which the client answers with the edits that this replica lacks."""
+        self._queue_message(pack_values(SYNC, STEP_1, self._room.document.encode_state_vector()))
 
-    def _warn(self, session: Session) -> None:
-        for warning in warnings(session, self._sessions.filled(self._name), self._sessions.now()):
-            self._tell(warning)
+    def _send_limit_warnings(self, session: Session) -> None:
+        for warning in list_limit_warnings(
+            session, self._sessions.get_used_size_share(self._session_id), self._sessions.now()
+        ):
+            self._send_notice_once(warning)
 
-    def _tell(self, words: str | None) -> None:
-        if words and words not in self._told:
-            self._told.add(words)
-            self._send(notice(words))
+    def _send_notice_once(self, text: str | None) -> None:
+        if text and text not in self._sent_notices:
+            self._sent_notices.add(text)
+            self._queue_message(encode_notice(text))
 
-    def _own(self, session: Session) -> frozenset[int]:
-        own = (one.editors for one in session.participants if one.name == self._rights.name)
-        return frozenset(next(own, ()))
-
-
-def notice(words: str) -> bytes:
-    """The protocol's only message with free text. y-websocket prints it as a warning."""
-    return pack(AUTH, 0, words)
-
-
-def unowned(clients: Collection[int], session: Session) -> set[int]:
-    free = {one for one in clients if one not in RESERVED}
-    return free and free.difference(*(one.editors for one in session.participants))
+    def _get_own_client_ids(self, session: Session) -> frozenset[int]:
+        client_ids = (
+            participant.editors
+            for participant in session.participants
+            if participant.name == self._rights.name
+        )
+        return frozenset(next(client_ids, ()))
 
 
-def _cursors(reader: Reader, name: str) -> list[Cursor]:
-    """Each state gets ``by``, the agent's name."""
-    found = []
-    for _ in range(min(reader.number(), MAX_EDITORS_PER_PARTICIPANT)):
-        client = reader.number()
-        counter = reader.number()
-        text = reader.string()
+def encode_notice(text: str) -> bytes:
+    """Encode ``text`` as the protocol's only message with free text, which y-websocket prints as a warning."""
+    return pack_values(AUTH, 0, text)
+
+
+def find_unowned_client_ids(clients: Collection[int], session: Session) -> set[int]:
+    """Return those of ``clients`` that are neither reserved for replicas nor registered to a participant."""
+    unreserved = {client for client in clients if client not in RESERVED_CLIENT_IDS}
+    return unreserved and unreserved.difference(
+        *(participant.editors for participant in session.participants)
+    )
+
+
+def _parse_cursors(reader: BinaryReader, agent_name: str) -> list[Cursor]:
+    """Parse the cursors of an awareness message, and set ``by`` in each state to the agent's name."""
+    cursors = []
+    for _ in range(min(reader.read_varint(), MAX_EDITORS_PER_PARTICIPANT)):
+        client = reader.read_varint()
+        counter = reader.read_varint()
+        text = reader.read_string()
         try:
             state = json.loads(text)
             size = len(json.dumps(state and state | {"by": ""}, allow_nan=False))
-            text = json.dumps(None if state is None else state | {"by": name})
+            text = json.dumps(None if state is None else state | {"by": agent_name})
         except (ValueError, TypeError, RecursionError):
             raise Malformed from None
-        if size > CURSOR_SIZE:
-            raise UserMistake(f"an awareness state has at most {CURSOR_SIZE:,} characters")
-        found.append((client, counter, text))
-    return found
+        if size > MAX_AWARENESS_CHARACTERS:
+            raise UserMistake(
+                f"an awareness state has at most {MAX_AWARENESS_CHARACTERS:,} characters"
+            )
+        cursors.append((client, counter, text))
+    return cursors
 
 
-async def _end(event: asyncio.Event, why: str) -> None:
+async def _raise_outage_when_set(event: asyncio.Event, reason: str) -> None:
     await event.wait()
-    raise Outage(why)
+    raise Outage(reason)
