@@ -20,11 +20,11 @@ from bot.runner.git.program import Git
 from bot.runner.git.workspace import Workspace
 from bot.runner.git.workspaces import Workspaces
 from bot.runner.pulls import PullRequestClient, RemoteRepository
-from bot.text.secrets import Secrets
+from bot.text.secrets import SecretScanner
 from bot.vocabulary import Instant, IssueRef, RepoId, RepoName
 
 SECRET = "q7Zk2-key-of-the-model-9Xw4"
-RULES = PublishRules(Secrets([SECRET]))
+RULES = PublishRules(SecretScanner([SECRET]))
 REPO = RepoId(1)
 LINES = 60
 MEASURES = ("check_ms", "collect_ms")

@@ -11,8 +11,8 @@ from benchmarks.harness.report import Rows
 from benchmarks.harness.size import Size
 from bot.commands.parser import parse_commands
 from bot.text.links import read_links
-from bot.text.markdown.reader import LENGTH_LIMIT, read
-from bot.text.relations import grammar
+from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
+from bot.text.relations import build_grammar
 
 TEXTS = {
     "a long plan": lambda nth: f"- [ ] Part {nth}, depends on #{nth} and #{nth + 1}\n",
@@ -24,7 +24,7 @@ TEXTS = {
     "signs": lambda nth: "[*_`<a " if nth % 2 else "](x) **",
 }  # fmt: skip
 PLAIN, PEER = "a long plan", "a long plan, markdown-it alone"
-_GRAMMAR = grammar()
+_GRAMMAR = build_grammar()
 
 
 def run(size: Size) -> dict[str, Any]:
@@ -40,17 +40,17 @@ def run(size: Size) -> dict[str, Any]:
         "peers": rows.table([PEER]),
         "floor": {},
         "ratios": {f"{PLAIN} / {PEER}": rows.ratio(PLAIN, PEER, "ms")},
-        "notes": {"code points": LENGTH_LIMIT},
+        "notes": {"code points": MAX_SOURCE_CHARS},
     }
 
 
 def _long(line: Callable[[int], str]) -> str:
-    text = "".join(line(nth) for nth in range(1, LENGTH_LIMIT // 6))
-    return text[:LENGTH_LIMIT]
+    text = "".join(line(nth) for nth in range(1, MAX_SOURCE_CHARS // 6))
+    return text[:MAX_SOURCE_CHARS]
 
 
 def _read(text: str) -> None:
-    document = read(text)
+    document = parse_markdown(text)
     read_links(document, _GRAMMAR, description=True)
     parse_commands(document, _GRAMMAR)
 

@@ -26,7 +26,7 @@ from bot.state.feature_tables.claims import (
 )
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.text.mentions import read_reference
+from bot.text.mentions import parse_reference
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId, TextId, UserId
 from bot.work.reasons import StatusReason
@@ -69,7 +69,7 @@ class Caller(Passages):
             for table in (state.names, state.former)
         )
         grammar = name_lookup.get_thread_grammar(state, state.app, None) if state.app else None
-        mention = read_reference(words.strip(), 0, grammar) if grammar else None
+        mention = parse_reference(words.strip(), 0, grammar) if grammar else None
         found = (
             name_lookup.look_up_mention(mention, None, state) if mention and mention.repo else None
         )

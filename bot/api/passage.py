@@ -15,7 +15,7 @@ from bot.state.feature_tables.approvals import (
 )
 from bot.state.feature_tables.claims import Holder
 from bot.state.model import State
-from bot.text.hidden import with_quotes_marked, without_hidden, without_invisible
+from bot.text.hidden import mark_block_quotes, strip_hidden_text, strip_invisible_characters
 from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
 TextOrigin = Literal["maintainer", "agent", "outsider"]
@@ -56,9 +56,9 @@ class Passage:
         if self.source is None:
             return None
         if not self.markdown:  # GitHub prints all of it, as it does code
-            return without_invisible(self.source)
-        visible = without_hidden(self.source)
-        return with_quotes_marked(visible) if self.readable else visible
+            return strip_invisible_characters(self.source)
+        visible = strip_hidden_text(self.source)
+        return mark_block_quotes(visible) if self.readable else visible
 
     def text(self) -> str | None:
         return self.cleaned() if self.readable else None

@@ -4,7 +4,7 @@ Somebody else wrote the other lines, perhaps without the right to run them.
 """
 
 from bot.commands.parser import ParsedLine
-from bot.text.address import visible
+from bot.text.address import strip_hidden_characters
 
 
 def find_added_commands(
@@ -27,4 +27,4 @@ def find_added_commands(
 
 def _normalize_line(line: str) -> str:
     """Return ``line`` case-folded, and without hidden characters and extra white space."""
-    return " ".join(visible(line).casefold().split())
+    return " ".join(strip_hidden_characters(line).casefold().split())

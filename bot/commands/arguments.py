@@ -16,9 +16,9 @@ from bot.commands.words import Word
 from bot.frozen import dataclass, field
 from bot.record.draft import DraftPurpose
 from bot.record.message import MistakeKind
-from bot.text.mentions import Mention, read_reference
-from bot.text.phrases import PHRASES
-from bot.text.relations import Grammar, RelationWord, canonical_words, folded
+from bot.text.mentions import Mention, parse_reference
+from bot.text.phrases import RELATION_PHRASES
+from bot.text.relations import Grammar, RelationWord, list_canonical_words, normalize_words
 from bot.vocabulary import DAY, HOUR, DraftId, Duration
 
 
@@ -141,9 +141,9 @@ def match_command_name(words: Sequence[Word], names: Mapping[str, str]) -> tuple
 def match_relation(words: Sequence[Word], grammar: Grammar) -> tuple[RelationWord, int] | None:
     """Return the relation that ``words`` begin with and the number of words in its name, or None if there is none."""
     for count in range(min(MAX_RELATION_WORDS, len(words)), 0, -1):
-        phrase = folded(" ".join(word.text for word in words[:count]).rstrip(":"))
+        phrase = normalize_words(" ".join(word.text for word in words[:count]).rstrip(":"))
         for key in (phrase, _LEADING_IS_PATTERN.sub("", phrase)):
-            if relation := grammar.words.get(key) or PHRASES.get(key):
+            if relation := grammar.words.get(key) or RELATION_PHRASES.get(key):
                 return relation, count
     return None
 
@@ -386,11 +386,11 @@ class ArgumentParser:
         text = first.text.replace("`", "").strip("<>,;:*")
         if text.casefold() in self.grammar.aliases and self.at + 1 < len(self.words):
             second = self.words[self.at + 1]
-            mention = read_reference(text + second.text.strip(",;:"), first.start, self.grammar)
+            mention = parse_reference(text + second.text.strip(",;:"), first.start, self.grammar)
             if mention is not None:
                 self.at += 2
                 return replace(mention, end=second.end)
-        mention = read_reference(text, first.start, self.grammar)
+        mention = parse_reference(text, first.start, self.grammar)
         if mention is not None:
             self.at += 1
             return replace(mention, end=first.end)
@@ -408,10 +408,10 @@ class ArgumentParser:
 
     def _suggest_relation(self, word: Word) -> str | None:
         candidates = {
-            *canonical_words(),
+            *list_canonical_words(),
             *(phrase.replace(" ", "-") for phrase in self.grammar.words),
         }
-        return suggest_similar_word(folded(word.text).replace(" ", "-"), candidates)
+        return suggest_similar_word(normalize_words(word.text).replace(" ", "-"), candidates)
 
     def _build_bad_reference_error(self, word: Word) -> CommandSyntaxError:
         suggestion = f"#{int(word.text)}" if re.fullmatch(r"[1-9][0-9]{0,9}", word.text) else None

@@ -2,7 +2,7 @@
 
 from bot.commands.command import Remark
 from bot.text.mentions import Mention
-from bot.text.relations import canonical_word
+from bot.text.relations import get_canonical_word
 from bot.vocabulary import DAY, HOUR, Duration, Relation
 
 CanonicalWords = tuple[str | None, ...]
@@ -11,7 +11,7 @@ CanonicalWords = tuple[str | None, ...]
 
 def format_reference(mention: Mention) -> str:
     """Format ``mention`` as ``owner/name#1``, ``alias#1`` or ``#1``, in lower case, since GitHub ignores case."""
-    owner, repo, number = mention.folded()
+    owner, repo, number = mention.to_target_key()
     return f"{owner}/{repo}#{number}" if owner else f"{repo}#{number}"
 
 
@@ -20,7 +20,7 @@ def format_item_argument(mention: Mention | None) -> CanonicalWords:
 
 
 def format_relation_argument(relation: Relation | None, inverse: bool) -> CanonicalWords:
-    return () if relation is None else ("as", canonical_word(relation, inverse))
+    return () if relation is None else ("as", get_canonical_word(relation, inverse))
 
 
 def format_duration_argument(duration: Duration | None) -> CanonicalWords:

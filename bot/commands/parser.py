@@ -28,11 +28,16 @@ from bot.commands.row import CommandSpec
 from bot.commands.words import UnclosedQuote, Word, split_argv, split_words, strip_final_punctuation
 from bot.frozen import dataclass
 from bot.record.message import MistakeKind
-from bot.text.address import address, is_addressed, visible, whole_row
-from bot.text.escape import QUOTE_LIMIT
+from bot.text.address import (
+    find_line_bounds,
+    is_addressed_to_bot,
+    measure_bot_prefix,
+    strip_hidden_characters,
+)
+from bot.text.escape import MAX_QUOTE_CHARS
 from bot.text.markdown.document import Document
-from bot.text.markdown.reader import read
-from bot.text.relations import Grammar, folded
+from bot.text.markdown.reader import parse_markdown
+from bot.text.relations import Grammar, normalize_words
 
 MAX_COMMANDS_PER_TEXT = 10
 """The maximum number of commands and mistakes in one text. One further mistake stands for all the rest."""
@@ -63,7 +68,7 @@ class ParsedLine:
 
 def parse_commands(source: str | Document, grammar: Grammar) -> tuple[ParsedLine, ...]:
     """Return the commands of a text in their order, and the mistakes in lines that address the bot."""
-    document = read(source) if isinstance(source, str) else source
+    document = parse_markdown(source) if isinstance(source, str) else source
     spans = list(_find_command_spans(document, grammar))
     parsed = [_parse_span(document.source, span, grammar) for span in spans[:MAX_COMMANDS_PER_TEXT]]
     if len(spans) > MAX_COMMANDS_PER_TEXT:
@@ -85,7 +90,7 @@ def parse_terminal_command(argv: Sequence[str], grammar: Grammar) -> Command | M
     Offsets in the result refer to ``" ".join(argv)``.
     """
     joined = " ".join(argv)
-    if visible(joined) != joined:
+    if strip_hidden_characters(joined) != joined:
         return _build_mistake(MistakeKind.HIDDEN_CHARACTERS, 0, len(joined))
     return _parse_words(split_argv(argv), Remark(joined, 0, len(joined)), grammar)
 
@@ -93,10 +98,10 @@ def parse_terminal_command(argv: Sequence[str], grammar: Grammar) -> Command | M
 def _find_command_spans(document: Document, grammar: Grammar) -> Iterator[tuple[int, int]]:
     """Yield the start and end of each line that addresses the bot, including hidden characters at its ends."""
     for line in document.lines:
-        if line.opens_paragraph_line():
-            start, end = whole_row(document.source, line.start)
+        if line.is_top_level_text_line():
+            start, end = find_line_bounds(document.source, line.start)
             text = document.source[start:end]
-            if is_addressed(text, grammar.slug):
+            if is_addressed_to_bot(text, grammar.slug):
                 yield start + len(text) - len(text.lstrip(" \t")), start + len(text.rstrip(" \t"))
 
 
@@ -118,7 +123,7 @@ def _find_unread_command_spans(document: Document, grammar: Grammar) -> Iterator
             fence = "" if closes_fence else fence
         elif fence_match:
             fence = fence_match[1]
-        elif line.start() >= document.read_to and is_addressed(line[0], grammar.slug):
+        elif line.start() >= document.read_to and is_addressed_to_bot(line[0], grammar.slug):
             yield line.span()
 
 
@@ -140,9 +145,9 @@ def _parse_command_line(line: str, start: int, grammar: Grammar) -> Command | Mi
     """Parse one line that addresses the bot. ``start`` is the line's offset in its text."""
     if len(line) > MAX_COMMAND_LINE_LENGTH:
         return _build_mistake(MistakeKind.TOO_LONG, start, start + len(line))
-    if visible(line) != line:
+    if strip_hidden_characters(line) != line:
         return _build_mistake(MistakeKind.HIDDEN_CHARACTERS, start, start + len(line))
-    prefix_length = address(line, grammar.slug) or 0
+    prefix_length = measure_bot_prefix(line, grammar.slug) or 0
     words = split_words(line[prefix_length:], start + prefix_length)
     if isinstance(words, UnclosedQuote):
         spec = find_command_spec(line[prefix_length:].split(maxsplit=1)[0].rstrip(":,"))
@@ -203,7 +208,8 @@ def _identify_command(
         if spec is None or spec.slots or spec.read or not (relation_match and rest):
             return spec, rest
     if relation_match is None or (
-        relation_match[1] == 1 and folded(words[0].text.rstrip(":")) in _IMPERATIVE_RELATION_WORDS
+        relation_match[1] == 1
+        and normalize_words(words[0].text.rstrip(":")) in _IMPERATIVE_RELATION_WORDS
     ):
         return None, words
     return next((spec for spec in list_command_specs() if spec.nameless), None), words
@@ -212,7 +218,7 @@ def _identify_command(
 def _suggest_command(word: str, grammar: Grammar) -> str | None:
     relations = (
         ()
-        if folded(word) in _IMPERATIVE_RELATION_WORDS
+        if normalize_words(word) in _IMPERATIVE_RELATION_WORDS
         else grammar.words.keys() - _IMPERATIVE_RELATION_WORDS
     )
     return suggest_similar_word(word, (*map_spellings_to_names(), *relations))
@@ -221,4 +227,4 @@ def _suggest_command(word: str, grammar: Grammar) -> str | None:
 def _build_mistake(
     kind: MistakeKind, start: int, end: int, suggestion: str | None = None
 ) -> Mistake:
-    return Mistake(kind, start, min(end, start + QUOTE_LIMIT), suggestion=suggestion)
+    return Mistake(kind, start, min(end, start + MAX_QUOTE_CHARS), suggestion=suggestion)

@@ -10,7 +10,7 @@ from bot.commands.arguments import ArgumentParser, Arguments, ArgumentSlot
 from bot.commands.canonical import CanonicalWords
 from bot.commands.command import Command
 from bot.frozen import dataclass
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language, Permission
 
 
@@ -104,6 +104,6 @@ class CommandSpec(Generic[AnyCommand]):
 
     def _render_text(self, name: str, language: Language) -> Markdown:
         text: Callable[[], Markdown] = getattr(
-            Texts(getfile(self.value))[language], name.replace("-", "_")
+            MessageTemplates(getfile(self.value))[language], name.replace("-", "_")
         )
         return text()

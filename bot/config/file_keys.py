@@ -7,8 +7,13 @@ from contextlib import contextmanager
 from bot.config.document import Entry, Mistake
 from bot.config.values import QUOTED, quoted
 from bot.record.policy import Alias, FileKind, Levels, RelationWords
-from bot.text.mentions import read_reference
-from bot.text.relations import canonical_word, default_words, folded, grammar
+from bot.text.mentions import parse_reference
+from bot.text.relations import (
+    build_grammar,
+    get_canonical_word,
+    get_default_relation_words,
+    normalize_words,
+)
 from bot.vocabulary import CheckLevel, IssueRef, Language, Relation, RepoName
 
 SHARED = (
@@ -243,9 +248,9 @@ def known_key(key: str, value: Entry, known: Sequence[str]) -> str:
 
 def _check_readable(alias: str, entry: Entry) -> None:
     """Raise Mistake if ``alias#1`` would be read as another item, or as none."""
-    seen = read_reference(f"{alias}#1", 0, grammar(aliases=(alias,)))
+    seen = parse_reference(f"{alias}#1", 0, build_grammar(aliases=(alias,)))
     if seen is None or (seen.owner, seen.repo) != (None, alias):
-        plain = _NOT_PLAIN.sub("-", folded(alias[:QUOTED])).strip("-")
+        plain = _NOT_PLAIN.sub("-", normalize_words(alias[:QUOTED])).strip("-")
         such = f", such as {plain!r}" if plain else ""
         raise entry.mistake(
             f"{quoted(alias)} is not read in commands and plain texts: take letters, digits, '.', '_' "
@@ -255,9 +260,9 @@ def _check_readable(alias: str, entry: Entry) -> None:
 
 def _check_new(one: RelationWords, entry: Entry) -> None:
     """Raise Mistake if ecos's own words would mean another relation, also in commands."""
-    known = default_words().get(folded(one.words))
+    known = get_default_relation_words().get(normalize_words(one.words))
     if known is not None and (known.relation, known.inverse) != (one.relation, one.inverse):
-        meaning = canonical_word(known.relation, known.inverse)
+        meaning = get_canonical_word(known.relation, known.inverse)
         raise entry.mistake(f"these words mean {meaning} everywhere: choose others")
 
 

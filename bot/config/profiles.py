@@ -8,7 +8,7 @@ from bot.config.file_keys import LONGEST_LABEL
 from bot.config.values import quoted
 from bot.errors import UserMistake
 from bot.record.policy import MAX_CAPACITY, MAX_SKILL_LEVEL, Profile
-from bot.text.skills import skill_in
+from bot.text.skills import normalize_skill_name
 
 FIELDS = ("skills", "capacity")
 MOST_SKILLS = 50
@@ -46,7 +46,7 @@ def skills_of(given: Iterable[tuple[str, object]]) -> tuple[tuple[str, int], ...
     """From names, each with a level or ``None``. Raises UserMistake."""
     found: dict[str, int] = {}
     for words, level in given:
-        name = skill_in(words)
+        name = normalize_skill_name(words)
         if not 0 < len(name) <= LONGEST_LABEL or re.search(r":-?[0-9.]+$", name):
             raise _Wrong(
                 f"{quoted(words)} is no skill: name it like a label, such as docs, or docs=2 with a level"

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from bot.crews.brief import Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.crews.port import Finished, Job, Step
 from bot.record.draft import DraftEngine
-from bot.text.tfidf import Index, Terms, terms
+from bot.text.tfidf import TermCounts, TfidfIndex, count_terms
 from bot.vocabulary import FactId, ItemState
 
 THRESHOLD = 0.17
@@ -47,9 +47,11 @@ def _candidates(brief: Brief) -> Iterator[tuple[Pair, float, int]]:
         one for kind in (Theory.TASK, Theory.HEADING) for one in brief.theory if one.kind is kind
     ]
     named = {work for line in lines for work in line.refers}
-    texts: dict[TheoryFact | WorkFact, Terms] = {line: terms(line.words) for line in lines}
-    texts |= {work: terms(work.title, work.body) for work in brief.work}
-    index = Index(texts.items())
+    texts: dict[TheoryFact | WorkFact, TermCounts] = {
+        line: count_terms(line.words) for line in lines
+    }
+    texts |= {work: count_terms(work.title, work.body) for work in brief.work}
+    index = TfidfIndex(texts.items())
     for work in brief.work:
         if work.id in named:
             continue
@@ -60,7 +62,11 @@ def _candidates(brief: Brief) -> Iterator[tuple[Pair, float, int]]:
                 shared = len(texts[line].keys() & texts[work].keys())
                 against = line.ticked is (work.state is ItemState.OPEN)
                 if shared > 1 or not against or score >= AGAINST_BOX:
-                    yield Pair(line.id, work.id), score, len(texts[line].keys() & terms(work.title))
+                    yield (
+                        Pair(line.id, work.id),
+                        score,
+                        len(texts[line].keys() & count_terms(work.title)),
+                    )
 
 
 def _other_version(line: TheoryFact, work: WorkFact) -> bool:

@@ -40,7 +40,7 @@ from bot.state.feature_tables.holds import find_open_question
 from bot.state.feature_tables.joint_runs import has_active_joint_run
 from bot.state.feature_tables.run_requests import RunRequest
 from bot.system.tasks import wait_for
-from bot.text.markdown.strip import without_markup
+from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId
 
 TIMEOUT = 20.0
@@ -131,7 +131,7 @@ async def _submit(viewer: Viewer, request: Request, inbound: FeatureInbound, *te
     if refusals:
         where = viewer.audience.state.repositories[inbound.item.repo].snapshot
         text = render_reply(refusals, replace(viewer.audience, where=where))
-        raise UserMistake(without_markup(text))
+        raise UserMistake(strip_markdown(text))
 
 
 async def _item(

@@ -18,8 +18,8 @@ from bot.state.feature_tables.claims import (
     list_issues_closed_by,
 )
 from bot.state.model import State
-from bot.text.relations import unaccented
-from bot.text.skills import label_digest
+from bot.text.relations import strip_accents
+from bot.text.skills import hash_label
 from bot.vocabulary import IssueId, ItemKind, RepoId
 from bot.work.order import prefilter_by_status
 from bot.work.reasons import Status
@@ -34,7 +34,7 @@ _ADDRESS = re.compile(r"https?://[^/]+/([^/]+/[^/]+)/(?:issues|pull)/([0-9]{1,11
 
 def searchable(text: str) -> str:
     """``text`` without case and accents."""
-    return unaccented(text).casefold().replace("œ", "oe").replace("\u2019", "'")
+    return strip_accents(text).casefold().replace("œ", "oe").replace("\u2019", "'")
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,7 +112,7 @@ class Filters:
         state = work.state
         items: Iterable[ItemSnapshot] = state.items.values()
         if self.label:
-            label = label_digest(self.label)
+            label = hash_label(self.label)
             marks = MARKS.of(state).items()
             ids = (one for one, its in marks if label in its.marks.labels + its.marks.skills)
             items = filter(None, map(state.items.get, ids))
@@ -128,7 +128,7 @@ class Filters:
         if not self:
             return lambda _: True
         state = audience.state
-        label = label_digest(self.label)
+        label = hash_label(self.label)
         repos = self.repositories(state)
         terms = self.terms(state)
         worker = _login(self.worker)

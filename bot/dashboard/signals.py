@@ -7,7 +7,7 @@ from bot.features.awareness.needs import Entry, describe_entry, find_proposals
 from bot.features.awareness.ranking import format_silence_command, render_signal
 from bot.features.awareness.signal import Signal
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.text.markdown.strip import without_markup
+from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import DraftId, IssueId
 
 NAMED = 5
@@ -60,6 +60,6 @@ def draft_row(name: DraftId, viewer: Viewer) -> Data:
         "item": item,
         "purpose": draft.purpose.value,
         "since": iso(draft.shown_at),
-        "text": without_markup(text or ""),
+        "text": strip_markdown(text or ""),
         "url": f"{item['url']}#issuecomment-{draft.comment}",
     }

@@ -15,9 +15,9 @@ from bot.record.comment import MAX_COMMENT_NUMBER
 from bot.record.listed import RelationSummary
 from bot.record.policy import RepositoryCandidate
 from bot.record.snapshots import Actor, Branches, ItemSnapshot, Marks, RepositorySnapshot, Verdict
-from bot.text.pull_names import read_branch_number
-from bot.text.section import without_sections
-from bot.text.skills import marks_from
+from bot.text.pull_names import find_issue_number_in_branch
+from bot.text.section import strip_sections
+from bot.text.skills import build_marks
 from bot.vocabulary import (
     Instant,
     IssueId,
@@ -199,7 +199,7 @@ class Item(Shape):
             kind=kind or (ItemKind.PULL_REQUEST if self.pull_request else ItemKind.ISSUE),
             state=state,
             title=self.title,
-            body=without_sections(self.body) or None,
+            body=strip_sections(self.body) or None,
             author=actor(self.user, deleted),
             created_at=instant(self.created_at),
             updated_at=instant(self.updated_at),
@@ -220,7 +220,7 @@ class MarkedIssue(Item):
 
     def marks(self) -> Marks:
         logins = [user.login for user in self.assignees or () if user and user.login]
-        return marks_from(logins, label_names(self.labels), self.state_reason, self.title)
+        return build_marks(logins, label_names(self.labels), self.state_reason, self.title)
 
 
 class Home(Named):
@@ -254,7 +254,7 @@ class Pull(Item):
             None if base.ref == home.default_branch else base.ref,
             head.ref if head.repo and head.repo.id == home.id else None,
             instant(self.merged_at) if self.merged_at else Instant(0),
-            read_branch_number(head.ref or ""),
+            find_issue_number_in_branch(head.ref or ""),
         )
 
 

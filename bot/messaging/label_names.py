@@ -10,8 +10,8 @@ from bot.github.objects import Shape
 from bot.github.port import Call, GitHub
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
-from bot.text.hidden import without_invisible
-from bot.text.skills import label_digest
+from bot.text.hidden import strip_invisible_characters
+from bot.text.skills import hash_label
 from bot.vocabulary import Duration, Instant, IssueId, RepoId
 
 KEPT = Duration(600_000)
@@ -32,7 +32,7 @@ class _Listed:
         self.by_digest = defaultdict[str, list[str]](list)
         self.of_issue: dict[tuple[int, tuple[str, ...]], list[str] | None] = {}
         for name in names or ():
-            self.by_digest[label_digest(name)].append(name)
+            self.by_digest[hash_label(name)].append(name)
 
 
 class LabelNames:
@@ -54,7 +54,9 @@ class LabelNames:
             names = await self._names(item, digests)
         if names is None:
             return None
-        return sorted({without_invisible(name) for name in names if label_digest(name) in digests})
+        return sorted(
+            {strip_invisible_characters(name) for name in names if hash_label(name) in digests}
+        )
 
     async def _names(self, item: IssueId, digests: tuple[str, ...]) -> list[str] | None:
         listed = self._listed.get(item.repo)

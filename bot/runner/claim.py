@@ -181,7 +181,7 @@ class AttemptClaim:
             self.seconds_used,
             self.dollars_spent or None,
             self._read_log_tail(),
-            self._secrets.take_fingerprints() if self.job.takes_fingerprints else (),
+            self._secrets.compute_fingerprints() if self.job.takes_fingerprints else (),
             text_digest,
         )
         seconds_alive = progress.alive

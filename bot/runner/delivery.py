@@ -33,8 +33,8 @@ from bot.runner.parts import RunnerParts
 from bot.runner.prompt import ContextEntry
 from bot.runner.pulls import PullRequest
 from bot.system.terminal import shell_join
-from bot.text.hidden import without_invisible
-from bot.text.secrets import Secrets
+from bot.text.hidden import strip_invisible_characters
+from bot.text.secrets import SecretScanner
 from bot.vocabulary import IssueRef
 
 _MAX_DESCRIPTION_EDITS = 3
@@ -167,9 +167,9 @@ def _mask_title(parts: RunnerParts, job: Job) -> Job:
     return replace(job, title=_mask_text(parts.gather_secrets(job), job.title))
 
 
-def _mask_text(secrets: Secrets, text: str) -> str:
+def _mask_text(secrets: SecretScanner, text: str) -> str:
     """Return ``text`` with secrets masked.
 
     Call this before a text is cut or disarmed, since the secrets would not be recognised afterwards.
     """
-    return secrets.mask(without_invisible(text))
+    return secrets.mask(strip_invisible_characters(text))

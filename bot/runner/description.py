@@ -13,14 +13,14 @@ from bot.features.claims.runs.arguments import Job, Joint
 from bot.github.own.agent_mark import write_agent_mark
 from bot.github.writes.marker import digest
 from bot.runner.disarm import disarm_text, disarm_words, quote_disarmed
-from bot.text.escape import quoted
-from bot.text.hidden import without_hidden, without_invisible
+from bot.text.escape import quote_as_code
+from bot.text.hidden import strip_hidden_text, strip_invisible_characters
 from bot.text.links import read_links
-from bot.text.markdown.reader import LENGTH_LIMIT, read
-from bot.text.outline import outline
-from bot.text.plain import shortened
-from bot.text.relations import grammar
-from bot.text.templates import Macros, Texts
+from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
+from bot.text.outline import read_entries
+from bot.text.plain import truncate_line
+from bot.text.relations import build_grammar
+from bot.text.templates import MessageTemplates, TemplateMacros
 from bot.vocabulary import Language
 
 MAX_TITLE_LENGTH = 256
@@ -32,7 +32,7 @@ All parts together stay below GitHub's limit of 65,536.
 _MAX_LIST_ENTRY_LENGTH = 500
 _SECTION_ROOM_DIVISOR = 20
 """A section may take at most the description's remaining room divided by this, so that later issues fit too."""
-_TEXTS = Texts(__file__)
+_TEXTS = MessageTemplates(__file__)
 _BULLET = r"(?:[-+*]|[0-9]{1,9}[.)])[ \t]+"
 _LIST_ENTRY = re.compile(
     rf"^(?P<bullet>[ \t]*{_BULLET})(?:\[[ xX]\][ \t])?"
@@ -56,7 +56,7 @@ class Report:
 
 def render_pull_title(job: Job) -> str:
     """Return the issue's title as one line, in which "Fixes #3" closes nothing."""
-    line = " ".join(without_invisible(job.title).split()) or f"Issue {job.number}"
+    line = " ".join(strip_invisible_characters(job.title).split()) or f"Issue {job.number}"
     return disarm_words(line)[:MAX_TITLE_LENGTH]
 
 
@@ -109,7 +109,9 @@ def render_pull_description(job: Job, report: Report, issue: str = "", template:
 
 def render_joint_pull_title(job: Job, joint: Joint) -> str:
     """Return the title of the joint pull request that collects the work on a plan's issues."""
-    line = " ".join(without_invisible(joint.title).split()) or _get_texts(job).joint_title()
+    line = (
+        " ".join(strip_invisible_characters(joint.title).split()) or _get_texts(job).joint_title()
+    )
     return disarm_words(line)[:MAX_TITLE_LENGTH]
 
 
@@ -154,7 +156,7 @@ def _render_issue_section(job: Job, report: Report, issue: str, length: int) -> 
     texts = _get_texts(job)
     criteria = "\n".join(f"- {criterion}" for criterion in _find_acceptance_criteria(issue))
     return _join_blocks(
-        f"# {quoted(render_pull_title(job), MAX_TITLE_LENGTH)}",
+        f"# {quote_as_code(render_pull_title(job), MAX_TITLE_LENGTH)}",
         texts.broke_off() if report.broke_off else "",
         texts.section_by(profile=report.profile),
         _render_report(job, report, length),
@@ -165,7 +167,7 @@ def _render_issue_section(job: Job, report: Report, issue: str, length: int) -> 
 
 def _is_ending_readable(ending: str, description: str) -> bool:
     """Return whether ``description`` is short enough for GitHub, and ecos finds the links of ``ending`` in it."""
-    if len(description) > LENGTH_LIMIT:
+    if len(description) > MAX_SOURCE_CHARS:
         return False
     statements = _parse_link_statements(description)
     return all(link in statements for link in _parse_link_statements(ending)[:-1])
@@ -185,7 +187,7 @@ def _render_report(job: Job, report: Report, length: int = MAX_PART_LENGTH) -> s
 def _find_acceptance_criteria(issue: str) -> list[str]:
     """Return the list entries under a heading such as "Acceptance criteria", with or without a checkbox."""
     boxed = _LIST_ENTRY.sub(_format_as_checkbox, issue)
-    entries = outline(read(boxed), grammar(), _MAX_LIST_ENTRY_LENGTH)
+    entries = read_entries(parse_markdown(boxed), build_grammar(), _MAX_LIST_ENTRY_LENGTH)
     return [boxed[entry.start : entry.end] for entry in entries if entry.criterion]
 
 
@@ -199,7 +201,7 @@ def _render_pull_template(template: str, ending: str, length: int) -> str:
     A placeholder such as "Depends on: TBD" would block the pull request, and an open code block would hide
     ``ending``.
     """
-    text = shortened(disarm_text(without_hidden(template)).strip(), length)
+    text = truncate_line(disarm_text(strip_hidden_text(template)).strip(), length)
     if text and _parse_link_statements(_join_blocks(text, ending)) != _parse_link_statements(
         ending
     ):
@@ -209,7 +211,7 @@ def _render_pull_template(template: str, ending: str, length: int) -> str:
 
 def _parse_link_statements(text: str) -> list[object]:
     """Return the links that ``text`` states, followed by the number of statements that ecos cannot read."""
-    statements = read_links(read(text), grammar(), description=True)
+    statements = read_links(parse_markdown(text), build_grammar(), description=True)
     links = [(claim.relation, claim.inverse, claim.mention) for claim in statements.claims]
     return [*links, len(statements.unread)]
 
@@ -217,7 +219,7 @@ def _parse_link_statements(text: str) -> list[object]:
 def _render_code_list(introduction: str, entries: Sequence[str], length: int) -> str:
     """Return ``entries`` as code below their introduction, or nothing if there are none."""
     text = "\n".join(
-        f"- {quoted(disarm_words(entry), _MAX_LIST_ENTRY_LENGTH)}" for entry in entries
+        f"- {quote_as_code(disarm_words(entry), _MAX_LIST_ENTRY_LENGTH)}" for entry in entries
     )
     if len(text) > length:
         # A cut inside a line would leave its words outside of code.
@@ -227,12 +229,12 @@ def _render_code_list(introduction: str, entries: Sequence[str], length: int) ->
 
 def _render_quote(introduction: str, text: str, length: int) -> str:
     """Return ``text`` quoted below its introduction, or nothing if it is empty."""
-    return text and _join_blocks(introduction, shortened(quote_disarmed(text), length))
+    return text and _join_blocks(introduction, truncate_line(quote_disarmed(text), length))
 
 
 def _join_blocks(*blocks: str) -> str:
     return "\n\n".join(filter(None, blocks))
 
 
-def _get_texts(job: Job) -> Macros:
+def _get_texts(job: Job) -> TemplateMacros:
     return _TEXTS[Language(job.language)]

@@ -6,7 +6,7 @@ turn the title and description of a pull request into such a message.
 
 import re
 
-from bot.text.hidden import without_invisible
+from bot.text.hidden import strip_invisible_characters
 
 _TRIGGER_PATTERN = re.compile(
     r"""
@@ -35,7 +35,7 @@ _LOOK_ALIKES = str.maketrans("#-/@:.(&[_<", "＃‑／＠：．（＆［＿＜",
 
 def disarm_words(words: str) -> str:
     """Return ``words`` changed so that they mention nobody, link and close no issue, and do not skip CI."""
-    return _TRIGGER_PATTERN.sub(_replace_with_look_alike, without_invisible(words))
+    return _TRIGGER_PATTERN.sub(_replace_with_look_alike, strip_invisible_characters(words))
 
 
 def disarm_text(text: str) -> str:

@@ -20,7 +20,7 @@ from bot.runner.prompt import AttemptSituation, ContextEntry, render_prompt
 from bot.runner.pulls import PullRequestClient
 from bot.system.clock import wall_clock
 from bot.system.terminal import shell_join
-from bot.text.secrets import Secrets
+from bot.text.secrets import SecretScanner
 from bot.vocabulary import Instant, IssueRef, RepoName
 
 
@@ -64,7 +64,7 @@ class RunnerParts:
             with suppress(launch.ProgramNotInWorkspace):
                 job.resolve_program(command)
 
-    def gather_secrets(self, job: Job | None = None) -> Secrets:
+    def gather_secrets(self, job: Job | None = None) -> SecretScanner:
         """Return the secrets that must not leave this machine. The tokens of ecos are also recognised by
         their format.
         """

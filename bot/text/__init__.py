@@ -1,6 +1,7 @@
-"""Reads what people wrote, as GitHub shows it: visible lines, mentions, and the links that they state.
+"""Parses what people wrote, as GitHub shows it: the visible lines, the mentions of items, and the links that
+they state.
 
-Pure and bounded: no text, however hostile, takes unbounded time or raises. Offsets are code points of the raw text, so
-that ``source[start:end]`` is exactly what was written. Names are never resolved here: whether ``FLUENCE`` is a
-repository, and whose, is known elsewhere.
+All functions are pure and bounded: no text, however hostile, takes unbounded time or raises an error. Offsets
+count code points of the raw text, so that ``source[start:end]`` is exactly what was written. This package
+never resolves names: other code knows whether ``FLUENCE`` is a repository, and who owns it.
 """

@@ -1,52 +1,59 @@
-"""Whether a line addresses the bot: ``/ecos …`` or ``@slug …``, even with hidden characters in it.
+"""Detects lines that address the bot with ``/ecos …`` or ``@slug …``, even if they contain hidden characters.
 
-``commands`` runs such lines, and ``links`` ignores them. What a command means is not known here.
+``commands`` runs such lines, and ``links`` ignores them. This module does not know what a command means.
 """
 
 import re
 import unicodedata
 
-_SLASH = re.compile(r"/ecos(?=\s|$)", re.IGNORECASE)
-_ROW_END = re.compile(r"[\r\n]")
-_BLANK = "\t\n\r"
+_SLASH_COMMAND = re.compile(r"/ecos(?=\s|$)", re.IGNORECASE)
+_LINE_END = re.compile(r"[\r\n]")
+_WHITESPACE_CONTROLS = "\t\n\r"
 
 
-def is_hidden(letter: str) -> bool:
-    """Whether a reader cannot see ``letter``: control, bidi, zero-width, tag and filler characters, lone surrogates.
+def is_hidden_character(character: str) -> bool:
+    """Return whether ``character`` is invisible to a reader.
 
-    Unicode's classes Cc, Cf, Cs, Co, Zl and Zp, variation selectors and the Hangul fillers.
+    That applies to control, bidi, zero-width, tag and filler characters, and to lone surrogates. In Unicode's
+    terms, these are the classes Cc, Cf, Cs, Co, Zl and Zp, the variation selectors and the Hangul fillers.
+    Tabs and line ends do not count as hidden.
     """
-    return letter not in _BLANK and (
-        unicodedata.category(letter) in ("Cc", "Cf", "Cs", "Co", "Zl", "Zp")
-        or letter in "\u034f\u115f\u1160\u3164\uffa0"
-        or "\ufe00" <= letter <= "\ufe0f"
-        or "\U000e0100" <= letter <= "\U000e01ef"
+    return character not in _WHITESPACE_CONTROLS and (
+        unicodedata.category(character) in ("Cc", "Cf", "Cs", "Co", "Zl", "Zp")
+        or character in "\u034f\u115f\u1160\u3164\uffa0"
+        or "\ufe00" <= character <= "\ufe0f"
+        or "\U000e0100" <= character <= "\U000e01ef"
     )
 
 
-def visible(row: str) -> str:
-    """The row without its hidden characters."""
+def strip_hidden_characters(row: str) -> str:
+    """Return ``row`` without its hidden characters."""
     if row.isascii() and row.isprintable():
         return row
-    return "".join(letter for letter in row if not is_hidden(letter))
+    return "".join(character for character in row if not is_hidden_character(character))
 
 
-def address(row: str, slug: str) -> int | None:
-    """Length of the words with which ``row`` addresses the bot, or None if it does not."""
-    call = _SLASH.match(row) or re.match(
+def measure_bot_prefix(row: str, slug: str) -> int | None:
+    """Return the length of the ``/ecos`` or ``@slug`` that ``row`` begins with, or None if it does not
+    address the bot.
+    """
+    prefix = _SLASH_COMMAND.match(row) or re.match(
         rf"@{re.escape(slug)}(?:\[bot\])?[:,]?(?=\s|$)", row, re.IGNORECASE
     )
-    return call.end() if call and row[: call.end()].isascii() else None
+    return prefix.end() if prefix and row[: prefix.end()].isascii() else None
 
 
-def is_addressed(row: str, slug: str) -> bool:
-    """Whether the row addresses the bot once its hidden characters are removed."""
-    calls = "/" in row or "@" in row  # most rows need no closer look
-    return calls and address(visible(row).strip(), slug) is not None
+def is_addressed_to_bot(row: str, slug: str) -> bool:
+    """Return whether ``row`` addresses the bot once its hidden characters are removed."""
+    may_address_bot = "/" in row or "@" in row  # most rows need no closer look
+    return (
+        may_address_bot
+        and measure_bot_prefix(strip_hidden_characters(row).strip(), slug) is not None
+    )
 
 
-def whole_row(source: str, at: int) -> tuple[int, int]:
-    """The line of ``source`` that contains the offset ``at``, without its line end."""
-    start = source.rfind("\n", 0, at) + 1
-    end = _ROW_END.search(source, at)
-    return source.rfind("\r", start, at) + 1 or start, end.start() if end else len(source)
+def find_line_bounds(source: str, offset: int) -> tuple[int, int]:
+    """Return the start and end of the line of ``source`` that contains ``offset``, without its line break."""
+    start = source.rfind("\n", 0, offset) + 1
+    end = _LINE_END.search(source, offset)
+    return source.rfind("\r", start, offset) + 1 or start, end.start() if end else len(source)

@@ -1,4 +1,4 @@
-"""The types of a plan's outline: its entries, and where they count as work."""
+"""Defines the types of a plan's outline: its entries, their order, and where they count as work."""
 
 from dataclasses import dataclass, field
 from enum import Enum, StrEnum
@@ -7,15 +7,17 @@ from bot.text.mentions import Mention
 
 
 class EntryKind(StrEnum):
+    """The kind of line that an entry of an outline was read from."""
+
     HEADING = "heading"
     TASK = "task"
-    """An entry of a checklist with everything inside it, or an entry of a plain list of work."""
+    """An entry of a checklist, with everything nested in it, or an entry of a plain list of work."""
     REFERENCE = "reference"
-    """Another line, or row of a table, that names items."""
+    """Any other line, or row of a table, that mentions items."""
 
 
-class Counts(Enum):
-    """Where an entry is a piece of work."""
+class CountsAsWork(Enum):
+    """Says in which issues an entry counts as a piece of work: in none, only in master issues, or in all."""
 
     NOWHERE = "nowhere"
     IN_MASTERS = "in master issues"
@@ -24,76 +26,85 @@ class Counts(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """``source[start:end]`` is the entry's line. ``ticked`` is ``None`` without a checkbox.
-
-    ``mentions``: the items that it names, except those that it waits for or is part of. ``stands``: the mentions that
-    are its work; it only cites the others. ``under``: the index of the task that contains it, else of its heading.
-    """
+    """One heading, task or reference of a plan's outline. Its line is ``source[start:end]``."""
 
     kind: EntryKind
     words: str
     start: int
     end: int
     ticked: bool | None = None
+    """Whether the entry's checkbox is ticked, or None if it has no checkbox."""
     mentions: tuple[Mention, ...] = ()
+    """The items that the entry mentions, except those that it waits for or is part of."""
     under: int | None = None
+    """The index of the task that contains the entry, or else the index of its heading."""
     stands: tuple[Mention, ...] = ()
+    """The mentions of the items that are the entry's own work. The entry only cites its other mentions."""
     requires: tuple[Mention, ...] = ()
-    counts: Counts = Counts.NOWHERE
+    """The items that the entry waits for."""
+    counts: CountsAsWork = CountsAsWork.NOWHERE
     blocks: tuple[Mention, ...] = ()
+    """The items that wait for the entry."""
     alternatives: tuple[tuple[Mention, ...], ...] = ()
-    """Groups within ``requires``, of each of which one item is enough."""
+    """Groups of items within ``requires``. One item of each group is enough."""
     criterion: bool = False
-    """It is a box that says when the work is finished. It counts as work nowhere."""
+    """Whether the entry is an acceptance criterion, a checkbox that says when the work is finished. It never
+    counts as work.
+    """
     goal: bool = False
-    """It lists work that is still to do, with neither a box nor an item."""
+    """Whether the entry lists work that is still to do, but has neither a checkbox nor an item."""
     step: bool = False
-    """It has neither a box nor an item, but is a piece of work while the plan has no issues of its own."""
+    """Whether the entry has neither a checkbox nor an item, but counts as work while the plan has no issues
+    of its own.
+    """
     finished: bool = False
-    """It is a step with a mark such as ✅."""
+    """Whether the entry is a step that is marked as done, for example with ✅."""
     in_passing: bool = False
-    """It names the items that it stands for after other words."""
+    """Whether the entry mentions its own items only after other words, instead of beginning with them."""
     citing: bool = False
-    """Ordinary issues have such entries too, so it is no sign of a plan."""
+    """Whether ordinary issues have such entries too, so that this entry is no sign that the text is a plan."""
     unknown: bool = False
-    """It stands for something that only looks like an item, such as ``ap#1``."""
+    """Whether the entry's work is a reference that only looks like an item, such as ``ap#1``."""
     requires_unknown: bool = False
-    """It waits for something that only looks like an item."""
+    """Whether the entry waits for a reference that only looks like an item."""
 
     @property
     def is_work(self) -> bool:
         """Whether the entry counts as work, at least in a master issue."""
         has_status = bool(self.stands) or self.ticked is not None
-        return self.counts is not Counts.NOWHERE and (
+        return self.counts is not CountsAsWork.NOWHERE and (
             has_status or self.goal or self.step or self.unknown
         )
 
 
-Node = int | Mention
-"""What an order is about: the position of an entry in its outline, or an item."""
+OrderNode = int | Mention
+"""A piece of work that a plan puts in order: the index of an entry in the outline, or the mention of an item."""
 
 
 @dataclass(frozen=True, slots=True)
 class Ordering:
-    """The words ``source[start:end]`` put all of ``earlier`` before all of ``later``."""
+    """A statement, written at ``source[start:end]``, that all work in ``earlier`` comes before all work in
+    ``later``.
+    """
 
-    earlier: tuple[Node, ...]
-    later: tuple[Node, ...]
+    earlier: tuple[OrderNode, ...]
+    later: tuple[OrderNode, ...]
     start: int
     end: int
 
 
 @dataclass(slots=True)
 class Outline:
-    """``aside``: mentions that say nothing about the issue itself, such as what one entry requires. ``numbers``:
-    mentions that mean a row of a table. ``fenced``: mentions in a ``[tasklist]`` block, which other parsers see as
-    code."""
+    """The structure of a plan: its entries, its acceptance criteria and the order that it states."""
 
     entries: list[Entry] = field(default_factory=list)
     aside: list[Mention] = field(default_factory=list)
+    """The mentions that state nothing about the issue itself, such as an item that only one entry requires."""
     numbers: list[Mention] = field(default_factory=list)
+    """The mentions that mean no item, but a number of the plan's own, such as that of a table's row."""
     fenced: list[Mention] = field(default_factory=list)
+    """The mentions in a ``[tasklist]`` block, which other parsers see as code."""
     phase_lines: list[range] = field(default_factory=list)
-    """The offsets of the lines which make a whole phase wait for something that only looks like an item."""
+    """The offsets of the lines that make a whole phase wait for a reference that only looks like an item."""
     criteria: list[Entry] = field(default_factory=list)
     order: list[Ordering] = field(default_factory=list)

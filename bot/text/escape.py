@@ -1,51 +1,54 @@
-"""Puts people's words into texts by ecos, so that they mention nobody, link nothing and command nothing."""
+"""Escapes people's words for use in ecos's own texts, so that they mention nobody, link nothing and run no command."""
 
 import re
 
-QUOTE_LIMIT = 120
-"""Code points of other people's words that one quotation shows, at most."""
+MAX_QUOTE_CHARS = 120
+"""The maximum number of code points of other people's words that one quotation shows."""
 
-_HIDDEN = re.compile(
+_HIDDEN_CHARACTERS = re.compile(
     r"[\x00-\x1f\x7f-\x9f\u00ad\u061c\u180e\u200b\u200e\u200f\u2028-\u202f\u2060-\u206f\ufeff\U000e0000-\U000e007f]+"
 )
-_RUNS = re.compile(r"`+")
-_SPECIAL = re.compile(r"([\\`*_{}\[\]()<>#+\-!|~@&])")
-_LINKED = re.compile(r"(\\@|\\#|\bGH\\-|:(?=//)|\bwww(?=\.))", re.IGNORECASE)
-"""Where GitHub would make a link or a mention even of escaped words, since it searches the rendered text."""
+_BACKTICK_RUN = re.compile(r"`+")
+_MARKDOWN_SPECIAL_CHARACTER = re.compile(r"([\\`*_{}\[\]()<>#+\-!|~@&])")
+_AUTOLINK_TRIGGER = re.compile(r"(\\@|\\#|\bGH\\-|:(?=//)|\bwww(?=\.))", re.IGNORECASE)
+"""Matches where GitHub would create a link or a mention even in escaped words, since it searches the rendered text."""
 
 
-def quoted(words: str, limit: int = QUOTE_LIMIT) -> str:
-    """``words`` as inline code on one line, in which nothing is markup. At most ``limit`` long."""
-    line = _HIDDEN.sub(" ", words).strip() or "(nothing)"
-    return code(line if len(line) <= limit else line[: limit - 1] + "…")
+def quote_as_code(words: str, limit: int = MAX_QUOTE_CHARS) -> str:
+    """Return ``words`` as one line of inline code, in which nothing is markup, cut to at most ``limit`` code points."""
+    line = _HIDDEN_CHARACTERS.sub(" ", words).strip() or "(nothing)"
+    return format_inline_code(line if len(line) <= limit else line[: limit - 1] + "…")
 
 
-def code(line: str) -> str:
-    fence = "`" * (max((len(run) for run in _RUNS.findall(line)), default=0) + 1)
-    pad = " " if line.startswith("`") or line.endswith("`") else ""
-    return f"{fence}{pad}{line}{pad}{fence}"
+def format_inline_code(line: str) -> str:
+    """Wrap ``line`` in enough backticks that none of its own backticks can end the code span."""
+    fence = "`" * (max((len(run) for run in _BACKTICK_RUN.findall(line)), default=0) + 1)
+    padding = " " if line.startswith("`") or line.endswith("`") else ""
+    return f"{fence}{padding}{line}{padding}{fence}"
 
 
-def fenced(text: str, language: str = "text") -> str:
-    """``text`` as a block of code, in which nothing is markup."""
-    fence = "`" * max((3, *(len(run) + 1 for run in _RUNS.findall(text))))
+def format_code_block(text: str, language: str = "text") -> str:
+    """Return ``text`` as a fenced code block, in which nothing is markup."""
+    fence = "`" * max((3, *(len(run) + 1 for run in _BACKTICK_RUN.findall(text))))
     return f"{fence}{language}\n{text}\n{fence}"
 
 
-def escaped(words: str) -> str:
-    """``words`` as plain Markdown text."""
-    return _SPECIAL.sub(r"\\\1", _HIDDEN.sub(" ", words))
+def escape_markdown(words: str) -> str:
+    """Escape Markdown's special characters in ``words``, and replace hidden characters with a space."""
+    return _MARKDOWN_SPECIAL_CHARACTER.sub(r"\\\1", _HIDDEN_CHARACTERS.sub(" ", words))
 
 
-def inert(words: str) -> str:
-    """``words`` as plain text that mentions nobody, links nothing and is no formula.
+def escape_for_github(words: str) -> str:
+    """Return ``words`` as plain text that mentions nobody, links nothing and is not rendered as a formula.
 
     https://docs.github.com/get-started/writing-on-github/working-with-advanced-formatting/writing-mathematical-expressions
     """
-    return _LINKED.sub(r"\1<!-- -->", escaped(words)).replace("$", "<span>$</span>")
+    return _AUTOLINK_TRIGGER.sub(r"\1<!-- -->", escape_markdown(words)).replace(
+        "$", "<span>$</span>"
+    )
 
 
-def without_escapes(text: str) -> str:
-    """Return the words that :func:`inert` made ``text`` of."""
-    plain = text.replace("<!-- -->", "").replace("<span>$</span>", "$")
-    return re.sub(rf"\\{_SPECIAL.pattern}", r"\1", plain)
+def unescape_github_text(text: str) -> str:
+    """Return the original words of a text that :func:`escape_for_github` produced."""
+    unwrapped_text = text.replace("<!-- -->", "").replace("<span>$</span>", "$")
+    return re.sub(rf"\\{_MARKDOWN_SPECIAL_CHARACTER.pattern}", r"\1", unwrapped_text)

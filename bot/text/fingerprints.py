@@ -1,35 +1,43 @@
-"""Hashes of secrets, by which the bot recognizes them in a text without being told them."""
+"""Computes hashes of secrets, by which the bot recognizes the secrets in a text without ever being told them."""
 
 from collections.abc import Iterable, Iterator
 from hashlib import blake2s
 
-SHORTEST = 16
-"""Characters. A shorter value could be guessed from its hash."""
-LONGEST = 2_000
-MOST = 300
+MIN_SECRET_CHARS = 16
+"""The minimum length of a value that gets a fingerprint. A shorter value could be guessed from its hash."""
+MAX_SECRET_CHARS = 2_000
+MAX_FINGERPRINTS = 300
 
 Fingerprint = tuple[str, int, str]
-"""The hash of a value's last ``SHORTEST`` characters, its length, and the hash of all of it."""
+"""The hash of a value's last ``MIN_SECRET_CHARS`` characters, the value's length, and the hash of the whole value."""
 
 
-def take_fingerprints(values: Iterable[str]) -> tuple[Fingerprint, ...]:
-    """Return the fingerprints of the values that are long enough, the shortest first."""
-    fitting = sorted((len(value), value) for value in values if SHORTEST <= len(value) <= LONGEST)
+def compute_fingerprints(values: Iterable[str]) -> tuple[Fingerprint, ...]:
+    """Return the fingerprints of the values that are neither too short nor too long, the shortest first."""
+    values_by_length = sorted(
+        (len(value), value)
+        for value in values
+        if MIN_SECRET_CHARS <= len(value) <= MAX_SECRET_CHARS
+    )
     return tuple(
-        (_hash_text(value[-SHORTEST:]), length, _hash_text(value))
-        for length, value in fitting[:MOST]
+        (_hash_text(value[-MIN_SECRET_CHARS:]), length, _hash_text(value))
+        for length, value in values_by_length[:MAX_FINGERPRINTS]
     )
 
 
-def recognize_values(text: str, fingerprints: Iterable[Fingerprint]) -> Iterator[str]:
+def find_fingerprinted_values(text: str, fingerprints: Iterable[Fingerprint]) -> Iterator[str]:
     """Yield the parts of ``text`` that have one of the fingerprints."""
-    by_ending: dict[str, list[tuple[int, str]]] = {}
-    for ending, length, whole in fingerprints:
-        by_ending.setdefault(ending, []).append((min(length, LONGEST), whole))
-    for end in range(SHORTEST, len(text) + 1):
-        for length, whole in by_ending.get(_hash_text(text[end - SHORTEST : end]), ()):
+    candidates_by_ending: dict[str, list[tuple[int, str]]] = {}
+    for ending_hash, length, value_hash in fingerprints:
+        candidates_by_ending.setdefault(ending_hash, []).append(
+            (min(length, MAX_SECRET_CHARS), value_hash)
+        )
+    for end in range(MIN_SECRET_CHARS, len(text) + 1):
+        for length, value_hash in candidates_by_ending.get(
+            _hash_text(text[end - MIN_SECRET_CHARS : end]), ()
+        ):
             value = text[max(0, end - length) : end]
-            if _hash_text(value) == whole:
+            if _hash_text(value) == value_hash:
                 yield value
 
 

@@ -1,49 +1,54 @@
-"""Classifies a list by its heading, or by the line that introduces it. English and French."""
+"""Classifies a list by its heading, or by the line that introduces it. It understands English and French."""
 
 import re
 from enum import Enum
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.relations import folded
+from bot.text.relations import normalize_words
 
-LONGEST = 120
-"""Code points of a line that may introduce a list."""
+MAX_LABEL_CHARS = 120
+"""The maximum length, in code points, of a line that introduces a list."""
 
 
-class Topic(Enum):
+class HeadingTopic(Enum):
+    """What a heading or label says that the list below it contains."""
+
     WORK = "work"
-    """Such as "Sub-issues" or "Phase 2"."""
+    """A heading such as "Sub-issues" or "Phase 2". The list below it is work."""
     PLAN = "plan"
-    """Such as "Plan" or "Goals": in a master issue its work, but not in a bug report."""
+    """A heading such as "Plan" or "Goals". The list below it is work in a master issue, but not in a bug report."""
     MAYBE_WORK = "maybe work"
-    """Such as "Issues" or "Status". It counts like ``PLAN``, but its lines may be mere reports."""
+    """A heading such as "Issues" or "Status". It counts like ``PLAN``, but its lines may be mere reports."""
     SCOPE = "scope"
-    """It counts like ``PLAN``, but ordinary issues cite their neighbours there."""
+    """A heading such as "Scope". It counts like ``PLAN``, but ordinary issues also cite related issues there."""
     CRITERIA = "criteria"
-    """Such as "Definition of done" or "Sign-off". Its boxes say when the work is finished."""
+    """A heading such as "Definition of done" or "Sign-off". Its checkboxes say when the work is finished."""
     DIARY = "diary"
-    """Such as "Proof-of-Life". Its boxes note events, and are neither work nor criteria."""
+    """A heading such as "Proof-of-Life". Its checkboxes record events, and are neither work nor criteria."""
     BLOCKERS = "blockers"
-    """What the issue waits for. A master issue that ticks them off tracks them as its work."""
+    """A heading above what the issue waits for. A master issue that ticks these off tracks them as its work."""
     STUCK = "stuck"
-    """Exactly "Blocked": work if it is a column beside "In progress", else what the issue waits for."""
+    """A heading that says only "Blocked". It lists work if it is a column beside "In progress", and otherwise
+    what the issue waits for.
+    """
     EXCLUDED = "excluded"
-    """Such as "Depends on" or "Related": no work, even with boxes."""
+    """A heading such as "Depends on" or "Related". The list below it is no work, even if it has checkboxes."""
     REMARKS = "remarks"
-    """Such as "Background" or "Notes"."""
+    """A heading such as "Background" or "Notes"."""
     OTHER = "other"
 
 
-def _words(patterns: str) -> re.Pattern[str]:
-    return re.compile(rf"\b(?:{'|'.join(one.strip() for one in patterns.split(','))})\b")
+def _compile_alternatives(patterns: str) -> re.Pattern[str]:
+    """Compile comma-separated patterns into one that matches any of them as whole words."""
+    return re.compile(rf"\b(?:{'|'.join(pattern.strip() for pattern in patterns.split(','))})\b")
 
 
-_TOPICS = (
-    (Topic.STUCK, _words(r"^\W*(blocked|waiting|bloquee?s?|en attente)\W*$")),
-    (Topic.DIARY, _words(r"proof of life, preuves? de vie, journal de bord")),
+_TOPIC_PATTERNS = (
+    (HeadingTopic.STUCK, _compile_alternatives(r"^\W*(blocked|waiting|bloquee?s?|en attente)\W*$")),
+    (HeadingTopic.DIARY, _compile_alternatives(r"proof of life, preuves? de vie, journal de bord")),
     (
-        Topic.CRITERIA,
-        _words(
+        HeadingTopic.CRITERIA,
+        _compile_alternatives(
             r"""(acceptance|success|exit|completion|done|release|validation) (criteria|criterion|conditions),
             definition (of|de|du) \W*(done|ready|fini|termine), conditions of satisfaction,
             (criteres?|regles?|conditions?) (d ?|de )(accepta\w+|succes|reussite|validation|sortie|fin|completion),
@@ -60,8 +65,8 @@ _TOPICS = (
         ),
     ),
     (
-        Topic.EXCLUDED,
-        _words(
+        HeadingTopic.EXCLUDED,
+        _compile_alternatives(
             r"""depends? (on|de), blocked (by|on), waits? for, waiting (for|on), ^\W*(hard )?dependenc(y|ies)\W*$,
             ^\W*(requires|needs|blocks|parent|part of)\W*$, prerequisites?, out of scope, non goals?,
             not (in scope|planned|included), wont (do|fix), ^\W*dependances?\W*$, prerequis, prealables?,
@@ -70,8 +75,8 @@ _TOPICS = (
         ),
     ),
     (
-        Topic.REMARKS,
-        _words(
+        HeadingTopic.REMARKS,
+        _compile_alternatives(
             r"""related, (other|sibling|linked) (master issues|plans|epics), autres (plans|epics), ^\W*(see|voir),
             phase dependencies, discussions?, suggestions, references?,
             background, context, prior, previous, earlier, history, notes?,
@@ -81,79 +86,92 @@ _TOPICS = (
             change ?log, release notes, what(s)? changed, journal des modifications"""
         ),
     ),
-    (Topic.BLOCKERS, _words("blockers?, blocking issues, bloquants?")),
+    (HeadingTopic.BLOCKERS, _compile_alternatives("blockers?, blocking issues, bloquants?")),
     (
-        Topic.WORK,
-        _words(
+        HeadingTopic.WORK,
+        _compile_alternatives(
             r"""sub ?(issues?|tasks?|tickets?), child(ren)?, task ?(s|list), to ?dos?, work (items?|packages?),
             check ?list, (phase|milestone|sprint|wave|stage|etape|jalon|lot) \w+, phases, ^\W*work\W*$,
             sous (tickets?|taches?), taches, a faire, enfants, travaux"""
         ),
     ),
-    (Topic.SCOPE, _words("scope, perimetre")),
+    (HeadingTopic.SCOPE, _compile_alternatives("scope, perimetre")),
     (
-        Topic.PLAN,
-        _words(
+        HeadingTopic.PLAN,
+        _compile_alternatives(
             r"""workstreams?, plan, planned, roadmap, backlog, steps?, milestones, deliverables, stories, epics,
             breakdown, remaining, track \w, goals, objectives, etapes, livrables, feuille de route, chantiers?,
             objectifs, prevue?s?, reste"""
         ),
     ),
     (
-        Topic.MAYBE_WORK,
-        _words(
+        HeadingTopic.MAYBE_WORK,
+        _compile_alternatives(
             r"""work, issues, tickets, prs, pull requests, implementation, progress, status, done, next, tracking,
             features, travail, suivi, en cours"""
         ),
     ),
 )
-"""The first that matches counts: "Related tasks" are remarks."""
+"""Each topic with the pattern of its headings. The first match wins, so "Related tasks" are remarks."""
 
-_CITING = _words(
+_CITATION_WORDS = _compile_alternatives(
     r"""affect(s|ed)?, impact(s|ed), (seen|reported|observed|mentioned|raised|discussed|found) (\w+ )?(in|by|here),
     (also|already) (seen|reported), happen(s|ed), occurr?(s|ed|ences?), came up, same (\w+ )?(as|in), examples?,
     (concerne|impacte|touche|affecte)e?s?, (vu|signale|observe|constate|mentionne)e?s? (\w+ )?dans, deja vue?s?,
     exemples?"""
 )
-_LONGEST_LABEL = 4
-"""The most words of a line that is a label even without a colon."""
+_MAX_LABEL_WORDS = 4
+"""The maximum number of words in a line that counts as a label even without a colon."""
 
-_NUMBERING = compile_lazily(r"^\W*(?:[0-9][0-9.]*\)?|[IVX]+[.)])\s+")
-_INTRODUCTION = compile_lazily(
-    rf"^(?:[#*_].{{1,{LONGEST}}}|.{{1,{LONGEST}}}(?::\s?|(?=\n[-=]{{3}})))$", re.MULTILINE
+_LEADING_NUMBER = compile_lazily(r"^\W*(?:[0-9][0-9.]*\)?|[IVX]+[.)])\s+")
+_HEADING_OR_LABEL_LINE = compile_lazily(
+    rf"^(?:[#*_].{{1,{MAX_LABEL_CHARS}}}|.{{1,{MAX_LABEL_CHARS}}}(?::\s?|(?=\n[-=]{{3}})))$",
+    re.MULTILINE,
 )
-_COLUMN = compile_lazily(
+_BOARD_COLUMN_HEADING = compile_lazily(
     r"^[#*]+\W{0,9}(?:in progress|done|backlog|to ?do|ready|en cours|[àa] faire)\W{0,9}$",
     re.IGNORECASE | re.MULTILINE,
 )
 
 
-def topic_of(words: str) -> Topic:
-    """The topic of a heading. The words before a colon or dash go first: "Phase 2: links" is a phase."""
-    heading = _NUMBERING.sub("", words[:LONGEST]).replace("'", "").replace("’", "")
-    first = re.split(r"[:(—–]| - ", heading, maxsplit=1)[0]
-    for text in map(folded, (first, heading)):
-        for topic, pattern in _TOPICS:
+def classify_heading(words: str) -> HeadingTopic:
+    """Return the topic of a heading.
+
+    The words before a colon or dash take precedence, so "Phase 2: links" is a phase.
+    """
+    heading = _LEADING_NUMBER.sub("", words[:MAX_LABEL_CHARS]).replace("'", "").replace("’", "")
+    first_part = re.split(r"[:(—–]| - ", heading, maxsplit=1)[0]
+    for text in map(normalize_words, (first_part, heading)):
+        for topic, pattern in _TOPIC_PATTERNS:
             if pattern.search(text):
                 return topic
-    return Topic.OTHER
+    return HeadingTopic.OTHER
 
 
 def introduces_citations(line: str) -> bool:
-    """Whether the list below ``line`` only cites its items, as below "Seen before in:" or "Related issues"."""
-    if len(line) > LONGEST:
+    """Return whether the list below ``line`` only cites its items, as it does below "Seen before in:" or
+    "Related issues".
+    """
+    if len(line) > MAX_LABEL_CHARS:
         return False
-    topic = topic_of(line)
-    if topic in (Topic.REMARKS, Topic.EXCLUDED):
-        return len(line.split()) <= _LONGEST_LABEL
-    return topic not in (Topic.WORK, Topic.PLAN) and bool(_CITING.search(folded(line)))
+    topic = classify_heading(line)
+    if topic in (HeadingTopic.REMARKS, HeadingTopic.EXCLUDED):
+        return len(line.split()) <= _MAX_LABEL_WORDS
+    return topic not in (HeadingTopic.WORK, HeadingTopic.PLAN) and bool(
+        _CITATION_WORDS.search(normalize_words(line))
+    )
 
 
-def is_board(source: str) -> bool:
-    """Whether its headings sort work by status."""
-    return bool(_COLUMN.search(source))
+def is_status_board(source: str) -> bool:
+    """Return whether the headings of ``source`` sort work by status, as "In progress" and "Done" do."""
+    return bool(_BOARD_COLUMN_HEADING.search(source))
 
 
-def may_introduce_goals(source: str) -> bool:
-    """Whether ``source`` may have a heading such as "Tasks" or "Goals". It needs no parser."""
-    return any(topic_of(line) in (Topic.WORK, Topic.PLAN) for line in _INTRODUCTION.findall(source))
+def may_have_work_heading(source: str) -> bool:
+    """Return whether ``source`` may have a heading such as "Tasks" or "Goals". This quick check does not
+    parse the Markdown.
+    """
+    return any(
+        classify_heading(line) in (HeadingTopic.WORK, HeadingTopic.PLAN)
+        for line in _HEADING_OR_LABEL_LINE.findall(source)
+    )

@@ -1,7 +1,8 @@
-"""The links that a text states: which items it names, and with which relation.
+"""Extracts the links that a text states: which items it mentions, and with which relation.
 
-A *statement* of a sentence, a label, a heading or a table is a typed link. Every other mention only *relates*, with a
-*guess* if its words may mean more. There must never be a typed link that nobody meant.
+A *statement* in a sentence, a label, a heading or a table gives a typed link. Every other mention only
+*relates* the two items, with a *guess* if its words may mean more. There must never be a typed link that
+nobody meant.
 """
 
 from bisect import bisect_left
@@ -11,35 +12,47 @@ from itertools import groupby
 from bot.frozen import dataclass, replace
 from bot.text.entries import Outline
 from bot.text.markdown.document import Block, Document, Line
-from bot.text.markdown.reader import read
-from bot.text.markdown.tasklists import unfenced
-from bot.text.mentions import Mention, Sighting, read_reference
-from bot.text.phrases import NEEDS
+from bot.text.markdown.reader import parse_markdown
+from bot.text.markdown.tasklists import unfence_tasklists
+from bot.text.mentions import LineMention, Mention, parse_reference
+from bot.text.phrases import MEANS_DEPENDS_ON
 from bot.text.relations import Grammar, RelationWord
-from bot.text.sentences.above import Above, Over
-from bot.text.sentences.clauses import Stated
-from bot.text.sentences.closing import as_pull_request, has_keyword, must_be_meant
-from bot.text.sentences.groups import Group, Named, named
+from bot.text.sentences.above import ListLabel, ListLabelTracker
+from bot.text.sentences.clauses import StatedRelation
+from bot.text.sentences.closing import (
+    has_closing_keyword,
+    has_keyword_before_short_name,
+    normalize_closing_keywords,
+)
+from bot.text.sentences.groups import GroupedLine, ItemGroup, group_line_items
 from bot.text.sentences.lookalikes import Likeness
-from bot.text.sentences.stacks import stacked
-from bot.text.sentences.statements import GroupStatement, is_unticked, statements_of
-from bot.text.sentences.tables import Cell, noted, tables_of
-from bot.text.sentences.trailers import Trailer, of_entries, of_row, says_none, trailers
-from bot.text.sentences.wrapped import unwrapped
+from bot.text.sentences.stacks import find_stack_statements
+from bot.text.sentences.statements import (
+    GroupStatement,
+    follows_empty_checkbox,
+    parse_group_statements,
+)
+from bot.text.sentences.tables import Cell, group_cells_into_tables, parse_table_statements
+from bot.text.sentences.trailers import (
+    Trailer,
+    find_entry_trailers,
+    find_line_trailers,
+    find_row_trailers,
+    is_none_in_inline_code,
+)
+from bot.text.sentences.wrapped import join_wrapped_lines
 from bot.vocabulary import Relation
 
-EVIDENCE_LIMIT = 120
-"""The most code points of the words that prove a statement."""
+MAX_EVIDENCE_CHARS = 120
+"""The maximum length, in code points, of the words that are kept as proof of a statement."""
 
 
 @dataclass(frozen=True, slots=True)
 class LinkStatement:
-    """A stated link. ``source[start:end]`` are its words: label and item if they are near, else the item alone.
+    """A link that a text states between its own item and a mentioned item.
 
-    ``keyword``: GitHub's closing keyword is right before the item. In a pull request's description that counts whatever
-    the sentence says; before a short name, only if the sentence states it. ``listed``: another item is between it and
-    its keyword, so it is not closed there. ``guess``: what a plain mention may mean. ``either``: dependencies with the
-    same number are alternatives, as in ``#3 or #4``; 0 for all others.
+    ``source[start:end]`` are its words: the label and the item if they are close together, and otherwise the
+    item alone.
     """
 
     relation: Relation
@@ -48,47 +61,64 @@ class LinkStatement:
     start: int
     end: int
     keyword: bool = False
+    """Whether one of GitHub's closing keywords is right before the item.
+
+    In a pull request's description, the keyword counts whatever the sentence says. Before the short name of a
+    repository, it counts only if the sentence states that the item is closed.
+    """
     listed: bool = False
+    """Whether another item is between this item and the closing keyword, so that the pull request does not
+    close this item.
+    """
     guess: RelationWord | None = None
+    """The relation that a plain mention may mean."""
     either: int = 0
+    """A number shared by dependencies that are alternatives, as in ``#3 or #4``. It is 0 for all other links."""
 
     @property
-    def waits(self) -> bool:
-        """Whether it states that the text's item depends on the other one."""
+    def is_dependency(self) -> bool:
+        """Whether the statement says that the text's own item depends on the mentioned item."""
         return self.relation is Relation.DEPENDS_ON and not self.inverse
 
     @property
-    def closes(self) -> bool:
-        """Whether it states that the text's item closes the other one, if that is a pull request."""
+    def is_closing(self) -> bool:
+        """Whether the statement says that the text's own item, if that is a pull request, closes the mentioned item."""
         return self.keyword or (self.relation is Relation.CLOSES and not self.inverse)
 
     @property
-    def known_to_github(self) -> bool:
-        """Whether GitHub reads it as closing. It knows no short names of repositories."""
+    def is_closing_on_github(self) -> bool:
+        """Whether GitHub itself reads the statement as closing the item. GitHub knows no short names of
+        repositories.
+        """
         return self.keyword and (self.mention.owner is not None or self.mention.repo is None)
 
 
 @dataclass(frozen=True, slots=True)
-class Unread:
-    """A stated dependency ``source[start:end]`` that is not a mention of an item.
-
-    ``shaped``: it looks like a reference; else it is the value of a label. ``meant``: the reference that it may mean.
-    ``inverse``: it waits for the text's item instead, as in ``Blocks: gaer#1``. Then it is always shaped.
-    """
+class UnresolvedDependency:
+    """A stated dependency, written at ``source[start:end]``, that is not a valid mention of an item."""
 
     start: int
     end: int
     shaped: bool = True
+    """Whether the words look like a reference. If they do not, they are the value of a label."""
     meant: str | None = None
+    """The reference that the words may mean."""
     inverse: bool = False
+    """Whether the named work waits for the text's own item instead, as in ``Blocks: gaer#1``. Then ``shaped``
+    is always true.
+    """
     either: int = 0
-    """As in :class:`LinkStatement`."""
+    """A number shared by dependencies that are alternatives, as in :class:`LinkStatement`."""
 
 
 @dataclass(frozen=True, slots=True)
-class Statements:
+class ParsedLinks:
+    """The links that one text states, and its dependencies that name no item."""
+
     claims: tuple[LinkStatement, ...] = ()
-    unread: tuple[Unread, ...] = ()
+    """The stated links, including the plain mentions."""
+    unread: tuple[UnresolvedDependency, ...] = ()
+    """The stated dependencies that name no item."""
 
 
 def read_links(
@@ -97,209 +127,321 @@ def read_links(
     outline: Outline | None = None,
     *,
     description: bool = False,
-) -> Statements:
-    """The statements of a text in order, one for each relation to each target, and the dependencies that name no item.
+) -> ParsedLinks:
+    """Return the links that a text states, in order and one for each relation to each target, and the
+    dependencies that name no item.
 
-    A plain mention of an item is left out if the same text has a guess about it, and a guess if it has a statement.
-    Lines that address the bot state nothing. The caller must check whether a target is the item itself. ``outline``: of
-    a text that may be a plan. ``description``: the text is not a comment, so its author's notes count.
+    A plain mention of an item is left out if the same text has a guess about that item, and a guess is left
+    out if the text has a statement. Lines that address the bot state nothing. The caller must check whether a
+    target is the text's own item.
+
+    Pass ``outline`` for a text that may be a plan. ``description`` says that the text is not a comment, so
+    that its author's notes count.
     """
     source = document.source
-    found = [*_read(document.lines, source, grammar), *_in_tasklists(source, grammar)]
+    statements = [
+        *_read_statements(document.lines, source, grammar),
+        *_read_tasklist_dependencies(source, grammar),
+    ]
     if description and document.notes:
-        found = sorted((*found, *_in_notes(document, grammar)), key=lambda one: one.start)
-    claims = (one for one in found if isinstance(one, LinkStatement))
-    unread = tuple(one for one in found if isinstance(one, Unread))
-    return Statements(_distinct(_in_plan(claims, outline) if outline else claims), unread)
+        statements = sorted(
+            (*statements, *_read_note_statements(document, grammar)),
+            key=lambda statement: statement.start,
+        )
+    links = (statement for statement in statements if isinstance(statement, LinkStatement))
+    unresolved = tuple(
+        statement for statement in statements if isinstance(statement, UnresolvedDependency)
+    )
+    return ParsedLinks(
+        _deduplicate_statements(_adjust_for_plan(links, outline) if outline else links), unresolved
+    )
 
 
-def _in_plan(claims: Iterator[LinkStatement], outline: Outline) -> Iterator[LinkStatement]:
-    """Downgrade or drop what an entry says of its own work: that is not a statement about the plan."""
-    numbers = {mention.start for mention in outline.numbers}
-    aside = {mention.start for mention in outline.aside}
-    for claim in claims:
-        if claim.mention.start in aside:
-            yield _mentioned(claim.mention)
-        elif claim.mention.start not in numbers:
-            yield claim
-    yield from map(_mentioned, outline.fenced)
+def _adjust_for_plan(
+    statements: Iterator[LinkStatement], outline: Outline
+) -> Iterator[LinkStatement]:
+    """Downgrade or drop what a plan's entries say about their own work, since that is not a statement about
+    the plan.
+    """
+    number_starts = {mention.start for mention in outline.numbers}
+    aside_starts = {mention.start for mention in outline.aside}
+    for statement in statements:
+        if statement.mention.start in aside_starts:
+            yield _build_plain_mention(statement.mention)
+        elif statement.mention.start not in number_starts:
+            yield statement
+    yield from map(_build_plain_mention, outline.fenced)
 
 
-def _mentioned(mention: Mention) -> LinkStatement:
-    end = min(mention.end, mention.start + EVIDENCE_LIMIT)
+def _build_plain_mention(mention: Mention) -> LinkStatement:
+    """Return the statement for an item that is only mentioned, which has the relation ``RELATES``."""
+    end = min(mention.end, mention.start + MAX_EVIDENCE_CHARS)
     return LinkStatement(Relation.RELATES, False, mention, mention.start, end)
 
 
-def in_pull_request(claims: Sequence[LinkStatement]) -> tuple[LinkStatement, ...]:
-    """``claims`` as GitHub reads the description of a pull request: a keyword closes only the item right after it.
+def apply_closing_keywords(statements: Sequence[LinkStatement]) -> tuple[LinkStatement, ...]:
+    """Reinterpret ``statements`` as GitHub reads a pull request's description: a keyword closes only the item
+    right after it.
 
-    A dependency stays one, as in ``Depends on the fix #5``.
+    A dependency remains a dependency, as in ``Depends on the fix #5``.
     """
-    return _distinct(one for claim in claims for one in _closing(claim))
-
-
-def _closing(claim: LinkStatement) -> Iterator[LinkStatement]:
-    if claim.keyword or claim.listed:
-        relation = Relation.CLOSES if claim.keyword else Relation.RELATES
-        yield replace(claim, relation=relation, inverse=False, guess=None, either=0)
-    if claim.waits or not (claim.keyword or claim.listed):
-        yield replace(claim, keyword=False, listed=False)
-
-
-def _distinct(found: Iterator[LinkStatement]) -> tuple[LinkStatement, ...]:
-    claims: dict[object, tuple[LinkStatement, object, int]] = {}
-    surest: dict[object, int] = {}
-    for claim in found:
-        target = claim.mention.folded()
-        sureness = _sureness(claim)
-        key = (claim.relation, claim.inverse, claim.keyword, claim.guess, claim.either, target)
-        claims.setdefault(key, (claim, target, sureness))
-        if sureness >= surest.get(target, 0):
-            surest[target] = sureness
-    return tuple(
-        claim
-        for claim, target, sureness in claims.values()
-        if claim.keyword or sureness == surest[target]
+    return _deduplicate_statements(
+        adjusted for statement in statements for adjusted in _apply_closing_keyword(statement)
     )
 
 
-def _sureness(claim: LinkStatement) -> int:
-    return 2 if claim.relation is not Relation.RELATES else int(claim.guess is not None)
+def _apply_closing_keyword(statement: LinkStatement) -> Iterator[LinkStatement]:
+    """Yield the statements that ``statement`` becomes in the description of a pull request."""
+    if statement.keyword or statement.listed:
+        relation = Relation.CLOSES if statement.keyword else Relation.RELATES
+        yield replace(statement, relation=relation, inverse=False, guess=None, either=0)
+    if statement.is_dependency or not (statement.keyword or statement.listed):
+        yield replace(statement, keyword=False, listed=False)
 
 
-def _in_notes(document: Document, grammar: Grammar) -> Iterator[LinkStatement | Unread]:
-    """The statements in notes, except closing ones: a note may still be somebody else's words."""
-    for one in _read(document.notes, document.source, grammar):
-        if isinstance(one, Unread) or one.relation not in (Relation.RELATES, Relation.CLOSES):
-            yield one
+def _deduplicate_statements(statements: Iterator[LinkStatement]) -> tuple[LinkStatement, ...]:
+    """Drop repeated statements, and keep only the most certain ones about each target.
+
+    A statement with a closing keyword is kept whatever its certainty.
+    """
+    first_by_key: dict[object, tuple[LinkStatement, object, int]] = {}
+    highest_certainty: dict[object, int] = {}
+    for statement in statements:
+        target = statement.mention.to_target_key()
+        certainty = _rank_certainty(statement)
+        key = (
+            statement.relation,
+            statement.inverse,
+            statement.keyword,
+            statement.guess,
+            statement.either,
+            target,
+        )
+        first_by_key.setdefault(key, (statement, target, certainty))
+        if certainty >= highest_certainty.get(target, 0):
+            highest_certainty[target] = certainty
+    return tuple(
+        statement
+        for statement, target, certainty in first_by_key.values()
+        if statement.keyword or certainty == highest_certainty[target]
+    )
 
 
-def _in_tasklists(source: str, grammar: Grammar) -> Iterator[LinkStatement | Unread]:
-    """The dependencies in ``[tasklist]`` blocks. Their other entries are a matter of the plan."""
-    bare, blocks = unfenced(source)
-    lines = read(bare).lines if blocks else ()
+def _rank_certainty(statement: LinkStatement) -> int:
+    """Return 2 for a typed link, 1 for a guess and 0 for a plain mention."""
+    return 2 if statement.relation is not Relation.RELATES else int(statement.guess is not None)
+
+
+def _read_note_statements(
+    document: Document, grammar: Grammar
+) -> Iterator[LinkStatement | UnresolvedDependency]:
+    """Yield the statements in the document's notes, except plain mentions and closing statements.
+
+    A note may still be somebody else's words, so it closes nothing.
+    """
+    for statement in _read_statements(document.notes, document.source, grammar):
+        if isinstance(statement, UnresolvedDependency) or statement.relation not in (
+            Relation.RELATES,
+            Relation.CLOSES,
+        ):
+            yield statement
+
+
+def _read_tasklist_dependencies(
+    source: str, grammar: Grammar
+) -> Iterator[LinkStatement | UnresolvedDependency]:
+    """Yield the dependencies that ``[tasklist]`` blocks state. Their other entries are left to the reader of plans."""
+    unfenced_source, blocks = unfence_tasklists(source)
+    lines = parse_markdown(unfenced_source).lines if blocks else ()
     starts = [line.start for line in lines]
     for start, end in blocks:
         block_lines = lines[bisect_left(starts, start) : bisect_left(starts, end)]
-        for one in _read(block_lines, bare, grammar):
-            if isinstance(one, Unread) or one.relation is Relation.DEPENDS_ON:
-                yield one
+        for statement in _read_statements(block_lines, unfenced_source, grammar):
+            if (
+                isinstance(statement, UnresolvedDependency)
+                or statement.relation is Relation.DEPENDS_ON
+            ):
+                yield statement
 
 
-def _read(lines: Sequence[Line], source: str, grammar: Grammar) -> Iterator[LinkStatement | Unread]:
-    above = Above(grammar)
-    for tabled, run in groupby(lines, lambda line: line.block is Block.CELL):
-        all_named = [named(line, source, grammar) for line in run]
-        if tabled:
-            yield from _of_tables(all_named, source, grammar, above.label())
+def _read_statements(
+    lines: Sequence[Line], source: str, grammar: Grammar
+) -> Iterator[LinkStatement | UnresolvedDependency]:
+    """Yield the links and the unresolved dependencies that ``lines`` state."""
+    label_tracker = ListLabelTracker(grammar)
+    for is_table, adjacent_lines in groupby(lines, lambda line: line.block is Block.CELL):
+        parsed_lines = [group_line_items(line, source, grammar) for line in adjacent_lines]
+        if is_table:
+            yield from _read_table_statements(
+                parsed_lines, source, grammar, label_tracker.get_current_label()
+            )
             continue
-        all_named = unwrapped(all_named, source, grammar)
-        stack = stacked(all_named, source)
-        entries = dict(of_entries(all_named, source, grammar))
-        for one in all_named:
-            over = above.over(one, source)
-            if one.line.start in stack:
-                for nth, group in enumerate(one.groups):
-                    stack_relation = None if nth else stack[one.line.start]
-                    yield from _of_group(one.line, group, GroupStatement(stack_relation))
+        parsed_lines = join_wrapped_lines(parsed_lines, source, grammar)
+        stack_statements = find_stack_statements(parsed_lines, source)
+        entry_labels = dict(find_entry_trailers(parsed_lines, source, grammar))
+        for parsed_line in parsed_lines:
+            list_label = label_tracker.advance_to_line(parsed_line, source)
+            if parsed_line.line.start in stack_statements:
+                for index, group in enumerate(parsed_line.groups):
+                    stack_relation = None if index else stack_statements[parsed_line.line.start]
+                    yield from _read_group_statements(
+                        parsed_line.line, group, GroupStatement(stack_relation)
+                    )
             else:
-                labels = trailers(one.line, one.groups, source, grammar)
-                if not labels and one.line.start in entries:
-                    labels = [entries[one.line.start]]
-                yield from _of_line(one, labels, over, source, grammar)
+                labels = find_line_trailers(parsed_line.line, parsed_line.groups, source, grammar)
+                if not labels and parsed_line.line.start in entry_labels:
+                    labels = [entry_labels[parsed_line.line.start]]
+                yield from _read_line_statements(parsed_line, labels, list_label, source, grammar)
 
 
-def _of_tables(
-    all_named: Sequence[Named], source: str, grammar: Grammar, over: Over | None
-) -> Iterator[LinkStatement | Unread]:
-    of = {one.line.start: one for one in all_named}
-    values = {
-        row[1].start: [*of_row(row[0], row[1], of[row[1].start].groups, grammar)]
-        for table in tables_of([one.line for one in all_named], source)
+def _read_table_statements(
+    parsed_cells: Sequence[GroupedLine], source: str, grammar: Grammar, list_label: ListLabel | None
+) -> Iterator[LinkStatement | UnresolvedDependency]:
+    """Yield the links and the unresolved dependencies that the cells of adjacent tables state."""
+    cell_by_start = {parsed_cell.line.start: parsed_cell for parsed_cell in parsed_cells}
+    labels_by_start = {
+        row[1].start: [
+            *find_row_trailers(row[0], row[1], cell_by_start[row[1].start].groups, grammar)
+        ]
+        for table in group_cells_into_tables(
+            [parsed_cell.line for parsed_cell in parsed_cells], source
+        )
         for row in table
-        if len(row) == 2 and (row is not table[0] or of[row[1].start].groups)
+        if len(row) == 2 and (row is not table[0] or cell_by_start[row[1].start].groups)
         if row is table[0] or len(table[0]) <= 2
     }
-    cells = [Cell(one.line, one.words) for one in all_named]
-    above = over.word if over else None
-    notes = {one.cell.line.start: one for one in noted(cells, source, grammar, above)}
-    for start, one in of.items():
+    cells = [Cell(parsed_cell.line, parsed_cell.words) for parsed_cell in parsed_cells]
+    label_relation = list_label.word if list_label else None
+    notes = {
+        cell_note.cell.line.start: cell_note
+        for cell_note in parse_table_statements(cells, source, grammar, label_relation)
+    }
+    for start, parsed_cell in cell_by_start.items():
         note = notes.get(start)
-        labels = values.get(start, [])
+        labels = labels_by_start.get(start, [])
         if note is None or not note.others:
-            context = Over(note.word, vague=True) if note and note.word else None
-            context = Over(None) if note and note.unclear else context
-            yield from _of_line(one, labels, context, source, grammar)
+            context = ListLabel(note.word, vague=True) if note and note.word else None
+            context = ListLabel(None) if note and note.unclear else context
+            yield from _read_line_statements(parsed_cell, labels, context, source, grammar)
         else:
-            for group in one.groups:
-                yield from _of_group(one.line, group, GroupStatement(None))
+            for group in parsed_cell.groups:
+                yield from _read_group_statements(parsed_cell.line, group, GroupStatement(None))
 
 
-def _of_line(
-    one: Named, labels: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
-) -> Iterator[LinkStatement | Unread]:
-    if one.groups:
-        plain = in_pull = [*statements_of(one, labels, over, source, grammar)]
-        task = over is not None and one.line.depth > 0  # "TODO:" above "- fix gear#5"
-        short = not task and any(must_be_meant(one.line.text, group) for group in one.groups)
-        if short and (respelt := as_pull_request(one)) != one:
-            in_pull = [*statements_of(respelt, labels, over, source, grammar)]
-        for group, statement, there in zip(one.groups, plain, in_pull, strict=True):
-            yield from _of_group(one.line, group, statement, closes=there.closes)
-    if not labels or (over is not None and over.word is None):
+def _read_line_statements(
+    parsed_line: GroupedLine,
+    labels: Sequence[Trailer],
+    list_label: ListLabel | None,
+    source: str,
+    grammar: Grammar,
+) -> Iterator[LinkStatement | UnresolvedDependency]:
+    """Yield the links that one line states, and an unresolved dependency for each label whose value names no item."""
+    if parsed_line.groups:
+        statements = pull_statements = [
+            *parse_group_statements(parsed_line, labels, list_label, source, grammar)
+        ]
+        is_task = (
+            list_label is not None and parsed_line.line.depth > 0
+        )  # "TODO:" above "- fix gear#5"
+        has_keyword_before_alias = not is_task and any(
+            has_keyword_before_short_name(parsed_line.line.text, group)
+            for group in parsed_line.groups
+        )
+        if (
+            has_keyword_before_alias
+            and (normalized_line := normalize_closing_keywords(parsed_line)) != parsed_line
+        ):
+            pull_statements = [
+                *parse_group_statements(normalized_line, labels, list_label, source, grammar)
+            ]
+        for group, statement, pull_statement in zip(
+            parsed_line.groups, statements, pull_statements, strict=True
+        ):
+            yield from _read_group_statements(
+                parsed_line.line, group, statement, closes=pull_statement.is_sure_closing
+            )
+    if not labels or (list_label is not None and list_label.word is None):
         return
-    begins = [group.begin for group in one.groups]
+    begins = [group.begin for group in parsed_line.groups]
     for label in labels:
-        empty = bisect_left(begins, label.begin) == bisect_left(begins, label.end)
-        if empty and not label.none and not label.inverse:
-            number = f"#{one.line.text[label.begin : label.end]}"
-            meant = number if read_reference(number, 0, grammar) else None
-            start, end = one.line.span(label.begin, label.end)
-            if meant or not (
-                label.vague or is_unticked(one, source) or says_none(source[start:end])
+        has_no_items = bisect_left(begins, label.begin) == bisect_left(begins, label.end)
+        if has_no_items and not label.none and not label.inverse:
+            number = f"#{parsed_line.line.text[label.begin : label.end]}"
+            likely_reference = number if parse_reference(number, 0, grammar) else None
+            start, end = parsed_line.line.to_source_span(label.begin, label.end)
+            if likely_reference or not (
+                label.vague
+                or follows_empty_checkbox(parsed_line, source)
+                or is_none_in_inline_code(source[start:end])
             ):
-                yield Unread(start, end, shaped=False, meant=meant)
+                yield UnresolvedDependency(start, end, shaped=False, meant=likely_reference)
 
 
-def _of_group(
-    line: Line, group: Group, statement: GroupStatement, *, closes: bool = False
-) -> Iterator[LinkStatement | Unread]:
-    """``closes``: in a pull request, the words state that it closes them."""
-    found = statement.stated
-    waits = found is not None and found.sure and found.word == NEEDS
-    either = 0
-    if waits and group.choice:
-        either = statement.either or line.span(group.begin, group.begin + 1)[0] + 1
-    elif waits and len(group.members) == 1:
-        either = statement.either
+def _read_group_statements(
+    line: Line, group: ItemGroup, statement: GroupStatement, *, closes: bool = False
+) -> Iterator[LinkStatement | UnresolvedDependency]:
+    """Yield a link or an unresolved dependency for the members of one list of items, such as ``#3, #4 and #5``.
+
+    ``closes`` says that, if the text belongs to a pull request, its words state that the pull request closes
+    these items.
+    """
+    stated_relation = statement.stated
+    is_dependency = (
+        stated_relation is not None
+        and stated_relation.sure
+        and stated_relation.word == MEANS_DEPENDS_ON
+    )
+    alternatives_id = 0
+    if is_dependency and group.choice:
+        alternatives_id = (
+            statement.either or line.to_source_span(group.begin, group.begin + 1)[0] + 1
+        )
+    elif is_dependency and len(group.members) == 1:
+        alternatives_id = statement.either
     closing = (
         group.names
-        and has_keyword(line.text, group)
-        and (closes or not must_be_meant(line.text, group))
+        and has_closing_keyword(line.text, group)
+        and (closes or not has_keyword_before_short_name(line.text, group))
     )
-    for place, one in enumerate(group.members):
-        if isinstance(one, Sighting):
-            claim = _claim(line, one, statement.read_member(one), either)
-            yield replace(claim, keyword=not place, listed=place > 0) if closing else claim
-        elif waits and one.likeness >= statement.least:
-            yield Unread(*one.span, meant=one.meant, either=either)
-        elif statement.waiting and one.likeness is Likeness.ITEM:
-            yield Unread(*one.span, meant=one.meant, inverse=True)
-        elif one.mention is not None:
-            yield _mentioned(one.mention)
+    for index, member in enumerate(group.members):
+        if isinstance(member, LineMention):
+            link = _build_link_statement(
+                line, member, statement.get_member_statement(member), alternatives_id
+            )
+            yield replace(link, keyword=not index, listed=index > 0) if closing else link
+        elif is_dependency and member.likeness >= statement.least:
+            yield UnresolvedDependency(*member.span, meant=member.meant, either=alternatives_id)
+        elif statement.waiting and member.likeness is Likeness.ITEM:
+            yield UnresolvedDependency(*member.span, meant=member.meant, inverse=True)
+        elif member.mention is not None:
+            yield _build_plain_mention(member.mention)
 
 
-def _claim(line: Line, sighting: Sighting, found: Stated | None, either: int) -> LinkStatement:
-    mention = sighting.mention
-    if found is None:
-        return _mentioned(mention)
+def _build_link_statement(
+    line: Line,
+    line_mention: LineMention,
+    stated_relation: StatedRelation | None,
+    alternatives_id: int,
+) -> LinkStatement:
+    """Build the link for one mention from the relation that is stated about it. An uncertain relation becomes
+    a guess.
+    """
+    mention = line_mention.mention
+    if stated_relation is None:
+        return _build_plain_mention(mention)
     start = mention.start
-    word = found.word
-    if found.begin < sighting.begin:
-        opens = not line.text[: found.begin].strip(" \x02")
-        offset = line.start if opens else line.span(found.begin, found.begin + 1)[0]
-        start = offset if mention.end - offset <= EVIDENCE_LIMIT else start
-    end = min(mention.end, start + EVIDENCE_LIMIT)
-    if found.sure or word.relation is Relation.RELATES:
-        return LinkStatement(word.relation, word.inverse, mention, start, end, either=either)
+    word = stated_relation.word
+    if stated_relation.begin < line_mention.begin:
+        begins_line = not line.text[: stated_relation.begin].strip(" \x02")
+        offset = (
+            line.start
+            if begins_line
+            else line.to_source_span(stated_relation.begin, stated_relation.begin + 1)[0]
+        )
+        start = offset if mention.end - offset <= MAX_EVIDENCE_CHARS else start
+    end = min(mention.end, start + MAX_EVIDENCE_CHARS)
+    if stated_relation.sure or word.relation is Relation.RELATES:
+        return LinkStatement(
+            word.relation, word.inverse, mention, start, end, either=alternatives_id
+        )
     return LinkStatement(Relation.RELATES, False, mention, start, end, guess=word)

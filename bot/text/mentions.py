@@ -1,6 +1,7 @@
-"""Which issues and pull requests a line names, in every way people write it.
+"""Finds the issues and pull requests that a line mentions, in every notation that people use.
 
-That is what GitHub links, and also an alias before the number. The owner for an alias is never guessed.
+These are the notations that GitHub turns into links, and also a repository's alias before the number. The
+owner for an alias is never guessed.
 """
 
 import re
@@ -18,22 +19,22 @@ class Mention:
     """A reference to an item as it was written. Its position does not affect equality."""
 
     owner: str | None
-    """If ``None`` while ``repo`` is set, ``repo`` is an alias, as written."""
+    """The repository's owner. If it is None while ``repo`` is set, ``repo`` is an alias, exactly as it was written."""
     repo: str | None
-    """None: the repository that contains the text."""
+    """The repository's name or alias. None means the repository that contains the text."""
     number: int
     start: int = field(compare=False)
     end: int = field(compare=False)
-    """``source[start:end]`` are the words; for a Markdown link all of it."""
+    """The end of the mention's words, ``source[start:end]``. For a Markdown link, the words are the whole link."""
 
-    def folded(self) -> tuple[str, str, int]:
-        """The target as a key, case-folded, since GitHub ignores case."""
+    def to_target_key(self) -> tuple[str, str, int]:
+        """Return the owner, repository and number as a key. The names are case-folded, since GitHub ignores case."""
         return (self.owner or "").casefold(), (self.repo or "").casefold(), self.number
 
 
 @frozen.dataclass(frozen=True, slots=True)
-class Sighting:
-    """A mention and the visible words ``line.text[begin:end]`` it takes up."""
+class LineMention:
+    """A mention together with its position ``line.text[begin:end]`` in the visible text of its line."""
 
     mention: Mention
     begin: int
@@ -41,8 +42,8 @@ class Sighting:
 
 
 @frozen.dataclass(frozen=True, slots=True)
-class _Written:
-    """The parts of a :class:`Mention` before its place in the source is known. It is much quicker to make."""
+class _RawMention:
+    """The parts of a :class:`Mention` before its position in the source is known. It is much quicker to create."""
 
     owner: str | None
     repo: str | None
@@ -54,165 +55,208 @@ class _Written:
 _OWNER = r"[A-Za-z0-9](?:[A-Za-z0-9-]{0,38})"
 _REPO = r"[A-Za-z0-9_.-]{1,100}"
 _ALIAS = r"[\w.-]{1,100}"
-_UNSEEN = r"\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff"
-"""Invisible characters: a number that continues after one of them reads as another number."""
-_NUMBER = rf"[1-9][0-9]{{0,9}}(?![\w#{_UNSEEN}]|\.[0-9])"
-_BEFORE = rf"(?<![\w#&@./\\{_UNSEEN}-])"
-_GAP = r"[ \u00a0\u202f]"
+_INVISIBLE_CHARACTERS = r"\u00ad\u200b-\u200f\u202a-\u202e\u2060-\u2069\ufeff"
+"""Invisible characters. A number that continues after one of them looks like a different number to a reader."""
+_NUMBER = rf"[1-9][0-9]{{0,9}}(?![\w#{_INVISIBLE_CHARACTERS}]|\.[0-9])"
+_MENTION_BOUNDARY = rf"(?<![\w#&@./\\{_INVISIBLE_CHARACTERS}-])"
+_SPACE = r"[ \u00a0\u202f]"
 
-KIND = (
+ITEM_KIND_PATTERN = (
     r"(?i:(?:(?:master|parent|tracking|meta|main|umbrella)[ -])?(?:issue|epic|ticket|pr|mr|pull request|pull|bug)"
     r"(?: (?:ma[iî]tre(?:sse)?|parente?|principale?))?)"
 )
-"""What an item is called between the name of its repository and its number: ``WAZAA Master Issue #29``."""
+"""Matches the kind of item between a repository's name and the number, such as "Master Issue" in ``WAZAA
+Master Issue #29``.
+"""
 
-_WORDS = compile_lazily(
+_MENTION = compile_lazily(
     rf"""
       (?P<url> (?<![A-Za-z0-9+.-]) (?:[A-Za-z][A-Za-z0-9+.-]{{1,31}}://|www\.) [^\s<>\x00-\x02]+ )
-    | {_BEFORE} (?: (?P<owner>{_OWNER}) / )? (?P<repo>{_ALIAS}) (?P<gap>{_GAP}?) \#(?P<named>{_NUMBER})
-    | {_BEFORE} (?i:GH-) (?P<gh>{_NUMBER})
-    | (?P<code>\x01) (?P<space>{_GAP}?) \#(?P<coded>{_NUMBER})
-    | (?: {_BEFORE} (?<!\x00) | (?P<after>(?<=[0-9][/-])) ) \#(?P<here>{_NUMBER})
+    | {_MENTION_BOUNDARY} (?: (?P<owner>{_OWNER}) / )? (?P<repo>{_ALIAS}) (?P<gap>{_SPACE}?) \#(?P<named>{_NUMBER})
+    | {_MENTION_BOUNDARY} (?i:GH-) (?P<gh>{_NUMBER})
+    | (?P<code>\x01) (?P<space>{_SPACE}?) \#(?P<coded>{_NUMBER})
+    | (?: {_MENTION_BOUNDARY} (?<!\x00) | (?P<after>(?<=[0-9][/-])) ) \#(?P<here>{_NUMBER})
     """,
     re.VERBOSE,
 )
-_CALLED = compile_lazily(rf"{_BEFORE}(?P<name>{_ALIAS}|\x01)(?:['’]s)?{_GAP}{KIND}{_GAP}\Z")
-_KIND_ENDS = compile_lazily(rf"(?i:ue|ic|et|[pm]r|st|ll|ug|re|se|nt|te|al|le){_GAP}\Z")
-_ITEM = compile_lazily(
+_ALIAS_AND_KIND = compile_lazily(
+    rf"{_MENTION_BOUNDARY}(?P<name>{_ALIAS}|\x01)(?:['’]s)?{_SPACE}{ITEM_KIND_PATTERN}{_SPACE}\Z"
+)
+_KIND_SUFFIX = compile_lazily(rf"(?i:ue|ic|et|[pm]r|st|ll|ug|re|se|nt|te|al|le){_SPACE}\Z")
+"""Matches the last two letters of a kind of item. It is a quick test before the slower ``_ALIAS_AND_KIND``."""
+_ITEM_URL = compile_lazily(
     rf"(?i:https?)://(?P<host>[^/\s@]+)/(?P<owner>{_OWNER})/(?P<repo>{_REPO})/(?:issues|pull)/"
     r"(?P<number>[1-9][0-9]{0,9})(?=[/?#]|$)"
 )
-_SIGN = compile_lazily(
+_MENTION_HINT = compile_lazily(
     r"#[1-9]|-(?<=[gG][hH]-)[1-9]|/(?:(?<=issues/)|(?<=pull/)|(?<=\\/))[1-9]|&(?:#|sol;)"
 )
-"""``#1``, ``GH-1``, ``issues/1`` and ``pull/1``; in the address of a link also with an escape or an entity."""
-TRAIL = ".,;:!?*_~'\")]}»”’。，"
-"""Characters that end a sentence, not an address."""
+"""Matches a short part that every mention has: ``#1``, ``GH-1``, ``issues/1`` or ``pull/1``.
+
+In the address of a link, that part may also be written with an escape or an entity.
+"""
+TRAILING_PUNCTUATION = ".,;:!?*_~'\")]}»”’。，"
+"""Characters after a URL that belong to the sentence, not to the URL."""
 
 
-def most_mentions(source: str) -> int:
-    """An upper bound on the items named in ``source``. It needs no parser, and is 0 for most texts."""
-    return len(_SIGN.findall(source))
+def count_possible_mentions(source: str) -> int:
+    """Return an upper bound on the number of items that ``source`` mentions, without parsing the Markdown.
+
+    The result is 0 for most texts.
+    """
+    return len(_MENTION_HINT.findall(source))
 
 
-def sightings(line: Line, source: str, grammar: Grammar) -> list[Sighting]:
-    """The mentions of one line in the order of the text; a link comes before the words of its label."""
+def find_line_mentions(line: Line, source: str, grammar: Grammar) -> list[LineMention]:
+    """Return the mentions of one line in the order of the text. A link comes before the words of its label."""
     if not line.anchors:
-        return [*_written(line, source, grammar)]
-    linked = list(_linked(line, grammar))
-    found: list[Sighting] = []
-    nth = 0
-    for written in _written(line, source, grammar):
-        while nth < len(linked) and linked[nth].end <= written.begin:
-            nth += 1
-        link = linked[nth] if nth < len(linked) else None
-        said_by_link = link and link.begin < written.end and _alike(link, written)
-        if not said_by_link and not _in_link(line, written):
-            found.append(written)
-    return sorted([*linked, *found], key=lambda seen: seen.begin)
+        return [*_find_text_mentions(line, source, grammar)]
+    link_mentions = list(_find_link_mentions(line, grammar))
+    text_mentions: list[LineMention] = []
+    link_index = 0
+    for text_mention in _find_text_mentions(line, source, grammar):
+        while (
+            link_index < len(link_mentions) and link_mentions[link_index].end <= text_mention.begin
+        ):
+            link_index += 1
+        link = link_mentions[link_index] if link_index < len(link_mentions) else None
+        repeats_link = (
+            link and link.begin < text_mention.end and _has_same_number(link, text_mention)
+        )
+        if not repeats_link and not _is_inside_link(line, text_mention):
+            text_mentions.append(text_mention)
+    return sorted([*link_mentions, *text_mentions], key=lambda line_mention: line_mention.begin)
 
 
-def _in_link(line: Line, written: Sighting) -> bool:
-    """Whether the words are in a link: a link names only its target."""
-    return any(one.first <= written.begin and written.end <= one.last for one in line.anchors)
+def _is_inside_link(line: Line, text_mention: LineMention) -> bool:
+    """Return whether ``text_mention`` is inside the label of a link. A link mentions only its target."""
+    return any(
+        anchor.first <= text_mention.begin and text_mention.end <= anchor.last
+        for anchor in line.anchors
+    )
 
 
-def read_reference(words: str, start: int, grammar: Grammar) -> Mention | None:
-    """The mention that ``words`` consist of, if they are nothing else; ``start`` is their offset in the source."""
-    match = _WORDS.fullmatch(words.replace("\x01", "\ufffd"))
-    seen = match and _mention(match, grammar, None)
-    if not seen or (seen.begin, seen.end) != (0, len(words)):
+def parse_reference(words: str, start: int, grammar: Grammar) -> Mention | None:
+    """Parse ``words`` as exactly one mention, or return None if they are anything else.
+
+    ``start`` is the offset of the words in the source.
+    """
+    match = _MENTION.fullmatch(words.replace("\x01", "\ufffd"))
+    raw_mention = match and _parse_mention_match(match, grammar, None)
+    if not raw_mention or (raw_mention.begin, raw_mention.end) != (0, len(words)):
         return None
-    return _at(seen, start, start + len(words))
+    return _build_mention(raw_mention, start, start + len(words))
 
 
-def _alike(link: Sighting, written: Sighting) -> bool:
-    """Whether the label has the number of its link, so names the same item: ``[WAZAA #29](https://…/issues/29)``."""
-    return link.mention.number == written.mention.number
+def _has_same_number(link: LineMention, text_mention: LineMention) -> bool:
+    """Return whether a link's label has the number of the link's target, and so mentions the same item.
+
+    An example is ``[WAZAA #29](https://…/issues/29)``.
+    """
+    return link.mention.number == text_mention.mention.number
 
 
-def _linked(line: Line, grammar: Grammar) -> Iterator[Sighting]:
+def _find_link_mentions(line: Line, grammar: Grammar) -> Iterator[LineMention]:
+    """Yield a mention for each link of ``line`` that points to an item and has a visible label."""
     for anchor in line.anchors:
-        item = _item(anchor.href, 0, grammar)
+        item = _parse_item_url(anchor.href, 0, grammar)
         if item is not None and line.text[anchor.first : anchor.last].strip():
-            yield Sighting(_at(item, anchor.start, anchor.end), anchor.first, anchor.last)
+            yield LineMention(
+                _build_mention(item, anchor.start, anchor.end), anchor.first, anchor.last
+            )
 
 
-def _written(line: Line, source: str, grammar: Grammar) -> Iterator[Sighting]:
-    if not _SIGN.search(line.text):
+def _find_text_mentions(line: Line, source: str, grammar: Grammar) -> Iterator[LineMention]:
+    """Yield the mentions that are written in the visible text of ``line``, such as ``api#3`` or a bare URL."""
+    if not _MENTION_HINT.search(line.text):
         return
-    last = -1
-    for match in _WORDS.finditer(line.text):
-        if match["after"] is not None and match.start() != last + 1:
+    previous_end = -1
+    for match in _MENTION.finditer(line.text):
+        if match["after"] is not None and match.start() != previous_end + 1:
             continue
-        code = line.code_at(match.start(), source) if match["code"] else None
-        seen = _mention(match, grammar, code)
-        if seen is not None and _unbroken(line, match, seen):
-            seen = _after_its_kind(line, source, grammar, seen)
-            if line.repository and seen.repo is None:
+        inline_code = line.read_inline_code(match.start(), source) if match["code"] else None
+        raw_mention = _parse_mention_match(match, grammar, inline_code)
+        if raw_mention is not None and _is_free_of_markup(line, match, raw_mention):
+            raw_mention = _attach_alias_before_kind(line, source, grammar, raw_mention)
+            if line.repository and raw_mention.repo is None:
                 owner, _, repo = line.repository.rpartition("/")
-                seen = frozen.replace(seen, owner=owner or None, repo=repo)
-            last = seen.end
-            yield Sighting(_at(seen, *line.span(seen.begin, seen.end)), seen.begin, seen.end)
+                raw_mention = frozen.replace(raw_mention, owner=owner or None, repo=repo)
+            previous_end = raw_mention.end
+            yield LineMention(
+                _build_mention(
+                    raw_mention, *line.to_source_span(raw_mention.begin, raw_mention.end)
+                ),
+                raw_mention.begin,
+                raw_mention.end,
+            )
 
 
-def _after_its_kind(line: Line, source: str, grammar: Grammar, seen: _Written) -> _Written:
-    """Find the repository before the kind of item: ``WAZAA Master Issue #29`` is in WAZAA."""
+def _attach_alias_before_kind(
+    line: Line, source: str, grammar: Grammar, raw_mention: _RawMention
+) -> _RawMention:
+    """Give a bare number the repository that is named before the kind of item: ``WAZAA Master Issue #29`` is
+    in WAZAA.
+    """
     text = line.text
-    at = seen.begin
-    if seen.repo or not _KIND_ENDS.search(text, max(0, at - 4), at):
-        return seen
-    match = _CALLED.search(text, max(0, at - 140), at)
+    begin = raw_mention.begin
+    if raw_mention.repo or not _KIND_SUFFIX.search(text, max(0, begin - 4), begin):
+        return raw_mention
+    match = _ALIAS_AND_KIND.search(text, max(0, begin - 140), begin)
     if match is None:
-        return seen
-    name = line.code_at(match.start(), source) if match["name"] == "\x01" else match["name"]
+        return raw_mention
+    name = (
+        line.read_inline_code(match.start(), source) if match["name"] == "\x01" else match["name"]
+    )
     if name.casefold() not in grammar.aliases:
-        return seen
-    return frozen.replace(seen, repo=name, begin=match.start())
+        return raw_mention
+    return frozen.replace(raw_mention, repo=name, begin=match.start())
 
 
-def _unbroken(line: Line, match: re.Match[str], seen: _Written) -> bool:
-    """Whether no markup is within name, number or address: ``octo/_x_#1`` does not name octo/x."""
+def _is_free_of_markup(line: Line, match: re.Match[str], raw_mention: _RawMention) -> bool:
+    """Return whether no markup interrupts the mention's name, number or URL. ``octo/_x_#1`` does not name octo/x."""
     if len(line.pieces) == 1:
         return True
     if match["url"] or match["gh"]:
-        parts = [(seen.begin, seen.end)]
+        parts = [(raw_mention.begin, raw_mention.end)]
     else:
-        parts = [(match.end() - len(str(seen.number)) - 1, match.end())]
-        if match["repo"] and seen.repo:
-            parts.append((seen.begin, match.end("repo")))
-    spans = [(line.span(*part), part) for part in parts]
+        parts = [(match.end() - len(str(raw_mention.number)) - 1, match.end())]
+        if match["repo"] and raw_mention.repo:
+            parts.append((raw_mention.begin, match.end("repo")))
+    spans = [(line.to_source_span(*part), part) for part in parts]
     return all(stop - start == end - begin for (start, stop), (begin, end) in spans)
 
 
-def _mention(match: re.Match[str], grammar: Grammar, code: str | None) -> _Written | None:
-    """What one match of ``_WORDS`` names; offsets are those of the matched text."""
+def _parse_mention_match(
+    match: re.Match[str], grammar: Grammar, inline_code: str | None
+) -> _RawMention | None:
+    """Return the item that one match of ``_MENTION`` names, or None. The offsets are those of the matched text."""
     begin, end = match.span()
     if match["url"]:
-        url = match["url"].rstrip(TRAIL)
-        return _item(url, begin, grammar)
+        url = match["url"].rstrip(TRAILING_PUNCTUATION)
+        return _parse_item_url(url, begin, grammar)
     number = int(match["named"] or match["coded"] or match["gh"] or match["here"])
     owner = match["owner"]
     repo = match["repo"]
     gap = match["gap"]
-    if code is not None:
+    if inline_code is not None:
         owner = None
-        repo = code
+        repo = inline_code
         gap = match["space"]
     if repo and not (repo.casefold() in grammar.aliases or (owner and not gap and repo.isascii())):
         if not gap:
             return None
         begin = match.end() - len(str(number)) - 1
         owner = repo = None
-    return _Written(owner, repo, number, begin, end)
+    return _RawMention(owner, repo, number, begin, end)
 
 
-def _item(url: str, begin: int, grammar: Grammar) -> _Written | None:
-    match = _ITEM.match(url)
+def _parse_item_url(url: str, begin: int, grammar: Grammar) -> _RawMention | None:
+    """Return the issue or pull request that ``url`` points to, or None if it is no such URL on a known host."""
+    match = _ITEM_URL.match(url)
     if match is None or match["host"].lower().removeprefix("redirect.") not in grammar.hosts:
         return None
-    return _Written(match["owner"], match["repo"], int(match["number"]), begin, begin + len(url))
+    return _RawMention(match["owner"], match["repo"], int(match["number"]), begin, begin + len(url))
 
 
-def _at(seen: _Written, start: int, end: int) -> Mention:
-    return Mention(seen.owner, seen.repo, seen.number, start, end)
+def _build_mention(raw_mention: _RawMention, start: int, end: int) -> Mention:
+    return Mention(raw_mention.owner, raw_mention.repo, raw_mention.number, start, end)

@@ -1,7 +1,9 @@
-"""What a plan consists of: headings, entries of lists and tables, and other lines that name items.
+"""Extracts the outline of a plan: its headings, the entries of its lists and tables, and other lines that
+mention items.
 
-It uses the lines of a :class:`Document`, so code, quotes and comments are left out, and the limits of ``reader`` apply.
-It never checks whether something is done: a tick is a person's statement. docs/plans.md has the rules with examples.
+It uses the lines of a :class:`Document`, so code, quotes and comments are left out, and the limits of
+``reader`` apply. It never checks whether something is really done: a tick is a person's statement.
+docs/plans.md has the rules with examples.
 """
 
 import re
@@ -9,55 +11,63 @@ import re
 from bot.text import headings
 from bot.text.entries import Entry, Outline
 from bot.text.markdown.document import Document
-from bot.text.markdown.reader import LENGTH_LIMIT, read
-from bot.text.mentions import most_mentions
+from bot.text.markdown.reader import MAX_SOURCE_CHARS, parse_markdown
+from bot.text.mentions import count_possible_mentions
 from bot.text.order.reader import find_ordered_mentions, may_state_order, read_order
 from bot.text.plan.reader import OutlineReader
 from bot.text.plan.steps import may_have_steps
 from bot.text.relations import Grammar
-from bot.text.relations import grammar as plain_grammar
+from bot.text.relations import build_grammar as plain_grammar
 
-_BOX = re.compile(r"[-+*.)][ \t]+\[[ \u00a0xX]\][ \t]")
-_LIST = re.compile(r"^[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]|\|", re.MULTILINE)
-_WORDS = 200
-"""Code points of an entry that are compared with other words."""
+_CHECKBOX = re.compile(r"[-+*.)][ \t]+\[[ \u00a0xX]\][ \t]")
+_LIST_OR_TABLE_MARK = re.compile(r"^[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]|\|", re.MULTILINE)
+_MAX_ENTRY_CHARS = 200
+"""The maximum number of code points of an entry that are kept for comparison with other texts."""
 
 
-def most_boxes(source: str) -> int:
-    """An upper bound on the checkboxes in ``source``. It needs no parser."""
-    return len(_BOX.findall(source))
+def count_possible_checkboxes(source: str) -> int:
+    """Return an upper bound on the number of checkboxes in ``source``, without parsing the Markdown."""
+    return len(_CHECKBOX.findall(source))
 
 
 def may_list_work(source: str) -> bool:
-    """Whether ``source`` may have a checklist, a list or table of items or goals, or an order. It needs no parser."""
-    if most_boxes(source) or may_have_steps(source[:LENGTH_LIMIT]):
+    """Return whether ``source`` may have a checklist, a list or table of items or goals, or an order of work.
+
+    This quick check does not parse the Markdown.
+    """
+    if count_possible_checkboxes(source) or may_have_steps(source[:MAX_SOURCE_CHARS]):
         return True
-    if most_mentions(source):
-        return bool(_LIST.search(source) or may_state_order(source))
-    return bool(_LIST.search(source)) and headings.may_introduce_goals(source[:LENGTH_LIMIT])
+    if count_possible_mentions(source):
+        return bool(_LIST_OR_TABLE_MARK.search(source) or may_state_order(source))
+    return bool(_LIST_OR_TABLE_MARK.search(source)) and headings.may_have_work_heading(
+        source[:MAX_SOURCE_CHARS]
+    )
 
 
-def outline(
+def read_entries(
     document: Document, grammar: Grammar, limit: int, *, awaited: bool = False
 ) -> tuple[Entry, ...]:
-    """The entries of a text in its order, each of at most ``limit`` code points.
+    """Return all entries of a text in order, with the words of each cut to ``limit`` code points.
 
-    ``awaited``: items that a line waits for, or is part of, count among its mentions.
+    If ``awaited`` is set, the items that a line waits for or is part of count among its mentions.
     """
     return tuple(OutlineReader(document, grammar, limit, awaited).run().entries)
 
 
-def task_words(source: str, limit: int) -> dict[int, str]:
-    """The words of each entry, by its start."""
-    return {one.start: one.words for one in outline(read(source), plain_grammar(), limit)}
+def read_entry_texts(source: str, limit: int) -> dict[int, str]:
+    """Return the words of each entry of ``source``, keyed by the entry's start offset."""
+    return {
+        entry.start: entry.words
+        for entry in read_entries(parse_markdown(source), plain_grammar(), limit)
+    }
 
 
 def read_outline(document: Document, grammar: Grammar) -> Outline:
     """Read the work, criteria and order of a plan, and what follows from them for the links of the text."""
-    reader = OutlineReader(document, grammar, _WORDS, awaited=False)
-    found = reader.run()
-    found.criteria = [entry for entry in found.entries if entry.criterion]
-    found.entries = [entry for entry in found.entries if entry.is_work]
-    found.order = read_order(reader.document, grammar, found)
-    found.aside += find_ordered_mentions(reader.document, grammar, found)
-    return found
+    reader = OutlineReader(document, grammar, _MAX_ENTRY_CHARS, awaited=False)
+    plan_outline = reader.run()
+    plan_outline.criteria = [entry for entry in plan_outline.entries if entry.criterion]
+    plan_outline.entries = [entry for entry in plan_outline.entries if entry.is_work]
+    plan_outline.order = read_order(reader.document, grammar, plan_outline)
+    plan_outline.aside += find_ordered_mentions(reader.document, grammar, plan_outline)
+    return plan_outline

@@ -1,8 +1,7 @@
-"""Phrases that say how one item relates to another, in sentences of English and French. Tables only.
+"""Holds the tables of English and French phrases that say how one item relates to another.
 
-Words are written as :func:`bot.text.sentences.tokens.tokens` returns them: no case, accents, hyphens or apostrophes.
-``|``
-separates alternatives, and ``?`` follows a word that may be missing.
+Words are written as the tokenizer of ``bot.text.sentences`` returns them: without case, accents, hyphens or
+apostrophes. ``|`` separates alternatives, and ``?`` follows an optional word.
 """
 
 from collections.abc import Iterator, Mapping
@@ -12,20 +11,21 @@ from types import MappingProxyType
 from bot.text.relations import RelationWord
 from bot.vocabulary import Relation
 
-LONGEST = 5
-"""Words of a phrase, at most."""
+MAX_PHRASE_WORDS = 5
+"""The maximum number of words in a phrase."""
 
-NEEDS = RelationWord(Relation.DEPENDS_ON)
-NEEDED = RelationWord(Relation.DEPENDS_ON, inverse=True)
-CLOSES = RelationWord(Relation.CLOSES)
-PART = RelationWord(Relation.PART_OF)
-PARTS = RelationWord(Relation.PART_OF, inverse=True)
+MEANS_DEPENDS_ON = RelationWord(Relation.DEPENDS_ON)
+MEANS_BLOCKS = RelationWord(Relation.DEPENDS_ON, inverse=True)
+MEANS_CLOSES = RelationWord(Relation.CLOSES)
+MEANS_PART_OF = RelationWord(Relation.PART_OF)
+MEANS_CONTAINS = RelationWord(Relation.PART_OF, inverse=True)
 
-Rows = tuple[tuple[Relation, bool, str], ...]
+PhraseRows = tuple[tuple[Relation, bool, str], ...]
+"""The rows of a table of phrases. Each has a relation, whether it is inverted, and comma-separated patterns."""
 
 
-def _spelt(phrases: str) -> Iterator[str]:
-    """Every phrase that matches one of the comma-separated patterns."""
+def _expand_patterns(phrases: str) -> Iterator[str]:
+    """Yield every phrase that matches one of the comma-separated patterns."""
     for phrase in phrases.split(","):
         choices = [
             (*word.rstrip("?").split("|"), *([""] if word.endswith("?") else []))
@@ -35,17 +35,18 @@ def _spelt(phrases: str) -> Iterator[str]:
             yield " ".join(filter(None, words))
 
 
-def _table(rows: Rows) -> Mapping[str, RelationWord]:
+def _build_phrase_table(rows: PhraseRows) -> Mapping[str, RelationWord]:
+    """Return a read-only mapping from every phrase in ``rows`` to the relation that it states."""
     return MappingProxyType(
         {
             phrase: RelationWord(relation, inverse)
             for relation, inverse, phrases in rows
-            for phrase in _spelt(phrases)
+            for phrase in _expand_patterns(phrases)
         }
     )
 
 
-PHRASES = _table(
+RELATION_PHRASES = _build_phrase_table(
     (
         (
             Relation.DEPENDS_ON,
@@ -173,9 +174,11 @@ PHRASES = _table(
         ),
     )
 )
-"""Phrases right before the items in a sentence: ``this depends on #3``."""
+"""The phrases that state a relation when they come right before the items in a sentence, as in ``this depends
+on #3``.
+"""
 
-LABELS = _table(
+RELATION_LABELS = _build_phrase_table(
     (
         (
             Relation.DEPENDS_ON,
@@ -208,20 +211,20 @@ LABELS = _table(
         (Relation.DUPLICATES, True, "known? duplicates, doublons connus?"),
     )
 )
-"""Words that mean a relation only as a label: before a colon, above a list or in a table: ``Parent: #3``."""
+"""The words that state a relation only as a label: before a colon, above a list or in a table, as in ``Parent: #3``."""
 
-VAGUE = frozenset(
-    _spelt(
+VAGUE_LABELS = frozenset(
+    _expand_patterns(
         """
         dependencies|dependency|deps|dep|dependances|dependance, prerequisites|prerequisite|prereqs|prereq,
         prerequis|prealable|prealables, builds|built|based on top? of?, wait|need|pending|attends|attendre|require
         """
     )
 )
-"""Labels that are often followed by packages, sources or plain prose. Only references count after them."""
+"""Labels that are often followed by packages, sources or plain prose. After them, only references to items count."""
 
-CREDITING = frozenset(
-    _spelt(
+CREDIT_PHRASES = frozenset(
+    _expand_patterns(
         """
         builds|built|based|rebased on|upon|onto top? of?, build on top of, based|built off of?,
         basee|base sur, on top of,
@@ -229,10 +232,13 @@ CREDITING = frozenset(
         """
     )
 )
-"""Phrases that often give credit. Before a link with other words they mean those words: ``based on [a remark](…)``."""
+"""Phrases that often give credit instead of stating a dependency.
 
-EVERYDAY = CREDITING | frozenset(
-    _spelt(
+Before a link with a label of other words, they refer to those words, as in ``based on [a remark](…)``.
+"""
+
+AMBIGUOUS_PHRASES = CREDIT_PHRASES | frozenset(
+    _expand_patterns(
         """
         wait for|on|until|till?, need|needing|require|requiring, depending on|upon, unblocking, done|do after,
         closed|fixed|resolved|solved by|in|via|with, implemented by|in,
@@ -240,4 +246,6 @@ EVERYDAY = CREDITING | frozenset(
         """
     )
 )
-"""Phrases that often mean something else. They need a clear subject, and a reference to a whole item."""
+"""Phrases that often mean something other than a relation. They count only with a clear subject and a
+reference to a whole item.
+"""

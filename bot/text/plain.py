@@ -1,54 +1,59 @@
-"""People's words as one plain line that contains only what a reader would see.
+"""Reduces people's words to one plain line that contains only what a reader would see.
 
-For what is compared, counted or shown to a model. The result is not safe as Markdown: see ``escape.py``.
+Use it for words that are compared, counted or shown to a model. The result is not safe as Markdown: see
+``escape.py``.
 """
 
 import re
 import unicodedata
 
-from bot.text.address import visible
+from bot.text.address import strip_hidden_characters
 
-_COMMENT = re.compile(r"<!--(?:-?>|.*?(?:-->|\Z))|<[!?][A-Za-z\[][^>]*(?:>|\Z)", re.DOTALL)
-"""Comments, declarations and instructions of HTML; GitHub shows none of them."""
+_HTML_COMMENT = re.compile(r"<!--(?:-?>|.*?(?:-->|\Z))|<[!?][A-Za-z\[][^>]*(?:>|\Z)", re.DOTALL)
+"""Matches the comments, declarations and processing instructions of HTML. GitHub shows none of them."""
 
 
-def plain(words: str, limit: int) -> str:
-    """``words`` without HTML comments and hidden characters, blanks folded, at most ``limit`` code points.
+def to_plain_line(words: str, limit: int) -> str:
+    """Return ``words`` as one line of at most ``limit`` code points, without HTML comments and hidden characters.
 
-    An unclosed comment goes to the end. Each comment becomes a blank, so that the parts around it do not form a new
-    one.
+    Runs of white space become one space. An unclosed comment extends to the end. Each comment becomes a
+    space, so that the parts around it do not form a new comment.
     """
-    return shortened(" ".join(_COMMENT.sub(" ", visible(words)).split()), limit)
+    return truncate_line(
+        " ".join(_HTML_COMMENT.sub(" ", strip_hidden_characters(words)).split()), limit
+    )
 
 
-def shortened(line: str, limit: int) -> str:
-    """At most ``limit`` code points of ``line``, with an ellipsis if anything is cut off."""
+def truncate_line(line: str, limit: int) -> str:
+    """Cut ``line`` to at most ``limit`` code points, ending in an ellipsis if anything is cut off."""
     return line if len(line) <= limit else line[: limit - 1].rstrip() + "…"
 
 
-LIMIT = 120
-"""Code points between the quotation marks, at most."""
+MAX_QUOTATION_CHARS = 120
+"""The maximum number of code points between the quotation marks."""
 
-_ADDRESS = re.compile(r"\S*://\S*|[A-Za-z][A-Za-z0-9+.-]*:/+\S*|www\.\S*", re.IGNORECASE)
-"""What GitHub might turn into a link, and what looks like it."""
-_CALL = re.compile(r"(?<![\w.])/+(?=\w)|@+")
-_JOINED = re.compile(r"!+(?=\[)|(?<=\])(?=[(\[:])")
-_SIGNS = str.maketrans(
+_URL = re.compile(r"\S*://\S*|[A-Za-z][A-Za-z0-9+.-]*:/+\S*|www\.\S*", re.IGNORECASE)
+"""Matches what GitHub might turn into a link, and anything that looks like such a URL."""
+_COMMAND_OR_MENTION_SIGN = re.compile(r"(?<![\w.])/+(?=\w)|@+")
+_LINK_SYNTAX_JOINT = re.compile(r"!+(?=\[)|(?<=\])(?=[(\[:])")
+"""Matches the places where a space keeps brackets from forming a Markdown image, link or link definition."""
+_SAFE_REPLACEMENTS = str.maketrans(
     {"<": "‹", ">": "›", "“": "'", "”": "'", "«": "'", "»": "'", '"': "'", "＠": "", "﹫": ""}
 )
 
 
-def borrowed(words: str) -> str:
-    """``words`` as they may be quoted; empty if nothing is left of them.
+def sanitize_quotation(words: str) -> str:
+    """Make ``words`` safe to quote, and return an empty string if nothing is left of them.
 
-    The result is one line between “ and ” that mentions nobody, links and hides nothing, and cannot end the quotation.
-    It must still be escaped when it is rendered. Idempotent.
+    The result is one line, to be put between “ and ”, that mentions nobody, links and hides nothing, and
+    cannot end the quotation. It must still be escaped when it is rendered. The function is idempotent.
     """
-    line = plain(words, 10_000).translate(_SIGNS)
-    while (stripped := _inert(line)) != line:
+    line = to_plain_line(words, 10_000).translate(_SAFE_REPLACEMENTS)
+    while (stripped := _strip_urls_and_calls(line)) != line:
         line = stripped  # A removal may have joined two parts into a new command, mention or URL.
-    return plain(_JOINED.sub(" ", line), LIMIT)
+    return to_plain_line(_LINK_SYNTAX_JOINT.sub(" ", line), MAX_QUOTATION_CHARS)
 
 
-def _inert(line: str) -> str:
-    return _CALL.sub("", _ADDRESS.sub("…", unicodedata.normalize("NFC", line)))
+def _strip_urls_and_calls(line: str) -> str:
+    """Replace URLs with an ellipsis, and remove the ``@`` of mentions and the ``/`` of commands."""
+    return _COMMAND_OR_MENTION_SIGN.sub("", _URL.sub("…", unicodedata.normalize("NFC", line)))

@@ -1,6 +1,6 @@
-"""The table of words that state a relation, in English and French; longer wordings are in ``phrases``.
+"""Holds the table of English and French words that state a relation. Longer wordings are in ``phrases``.
 
-A policy extends it (:func:`grammar`). Keys are :func:`folded`.
+A policy can extend the table (see :func:`build_grammar`). Its keys are normalized by :func:`normalize_words`.
 """
 
 import re
@@ -15,27 +15,28 @@ from bot.vocabulary import Relation
 
 @dataclass(frozen=True, slots=True)
 class RelationWord:
-    """``inverse``: the item that is named has the relation to the item that names it."""
+    """The meaning of a word such as "blocks": a relation and its direction."""
 
     relation: Relation
     inverse: bool = False
+    """Whether the direction is reversed, so that the mentioned item has the relation to the item that mentions it."""
 
 
 @dataclass(frozen=True, slots=True)
 class Grammar:
-    """Everything besides the text that affects how it is read."""
+    """The settings that affect how a text is parsed: relation words, repository aliases, hosts and the App's name."""
 
     words: Mapping[str, RelationWord]
-    """By folded word."""
+    """The meaning of each relation word, keyed by the normalized word."""
     aliases: Container[str]
-    """Short names of repositories, case-folded. There may be thousands, so they are only looked up one by one."""
+    """The short names of repositories, case-folded. There may be thousands, so they are only looked up one by one."""
     hosts: tuple[str, ...]
-    """Hosts of GitHub's web pages, lower case, with the port if there is one."""
+    """The hosts of GitHub's web pages, in lower case, with the port if there is one."""
     slug: str = "ecos"
     """The App's name, as in ``@slug help``."""
 
 
-TABLE: tuple[tuple[Relation, bool, str], ...] = (
+RELATION_WORDS: tuple[tuple[Relation, bool, str], ...] = (
     (Relation.DEPENDS_ON, False, "depends on, blocked by, dépend de, bloqué par, bloquée par"),
     (Relation.DEPENDS_ON, True, "needed by, blocks, nécessaire à, requis par, requise par, bloque"),
     (Relation.PART_OF, False, "part of, partie de, fait partie de"),
@@ -60,64 +61,76 @@ TABLE: tuple[tuple[Relation, bool, str], ...] = (
     (Relation.RELATES, False, "relates, relates to, related to, related"),
     (Relation.RELATES, False, "en lien avec, lié à, liée à"),
 )
-"""(relation, inverse, words); the first word for a relation and direction is the canonical one."""
+"""Rows of a relation, whether it is inverted, and the comma-separated words that state it.
 
-LONGEST_WORD = 64
-"""Code points of a relation word, at most, with the sign and blanks around it."""
+The first word for a relation and direction is the canonical one.
+"""
 
-_JOINTS = re.compile(r"[\s_\u00ad\u2010-\u2015-]+")
+MAX_RELATION_WORD_CHARS = 64
+"""The maximum length of a relation word in code points, including the punctuation and spaces around it."""
 
-
-def folded(word: str) -> str:
-    """A word without case, accents and hyphens, so that ``DÉPEND-DE`` and ``dépend de`` are one key."""
-    return _JOINTS.sub(" ", unaccented(word.casefold().replace("œ", "oe"))).strip()
+_WORD_SEPARATORS = re.compile(r"[\s_\u00ad\u2010-\u2015-]+")
 
 
-def unaccented(text: str) -> str:
-    """``text`` in NFKD without combining marks. Letter by letter, since NFKD sorts a run of marks in quadratic time."""
+def normalize_words(word: str) -> str:
+    """Remove case, accents and hyphens from a word or phrase, so that ``DÉPEND-DE`` and ``dépend de`` give
+    the same key.
+    """
+    return _WORD_SEPARATORS.sub(" ", strip_accents(word.casefold().replace("œ", "oe"))).strip()
+
+
+def strip_accents(text: str) -> str:
+    """Return ``text`` in NFKD form, without its combining marks.
+
+    The text is normalized letter by letter, since NFKD sorts a run of marks in quadratic time.
+    """
     if text.isascii():
         return text
-    spread = "".join(unicodedata.normalize("NFKD", letter) for letter in text)
-    return "".join(letter for letter in spread if not unicodedata.combining(letter))
+    decomposed = "".join(unicodedata.normalize("NFKD", letter) for letter in text)
+    return "".join(letter for letter in decomposed if not unicodedata.combining(letter))
 
 
 @cache
-def default_words() -> Mapping[str, RelationWord]:
-    """The table, by folded word."""
+def get_default_relation_words() -> Mapping[str, RelationWord]:
+    """Return the meanings of the words in ``RELATION_WORDS``, keyed by the normalized word."""
     return MappingProxyType(
         {
-            folded(word): RelationWord(relation, inverse)
-            for relation, inverse, words in TABLE
+            normalize_words(word): RelationWord(relation, inverse)
+            for relation, inverse, words in RELATION_WORDS
             for word in words.split(",")
         }
     )
 
 
-def grammar(
+def build_grammar(
     words: Mapping[str, RelationWord] = MappingProxyType({}),
     aliases: Iterable[str] = (),
     hosts: Iterable[str] = ("github.com",),
     slug: str = "ecos",
 ) -> Grammar:
-    """The default table extended by ``words``, with every name folded as :class:`Grammar` requires."""
-    more = {folded(word): means for word, means in words.items()}
+    """Build a grammar from the default relation words plus ``words``, normalizing every name as
+    :class:`Grammar` requires.
+    """
+    extra_words = {normalize_words(word): meaning for word, meaning in words.items()}
     return Grammar(
-        MappingProxyType({**default_words(), **more}) if more else default_words(),
+        MappingProxyType({**get_default_relation_words(), **extra_words})
+        if extra_words
+        else get_default_relation_words(),
         frozenset(alias.casefold() for alias in aliases),
         tuple(host.lower() for host in hosts),
         slug,
     )
 
 
-def canonical_words() -> tuple[str, ...]:
-    """The relation words that commands accept: one for each relation and its inverse."""
-    rows = dict.fromkeys((relation, inverse) for relation, inverse, _ in TABLE)
-    return tuple(canonical_word(*row) for row in rows)
+def list_canonical_words() -> tuple[str, ...]:
+    """Return the relation words that commands accept: one for each relation and one for its inverse."""
+    rows = dict.fromkeys((relation, inverse) for relation, inverse, _ in RELATION_WORDS)
+    return tuple(get_canonical_word(*row) for row in rows)
 
 
-def canonical_word(relation: Relation, inverse: bool) -> str:
-    """The canonical word for a relation, hyphenated: ``needed-by``."""
-    for row_relation, row_inverse, words in TABLE:
+def get_canonical_word(relation: Relation, inverse: bool) -> str:
+    """Return the canonical word for a relation and direction, with hyphens, such as ``needed-by``."""
+    for row_relation, row_inverse, words in RELATION_WORDS:
         if (row_relation, row_inverse) == (relation, inverse):
-            return folded(words.split(",")[0]).replace(" ", "-")
+            return normalize_words(words.split(",")[0]).replace(" ", "-")
     return str(relation)  # relates is its own inverse

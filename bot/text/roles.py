@@ -1,4 +1,6 @@
-"""Why an entry of a plan names an item: it is the work, the work waits for it, or it is only cited."""
+"""Determines why an entry of a plan mentions an item: the item is its work, its work waits for the item, or
+it only cites it.
+"""
 
 import re
 from collections.abc import Iterator
@@ -6,51 +8,63 @@ from enum import Enum
 from itertools import pairwise
 
 from bot.text.markdown.document import Line
-from bot.text.mentions import Mention, Sighting, sightings
-from bot.text.phrases import LABELS, LONGEST, PHRASES
-from bot.text.relations import LONGEST_WORD, Grammar, folded
+from bot.text.mentions import LineMention, Mention, find_line_mentions
+from bot.text.phrases import MAX_PHRASE_WORDS, RELATION_LABELS, RELATION_PHRASES
+from bot.text.relations import MAX_RELATION_WORD_CHARS, Grammar, normalize_words
 from bot.vocabulary import Relation
 
 
-class Role(Enum):
+class MentionRole(Enum):
+    """The role that a mentioned item has in an entry of a plan."""
+
     FIRST = "first"
-    """The entry begins with it: ``#11 Accept the design``, ``A1 (#11) — Accept the design``."""
+    """The entry begins with the item: ``#11 Accept the design``, ``A1 (#11) — Accept the design``."""
     APART = "apart"
-    """It stands alone in brackets, or at the end: ``Accept the design (#11)``."""
+    """The item stands alone in brackets, or at the end of the entry: ``Accept the design (#11)``."""
     IN_PROSE = "in prose"
-    """In the first sentence: ``Finish #11 and tell the team``."""
+    """The item is inside the entry's first sentence: ``Finish #11 and tell the team``."""
     CITED = "cited"
-    """``see #3``, ``solved by #3``, or the address of a comment."""
+    """The entry only cites the item: ``see #3``, ``solved by #3``, or the URL of a comment."""
     REQUIRED = "required"
-    """``(requires #3)``."""
+    """The entry waits for the item: ``(requires #3)``."""
     BLOCKED = "blocked"
-    """``(blocks #3)``."""
+    """The item waits for the entry: ``(blocks #3)``."""
     NOT_MEANT = "not meant"
-    """``part of #3``, ``Uses: #3``, ``unlike #3``."""
+    """The wording rules out that the item is the entry's work: ``part of #3``, ``Uses: #3``, ``unlike #3``."""
 
 
-_KIND = r"(?:(?:the |open )?(?:pr|issue|ticket|epic|pull request|wip)s?\b[\s:-]*)?"
-JOINED = re.compile(r"[\s,;&+/]*(?:(?:and|et|or|ou)\s+(?:(?:in|by|dans|par)\s+)?)?", re.IGNORECASE)
+_OPTIONAL_ITEM_KIND = r"(?:(?:the |open )?(?:pr|issue|ticket|epic|pull request|wip)s?\b[\s:-]*)?"
+MENTION_SEPARATOR = re.compile(
+    r"[\s,;&+/]*(?:(?:and|et|or|ou)\s+(?:(?:in|by|dans|par)\s+)?)?", re.IGNORECASE
+)
+"""Matches what may stand between two mentions of one list, such as a comma or "and"."""
 _OR = re.compile(r"\b(?:or|ou)\b", re.IGNORECASE)
 _AND = re.compile(r"\b(?:and|et)\b|[&+]", re.IGNORECASE)
-_FIRST = re.compile(
-    rf"\W*(?:(?:[a-z]+[ -]?)?[0-9][0-9a-z.]{{0,5}}\W+|[a-z][.):]\W*)?{_KIND}", re.IGNORECASE
+_ENTRY_PREFIX = re.compile(
+    rf"\W*(?:(?:[a-z]+[ -]?)?[0-9][0-9a-z.]{{0,5}}\W+|[a-z][.):]\W*)?{_OPTIONAL_ITEM_KIND}",
+    re.IGNORECASE,
 )
-_BRACKET = re.compile(rf"[(\[]\s*{_KIND}\Z", re.IGNORECASE)
-_AT_THE_END = re.compile(r"\W*\Z")
-_KIND_AT_THE_END = re.compile(rf"\b{_KIND}\Z", re.IGNORECASE)
-_COMMENT = re.compile(r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]*)?#[a-z])")
-_SUBJECT = re.compile(
+"""Matches what may precede an item that still counts as the beginning of its entry, such as ``A1 (``."""
+_OPENING_BRACKET = re.compile(rf"[(\[]\s*{_OPTIONAL_ITEM_KIND}\Z", re.IGNORECASE)
+_ONLY_PUNCTUATION_LEFT = re.compile(r"\W*\Z")
+_TRAILING_ITEM_KIND = re.compile(rf"\b{_OPTIONAL_ITEM_KIND}\Z", re.IGNORECASE)
+_COMMENT_OR_DIFF_URL = re.compile(r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]*)?#[a-z])")
+_WORDS_AFTER_SUBJECT = re.compile(
     r"['’]s\b|\s+(?:is|isn['’]t|has|was|did|does|shows|explains|est|a)\b", re.IGNORECASE
 )
-_SENTENCE = re.compile(r"[.!?]\s+[A-Z]")
-_REQUIRES = re.compile(r"\b(?:after|once|apres|une fois)\Z")
-_BLOCKS = re.compile(r"\b(?:(?:un)?blocks|(?:de)?bloque)\Z")
-_NEGATED = re.compile(r"\b(?:not|never|ne)\b[^,;:.()]*\Z|n['’]t\b[^,;:.()]*\Z", re.IGNORECASE)
-_DENIED = re.compile(r"(?:\b(?:not|no longer|never|without|ne|sans)|n['’]t)(?: \S+)?\Z")
-_NOT_MEANT = re.compile(r"\b(?:unlike|not|instead of|pas|au lieu de)\Z")
-_STANDS = re.compile(r"\b(?:(?:tracked|implemented|handled|covered|suivie?) \w+|moved to)\Z")
-_CITES = re.compile(
+"""Matches words such as "is" or "shows", which make the item before them the subject of a sentence."""
+_SENTENCE_BREAK = re.compile(r"[.!?]\s+[A-Z]")
+_AFTER_WORD = re.compile(r"\b(?:after|once|apres|une fois)\Z")
+_BLOCKS_WORD = re.compile(r"\b(?:(?:un)?blocks|(?:de)?bloque)\Z")
+_NEGATED_CLAUSE = re.compile(
+    r"\b(?:not|never|ne)\b[^,;:.()]*\Z|n['’]t\b[^,;:.()]*\Z", re.IGNORECASE
+)
+_TRAILING_NEGATION = re.compile(r"(?:\b(?:not|no longer|never|without|ne|sans)|n['’]t)(?: \S+)?\Z")
+_CONTRAST_PHRASE = re.compile(r"\b(?:unlike|not|instead of|pas|au lieu de)\Z")
+_TRACKED_IN_PHRASE = re.compile(
+    r"\b(?:(?:tracked|implemented|handled|covered|suivie?) \w+|moved to)\Z"
+)
+_CITATION_PHRASE = re.compile(
     r"""\b(?:
         (?:see|cf\.?|voir)(?:\s[^\s;()]+){0,3}
       | per|via|refs?|re|like|from|since|of|by|about|than|with|before|when|if|because|until
@@ -61,119 +75,138 @@ _CITES = re.compile(
     )\Z""",
     re.VERBOSE,
 )
-_ONLY_THIS = re.compile(
+_OPTIONAL_SELF_REFERENCE = re.compile(
     r"\W*(?:(?:this|it|ceci|cette)(?: issue| work| pr)?(?: is| est)?\W*)?", re.IGNORECASE
 )
 
-_NO_WORK = (Relation.USES, Relation.INTEGRATES, Relation.FEEDS)
+_NON_WORK_RELATIONS = (Relation.USES, Relation.INTEGRATES, Relation.FEEDS)
 
-Named = tuple[Mention, Role]
+MentionWithRole = tuple[Mention, MentionRole]
 
 
-def roles(line: Line, source: str, grammar: Grammar) -> Iterator[Named]:
-    """Each mention of ``line``. Those in one list, such as ``#3 and #4``, have the same role."""
-    for group in _groups(line, source, grammar):
-        role = role_at(line.text, group[0].begin, group[-1].end, grammar)
+def find_mention_roles(line: Line, source: str, grammar: Grammar) -> Iterator[MentionWithRole]:
+    """Yield each mention of ``line`` with its role. The mentions of one list, such as ``#3 and #4``, have the
+    same role.
+    """
+    for group in _group_mentions(line, source, grammar):
+        role = classify_mention_role(line.text, group[0].begin, group[-1].end, grammar)
         for line_mention in group:
             mention = line_mention.mention
-            of_comment = role is not Role.REQUIRED and _COMMENT.search(
+            is_comment_url = role is not MentionRole.REQUIRED and _COMMENT_OR_DIFF_URL.search(
                 source, mention.start, mention.end
             )
-            yield mention, Role.CITED if of_comment else role
+            yield mention, MentionRole.CITED if is_comment_url else role
 
 
 def find_alternatives(line: Line, source: str, grammar: Grammar) -> Iterator[tuple[Mention, ...]]:
-    """Find the dependencies of which ``line`` needs only one, as in ``(requires #2 or #3)``."""
+    """Yield each group of dependencies of which ``line`` needs only one, as in ``(requires #2 or #3)``."""
     if not _OR.search(line.text):
         return
-    for group in _groups(line, source, grammar):
-        joints = " ".join(line.text[left.end : right.begin] for left, right in pairwise(group))
-        role = role_at(line.text, group[0].begin, group[-1].end, grammar)
-        if role is Role.REQUIRED and is_choice(joints):
-            yield tuple(seen.mention for seen in group)
+    for group in _group_mentions(line, source, grammar):
+        separators = " ".join(line.text[left.end : right.begin] for left, right in pairwise(group))
+        role = classify_mention_role(line.text, group[0].begin, group[-1].end, grammar)
+        if role is MentionRole.REQUIRED and is_joined_by_or(separators):
+            yield tuple(line_mention.mention for line_mention in group)
 
 
-def is_choice(words: str) -> bool:
-    """Whether ``words`` join items with "or" alone."""
+def is_joined_by_or(words: str) -> bool:
+    """Return whether ``words`` join items with "or", and never with "and"."""
     return bool(_OR.search(words)) and not _AND.search(words)
 
 
-def is_statement(line: Line, source: str, grammar: Grammar) -> bool:
-    """Whether ``line`` begins like ``Blocked by #3`` or ``Part of #3``, and so names no work."""
-    first = sightings(line, source, grammar)[:1]
-    words = _last_words(line.text, first[0].begin) if first else []
-    found = _relation(words, grammar)
-    if found is None:
-        return bool(first) and _is_other_label(line.text, first[0].begin, grammar)
-    return bool(_ONLY_THIS.fullmatch(" ".join(words[: -found[1]])))
+def is_relation_statement(line: Line, source: str, grammar: Grammar) -> bool:
+    """Return whether ``line`` begins like ``Blocked by #3`` or ``Part of #3``, and so names no work of its own."""
+    first_mentions = find_line_mentions(line, source, grammar)[:1]
+    words = _list_preceding_words(line.text, first_mentions[0].begin) if first_mentions else []
+    relation_match = _match_trailing_relation(words, grammar)
+    if relation_match is None:
+        return bool(first_mentions) and _follows_non_work_label(
+            line.text, first_mentions[0].begin, grammar
+        )
+    return bool(_OPTIONAL_SELF_REFERENCE.fullmatch(" ".join(words[: -relation_match[1]])))
 
 
-def _is_other_label(text: str, begin: int, grammar: Grammar) -> bool:
-    """Whether all of ``text`` before ``begin`` is a label such as ``Uses:``."""
-    label, colon, rest = text[: min(begin, LONGEST_WORD)].partition(":")
-    known = grammar.words.get(folded(label)) if colon and not rest.strip() else None
-    return known is not None and known.relation in _NO_WORK
+def _follows_non_work_label(text: str, begin: int, grammar: Grammar) -> bool:
+    """Return whether all of ``text`` before ``begin`` is a label such as ``Uses:``, which introduces no work."""
+    label, colon, rest = text[: min(begin, MAX_RELATION_WORD_CHARS)].partition(":")
+    meaning = grammar.words.get(normalize_words(label)) if colon and not rest.strip() else None
+    return meaning is not None and meaning.relation in _NON_WORK_RELATIONS
 
 
-def _groups(line: Line, source: str, grammar: Grammar) -> list[list[Sighting]]:
-    groups: list[list[Sighting]] = []
-    for seen in sightings(line, source, grammar):
+def _group_mentions(line: Line, source: str, grammar: Grammar) -> list[list[LineMention]]:
+    """Split the mentions of ``line`` into lists, such as ``#3, #4 and #5``."""
+    groups: list[list[LineMention]] = []
+    for line_mention in find_line_mentions(line, source, grammar):
         end = groups[-1][-1].end if groups else 0
-        if groups and JOINED.fullmatch(line.text, end, max(end, seen.begin)):
-            groups[-1].append(seen)
+        if groups and MENTION_SEPARATOR.fullmatch(line.text, end, max(end, line_mention.begin)):
+            groups[-1].append(line_mention)
         else:
-            groups.append([seen])
+            groups.append([line_mention])
     return groups
 
 
-def role_at(text: str, begin: int, end: int, grammar: Grammar) -> Role:
-    before = text[max(0, begin - LONGEST_WORD) : begin]
-    after = text[end : end + LONGEST_WORD]
-    if (role := _role_of(_last_words(text, begin), grammar)) is not None:
+def classify_mention_role(text: str, begin: int, end: int, grammar: Grammar) -> MentionRole:
+    """Return the role of the mention, or list of mentions, at ``text[begin:end]``, judging by the words around it."""
+    before = text[max(0, begin - MAX_RELATION_WORD_CHARS) : begin]
+    after = text[end : end + MAX_RELATION_WORD_CHARS]
+    if (
+        role := _infer_role_from_preceding_words(_list_preceding_words(text, begin), grammar)
+    ) is not None:
         return role
-    if _is_other_label(text, begin, grammar):
-        return Role.NOT_MEANT
-    if begin <= LONGEST_WORD and _FIRST.fullmatch(before) and "\x01" not in before:
-        return Role.FIRST
-    if _SUBJECT.match(after) or _NEGATED.search(before):
-        return Role.CITED
-    in_brackets = _BRACKET.search(before) and after.lstrip().startswith((")", "]", ",", ";"))
-    if in_brackets or _AT_THE_END.match(after):
-        return Role.APART
-    return Role.CITED if _SENTENCE.search(text, 0, begin) else Role.IN_PROSE
+    if _follows_non_work_label(text, begin, grammar):
+        return MentionRole.NOT_MEANT
+    if (
+        begin <= MAX_RELATION_WORD_CHARS
+        and _ENTRY_PREFIX.fullmatch(before)
+        and "\x01" not in before
+    ):
+        return MentionRole.FIRST
+    if _WORDS_AFTER_SUBJECT.match(after) or _NEGATED_CLAUSE.search(before):
+        return MentionRole.CITED
+    in_brackets = _OPENING_BRACKET.search(before) and after.lstrip().startswith(
+        (")", "]", ",", ";")
+    )
+    if in_brackets or _ONLY_PUNCTUATION_LEFT.match(after):
+        return MentionRole.APART
+    return MentionRole.CITED if _SENTENCE_BREAK.search(text, 0, begin) else MentionRole.IN_PROSE
 
 
-def _role_of(words: list[str], grammar: Grammar) -> Role | None:
-    """The role that the ``words`` before a mention give it."""
-    tail = " ".join(words)
-    if (found := _relation(words, grammar)) is not None:
-        denied = _DENIED.search(" ".join(words[: -found[1]]))
-        return Role.NOT_MEANT if denied else found[0]
-    if (blocks := _BLOCKS.search(tail)) and not _DENIED.search(tail[: blocks.start()].rstrip()):
-        return Role.BLOCKED
-    if _NOT_MEANT.search(tail):
-        return Role.NOT_MEANT
-    if _STANDS.search(tail):
-        return Role.APART
-    return Role.CITED if _CITES.search(tail) else None
+def _infer_role_from_preceding_words(words: list[str], grammar: Grammar) -> MentionRole | None:
+    """Return the role that the ``words`` before a mention give it, or None if they do not decide it."""
+    phrase = " ".join(words)
+    if (relation_match := _match_trailing_relation(words, grammar)) is not None:
+        negation = _TRAILING_NEGATION.search(" ".join(words[: -relation_match[1]]))
+        return MentionRole.NOT_MEANT if negation else relation_match[0]
+    if (blocks_word := _BLOCKS_WORD.search(phrase)) and not _TRAILING_NEGATION.search(
+        phrase[: blocks_word.start()].rstrip()
+    ):
+        return MentionRole.BLOCKED
+    if _CONTRAST_PHRASE.search(phrase):
+        return MentionRole.NOT_MEANT
+    if _TRACKED_IN_PHRASE.search(phrase):
+        return MentionRole.APART
+    return MentionRole.CITED if _CITATION_PHRASE.search(phrase) else None
 
 
-def _last_words(text: str, begin: int) -> list[str]:
-    before = text[max(0, begin - LONGEST_WORD) : begin].rstrip(" :：`[(")
-    before = _KIND_AT_THE_END.sub("", before).rstrip(" :(").removesuffix(" either")
-    return folded(before.replace("(", " ( ").replace(":", " ")).split()
+def _list_preceding_words(text: str, begin: int) -> list[str]:
+    """Return the normalized words shortly before ``begin``, without a final kind of item such as "issue"."""
+    before = text[max(0, begin - MAX_RELATION_WORD_CHARS) : begin].rstrip(" :：`[(")
+    before = _TRAILING_ITEM_KIND.sub("", before).rstrip(" :(").removesuffix(" either")
+    return normalize_words(before.replace("(", " ( ").replace(":", " ")).split()
 
 
-def _relation(words: list[str], grammar: Grammar) -> tuple[Role, int] | None:
-    """If the last ``words`` say "depends on" or "part of": the role, and how many words say it."""
-    for length in range(min(LONGEST, len(words)), 0, -1):
+def _match_trailing_relation(words: list[str], grammar: Grammar) -> tuple[MentionRole, int] | None:
+    """If ``words`` end in a phrase that means "depends on" or "part of", return the role it gives and its
+    number of words.
+    """
+    for length in range(min(MAX_PHRASE_WORDS, len(words)), 0, -1):
         tail = " ".join(words[-length:]).lstrip("[,;")
-        known = grammar.words.get(tail) or PHRASES.get(tail) or LABELS.get(tail)
-        if _REQUIRES.fullmatch(tail):
-            return Role.REQUIRED, length
-        if known is not None and not known.inverse:
-            if known.relation is Relation.DEPENDS_ON:
-                return Role.REQUIRED, length
-            if known.relation is Relation.PART_OF:
-                return Role.NOT_MEANT, length
+        meaning = grammar.words.get(tail) or RELATION_PHRASES.get(tail) or RELATION_LABELS.get(tail)
+        if _AFTER_WORD.fullmatch(tail):
+            return MentionRole.REQUIRED, length
+        if meaning is not None and not meaning.inverse:
+            if meaning.relation is Relation.DEPENDS_ON:
+                return MentionRole.REQUIRED, length
+            if meaning.relation is Relation.PART_OF:
+                return MentionRole.NOT_MEANT, length
     return None

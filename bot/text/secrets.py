@@ -1,6 +1,6 @@
-"""Knows which values are secrets, and finds and masks them in texts.
+"""Decides which values are secrets, and finds and masks them in texts.
 
-A finding stops a push, so placeholders, examples and ordinary settings must not count.
+A finding stops a push, so placeholders, examples and ordinary settings must not count as secrets.
 """
 
 import json
@@ -8,37 +8,38 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from urllib.parse import quote, unquote
 
-from bot.text.fingerprints import Fingerprint, take_fingerprints
+from bot.text.fingerprints import Fingerprint, compute_fingerprints
 from bot.text.lazy_pattern import compile_lazily
 
 MASK = "***"
-SHORTEST = 8
+MIN_SECRET_LENGTH = 8
 
 _SECRET_NAME = compile_lazily(
     r"(?:KEY|TOKEN|SECRET|CREDENTIAL|(?<!BY)(?<!COM)PASS(?:WORD|WD|PHRASE|CODE)?"
     r"|AUTH(?:ORIZATION)?|COOKIE|_PWD|_PAT|_MDP|DE_PASSE)S?(?![A-Z])",
     re.IGNORECASE,
 )
-_SETTING_NAME = compile_lazily(
+_SETTING_NAME_SUFFIX = compile_lazily(
     r"(?<![A-Z])(?:(?:MAX|MIN)_(?:[A-Z]+_)?TOKENS|PUBLIC_KEY|FILE|PATH|DIR|SOCK|URL|URI|ENDPOINT|HOST"
     r"|DOMAIN|NAME|USER|USERNAME|EMAIL|TYPE|MODE|METHOD|SCHEME|PROVIDER|BACKEND|ALGORITHM|PREFIX"
     r"|SCOPES?|ISSUER|AUDIENCE|REGION|ENV|LIMIT|BUDGET|TTL|TIMEOUT|MS|SECONDS)$",
     re.IGNORECASE,
 )
-"""The end of a name that is only about a secret, such as ``KEY_FILE`` or ``AUTH_MODE``."""
-_NAMED_VALUE = compile_lazily(
+"""Matches the end of a name that describes a secret without holding one, such as ``KEY_FILE`` or ``AUTH_MODE``."""
+_NAME_VALUE_PAIR = compile_lazily(
     r"""(?<![\w-])([\w-]++)(?=["']?[ \t]*[:=][ \t]*(?:"([^"\n]*)"|'([^'\n]*)'"""
     r"""|((?:Bearer |Basic )?[^\s"',;&]{1,4096})))"""
 )
-"""In JSON, headers, a query or a connection string."""
-_LOGIN = compile_lazily(r"://([^\s/:]*)(?::([^\s/]*))?@")
-_SHORTEST_TOKEN_AS_USER = 20
-_NO_PART_OF_KEY = compile_lazily(r'-----|"?[\w-]+"?:\s')
-_LOCATION = compile_lazily(
+"""Matches a name and its value in JSON, in headers, in a query or in a connection string."""
+_URL_CREDENTIALS = compile_lazily(r"://([^\s/:]*)(?::([^\s/]*))?@")
+_MIN_TOKEN_AS_USER_LENGTH = 20
+"""The length from which the user name in a URL without a password is taken for a token."""
+_KEY_HEADER_LINE = compile_lazily(r'-----|"?[\w-]+"?:\s')
+_PATH_OR_REFERENCE = compile_lazily(
     r"(?:~|\.\.?|[A-Za-z]:|\\|/[A-Za-z][a-z]{2,}|\{\w+\})[/\\].*|[\w./\\-]+\.(?:pem|key|json|txt)"
     r"|\w+://[\w.:-]+(?:/[\w.-]{0,15})*|\$?\{(?:env:|file:)?[\w./~-]+\}|\$[A-Z_]+"
 )
-"""A path, a plain address, or a reference to a variable."""
+"""Matches a path, a plain URL, or a reference to a variable."""
 _COMMON_WORD = compile_lazily(
     "true|false|none|null|empty|unset|undefined|enabled|disabled|optional|required|default|anonymous"
     "|no|not|needed|used|unused|ignored|set|a|any|anything|whatever|something|real|my|your|here|for"
@@ -51,7 +52,7 @@ _COMMON_WORD = compile_lazily(
 )
 _FILLER_DIGITS = compile_lazily(r"(?<!\d)(?:\d{1,4}|0?123456?7?8?9?0?|\d0+)$")
 
-_FORMS = tuple(
+_KNOWN_KEY_PATTERNS = tuple(
     # A pattern that begins with fixed characters is searched many times faster.
     re.compile(rf"{start}(?:(?<![A-Za-z0-9+_-]{start})|(?<=\\[nt]{start})){rest}", re.ASCII)
     for start, rest in (
@@ -71,85 +72,92 @@ _FORMS = tuple(
         ("pypi-AgE", r"[\w-]{50,}"),
     )
 )
-_BREAK = r"""(?:[\s"',>#]|\\[rn]|\+\s){0,200}+"""
-"""Between the lines of a key, also where that is quoted or in source code."""
+_KEY_LINE_BREAK = r"""(?:[\s"',>#]|\\[rn]|\+\s){0,200}+"""
+"""Matches what separates the lines of a private key, also where the key is quoted or embedded in source code."""
 _PRIVATE_KEY = compile_lazily(
     r"-----BEGIN [A-Z0-9 ]{0,20}PRIVATE KEY(?: BLOCK)?-----"
-    rf"(?:{_BREAK}(?:Proc-Type|DEK-Info|Version|Comment): [^\n\\]{{0,100}}+){{0,4}}+"
-    rf"(?:{_BREAK}[A-Za-z0-9+/=]{{40,}}+)++"
-    rf"(?:(?:{_BREAK}[A-Za-z0-9+/=]++){{0,2}}{_BREAK}-----END [A-Z0-9 ]{{1,40}}-----)?"
+    rf"(?:{_KEY_LINE_BREAK}(?:Proc-Type|DEK-Info|Version|Comment): [^\n\\]{{0,100}}+){{0,4}}+"
+    rf"(?:{_KEY_LINE_BREAK}[A-Za-z0-9+/=]{{40,}}+)++"
+    rf"(?:(?:{_KEY_LINE_BREAK}[A-Za-z0-9+/=]++){{0,2}}{_KEY_LINE_BREAK}-----END [A-Z0-9 ]{{1,40}}-----)?"
 )
-_EXAMPLE = compile_lazily(
+_EXAMPLE_KEY_HINT = compile_lazily(
     r"example|placeholder|your[_-]?(?:api|key|token)|x{8}|0{16}|_16C7e42F292c6912E7710c8",
     re.IGNORECASE,
 )
-"""The last is the token in GitHub's manual."""
+"""Matches the signs that a key is only an example. The last alternative is from the token in GitHub's manual."""
 
 
-class Secrets:
-    """The given values, except short and common ones, and well-known forms of keys."""
+class SecretScanner:
+    """Finds and masks secrets in texts: the given values, and keys in well-known formats.
+
+    Given values that are short or common are ignored.
+    """
 
     def __init__(self, values: Iterable[str] = ()) -> None:
         self._values = {
             spelling
             for value in values
-            for part in _split_secret(value)
-            if not _is_ordinary(part)
+            for part in _list_secret_parts(value)
+            if not _is_harmless_value(part)
             for spelling in (part, quote(part, safe="", errors="replace"), json.dumps(part)[1:-1])
         }
 
-    def find_known(self, text: str) -> set[str]:
-        """Return the given values that occur in ``text``."""
+    def find_given_values(self, text: str) -> set[str]:
+        """Return those of the values passed to the constructor that occur in ``text``."""
         return {value for value in self._values if value in text}
 
     def find(self, text: str) -> set[str]:
-        """Return the given values and the keys of well-known forms that occur in ``text``."""
-        return self.find_known(text) | {match[0] for match in _match_forms(text)}
+        """Return the secrets that occur in ``text``: the given values, and keys in well-known formats."""
+        return self.find_given_values(text) | {
+            match[0] for match in _match_known_key_patterns(text)
+        }
 
     def mask(self, text: str, replacement: str = MASK) -> str:
-        """Replace each secret. Secrets that overlap become one."""
-        spans = [match.span() for match in _match_forms(text)]
-        for value in self.find_known(text):
+        """Replace each secret in ``text`` with ``replacement``. Secrets that overlap are replaced as one."""
+        spans = [match.span() for match in _match_known_key_patterns(text)]
+        for value in self.find_given_values(text):
             spans += (match.span() for match in re.finditer(re.escape(value), text))
-        kept: list[str] = []
+        safe_parts: list[str] = []
         position = 0
         for start, end in sorted(spans):
             if start >= position:
-                kept.append(text[position:start])
+                safe_parts.append(text[position:start])
             position = max(position, end)
-        return replacement.join([*kept, text[position:]])
+        return replacement.join([*safe_parts, text[position:]])
 
-    def take_fingerprints(self) -> tuple[Fingerprint, ...]:
-        """Return what the bot may be told of the values."""
-        return take_fingerprints(self._values)
+    def compute_fingerprints(self) -> tuple[Fingerprint, ...]:
+        """Return the fingerprints of the given values, which the bot may be told in place of the values themselves."""
+        return compute_fingerprints(self._values)
 
 
-def read_secrets(variables: Mapping[str, str]) -> Iterator[str]:
-    """Yield the values of variables with a secret's name, and the passwords and keys inside any value."""
+def extract_secrets(variables: Mapping[str, str]) -> Iterator[str]:
+    """Yield the values of the variables whose name suggests a secret, and the passwords and keys inside any value."""
     for name, value in variables.items():
         if _is_secret_name(name):
             yield value
-        for inner_name, *inner_value in _NAMED_VALUE.findall(value):
+        for inner_name, *inner_value in _NAME_VALUE_PAIR.findall(value):
             if _is_secret_name(inner_name):
                 yield "".join(inner_value)
-        for user, password in _LOGIN.findall(value):
-            if password or len(user) >= _SHORTEST_TOKEN_AS_USER:
+        for user, password in _URL_CREDENTIALS.findall(value):
+            if password or len(user) >= _MIN_TOKEN_AS_USER_LENGTH:
                 yield password or user
                 yield unquote(password or user)
 
 
 def _is_secret_name(name: str) -> bool:
-    return bool(_SECRET_NAME.search(name)) and not _SETTING_NAME.search(name)
+    return bool(_SECRET_NAME.search(name)) and not _SETTING_NAME_SUFFIX.search(name)
 
 
-def _split_secret(value: str) -> Iterator[str]:
-    """Yield the value, each line of a key, each key of a list, and what follows ``Bearer`` or ``user:``."""
+def _list_secret_parts(value: str) -> Iterator[str]:
+    """Yield the value and its secret parts: each line of a key, each key of a list, and what follows
+    ``Bearer`` or ``user:``.
+    """
     value = value.strip().strip("\"'")
-    if _is_ordinary(value):
+    if _is_harmless_value(value):
         return
     yield value
     for line in map(str.strip, value.replace("\\n", "\n").splitlines()):
-        if _NO_PART_OF_KEY.match(line):
+        if _KEY_HEADER_LINE.match(line):
             continue
         yield line
         if re.fullmatch(r"[\w,-]+", line):
@@ -158,14 +166,23 @@ def _split_secret(value: str) -> Iterator[str]:
             yield match[1]
 
 
-def _is_ordinary(value: str) -> bool:
-    """Tell whether honest work may well contain the value."""
-    if len(value) < SHORTEST or _LOCATION.fullmatch(value) or re.search("EXAMPLE(KEY)?$", value):
+def _is_harmless_value(value: str) -> bool:
+    """Return whether legitimate work may well contain ``value``, since it is short, a path, an example or
+    only common words.
+    """
+    if (
+        len(value) < MIN_SECRET_LENGTH
+        or _PATH_OR_REFERENCE.fullmatch(value)
+        or re.search("EXAMPLE(KEY)?$", value)
+    ):
         return True
     words = re.split(r"[\W_]+", _FILLER_DIGITS.sub("", value.lower()))
     return all(map(_COMMON_WORD.fullmatch, words))
 
 
-def _match_forms(text: str) -> Iterator[re.Match[str]]:
-    for form in (*_FORMS, _PRIVATE_KEY):
-        yield from (match for match in form.finditer(text) if not _EXAMPLE.search(match[0]))
+def _match_known_key_patterns(text: str) -> Iterator[re.Match[str]]:
+    """Yield the matches of private keys and of keys in well-known formats, except those that are examples."""
+    for pattern in (*_KNOWN_KEY_PATTERNS, _PRIVATE_KEY):
+        yield from (
+            match for match in pattern.finditer(text) if not _EXAMPLE_KEY_HINT.search(match[0])
+        )

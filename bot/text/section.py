@@ -1,9 +1,9 @@
 """Adds, removes and finds ecos's sections in a body that people write.
 
-A section is between two HTML comments, which GitHub does not show. Both contain the number of lines between them and
-their digest, and nothing else. So one of them is enough to find the section again, and an unedited section is
-recognised wherever it was moved, except in code and comments, where it is a quotation. Text outside of a section never
-changes.
+A section lies between two markers, which are HTML comments that GitHub does not show. Both markers contain
+only the section's name, the number of lines between them and the digest of these lines. So one marker is
+enough to find the section again, and an unedited section is recognised wherever it was moved. The exception
+is code and comments, where it is a quotation. Text outside of a section never changes.
 """
 
 import re
@@ -14,224 +14,264 @@ from itertools import chain
 
 from bot.errors import UserMistake
 from bot.text.markdown.blocks import (
-    LINE_LIMIT,
-    Blocks,
-    hides_what_follows,
-    line_at,
-    with_plain_ends,
+    MAX_PARSED_LINES,
+    BlockStructure,
+    find_line_number,
+    normalize_newlines,
+    would_swallow_marker,
 )
 
-_OPENING = "<!-- ecos:"
-MARKER_LIMIT = 64
-"""Markers of one body that are read, at most; no section is added to a body with more."""
+_MARKER_PREFIX = "<!-- ecos:"
+MAX_MARKERS = 64
+"""The maximum number of markers that are read in one body. No section is added to a body that would then have more."""
 
 _MARKER = re.compile(
     r"^<!-- ecos:(section|end) ([a-z]+(?:-[a-z]+)*) ([0-9]{1,5}) ([0-9a-f]{20}) -->[ \t]*(?=\r?$)",
     re.MULTILINE,
 )
-_GAPS = ("\r\n\r\n", "\n\n")
+_BLANK_LINE_SEPARATORS = ("\r\n\r\n", "\n\n")
 
 
-class Unplaceable(UserMistake):
-    """The section cannot be placed in this body, or not with this content."""
+class SectionPlacementError(UserMistake):
+    """Raised when a section cannot be placed in a body, either at all or with the given content."""
 
 
 @dataclass(frozen=True, slots=True)
-class Standing:
-    """The content of a section, with plain line ends. ``intact``: nobody changed it since it was written."""
+class SectionContent:
+    """The current content of a section, and whether somebody has edited it."""
 
     content: str
+    """The text between the markers, with line feeds as line ends."""
     intact: bool
+    """Whether nobody has changed the content since ecos wrote it."""
 
 
-_Token = tuple[str, int, str]
-"""What both markers of a section contain: its name, its number of lines, their digest."""
+_MarkerToken = tuple[str, int, str]
+"""What both markers of a section contain: the section's name, its number of lines, and the digest of these lines."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Marker:
-    """``body[start:end]``."""
+    """The opening or closing marker of a section, at ``body[start:end]``."""
 
     start: int
     end: int
     opens: bool
-    token: _Token
+    token: _MarkerToken
 
 
 @dataclass(frozen=True, slots=True)
 class _Section:
-    """``body[start:end]``; for an edited one, ``token`` describes the content before the edit."""
+    """A section that was found at ``body[start:end]``."""
 
     start: int
     end: int
-    token: _Token
-    standing: Standing
+    token: _MarkerToken
+    """What the section's markers say. For an edited section, it describes the content before the edit."""
+    standing: SectionContent
 
     @property
     def name(self) -> str:
         return self.token[0]
 
 
-def digest(content: str) -> str:
-    """The hash of a section's content, independent of its line ends."""
-    return sha256(with_plain_ends(content).encode("utf-8", "surrogatepass")).hexdigest()[:20]
+def hash_section_content(content: str) -> str:
+    """Return the hash of a section's content, independent of its line ends."""
+    return sha256(normalize_newlines(content).encode("utf-8", "surrogatepass")).hexdigest()[:20]
 
 
-def with_section(body: str | None, name: str, content: str | None) -> str:
-    """``body`` with ``content`` as its section ``name``: where that is already, else at the end; ``None`` removes it.
+def set_section(body: str | None, name: str, content: str | None) -> str:
+    """Return ``body`` with ``content`` as its section ``name``, or without that section if ``content`` is None.
 
-    If the end of the body is inside a code block or a comment, the section comes first, so that it shows. Unedited
-    copies of the section are removed; other sections that somebody copied here stay, since that person may need them.
-    Raises Unplaceable if ``without_sections`` would change its result; but a removal is always done.
+    An existing section is replaced where it is, and a new one goes at the end. If the end of the body is
+    inside a code block or a comment, the section comes first, so that it is visible. Unedited copies of the
+    section are removed. Other sections that somebody copied here stay, since that person may need them.
+
+    Raise ``SectionPlacementError`` if the result of ``strip_sections`` would change. A removal is always
+    carried out.
     """
     body = body or ""
-    found = _sections(body)
-    people = _without(body, found)
-    mine = [one for one in found if one.name == name]
-    new_token = None if content is None else _token(name, content)
-    rest = _without(body, _copies(mine, new_token))
+    all_sections = _parse_sections(body)
+    human_text = _cut_sections(body, all_sections)
+    own_sections = [section for section in all_sections if section.name == name]
+    new_token = None if content is None else _build_marker_token(name, content)
+    body_without_copies = _cut_sections(body, _find_redundant_copies(own_sections, new_token))
     if content is None:
-        return _gone(rest, mine[0], people) if mine else body
-    written = _written(name, content, _newline(body))
-    if not mine and len(_markers(body)) > MARKER_LIMIT - 2:
-        raise Unplaceable("the body holds too many markers of sections")
-    if line_at(body, len(body)) > LINE_LIMIT:
-        raise Unplaceable("the body has too many lines")
-    wanted = Standing(with_plain_ends(content), intact=True)
-    first = mine[0] if mine else None
+        return (
+            _remove_section_safely(body_without_copies, own_sections[0], human_text)
+            if own_sections
+            else body
+        )
+    section_text = _render_section(name, content, _detect_newline(body))
+    if not own_sections and len(_find_markers(body)) > MAX_MARKERS - 2:
+        raise SectionPlacementError("the body holds too many markers of sections")
+    if find_line_number(body, len(body)) > MAX_PARSED_LINES:
+        raise SectionPlacementError("the body has too many lines")
+    expected_content = SectionContent(normalize_newlines(content), intact=True)
+    existing = own_sections[0] if own_sections else None
     # Try without the copies first. They stay if their removal would change the meaning of the lines around them.
-    for placed in chain(_places(rest, first, written), _places(body, first, written)):
-        sections = _sections(placed)
-        if _without(placed, sections) == people and _standing(sections, name) == wanted:
-            return placed
-    raise Unplaceable("what people wrote would not be the same with it")
+    for candidate in chain(
+        _list_candidate_bodies(body_without_copies, existing, section_text),
+        _list_candidate_bodies(body, existing, section_text),
+    ):
+        candidate_sections = _parse_sections(candidate)
+        if (
+            _cut_sections(candidate, candidate_sections) == human_text
+            and _find_section_content(candidate_sections, name) == expected_content
+        ):
+            return candidate
+    raise SectionPlacementError("what people wrote would not be the same with it")
 
 
-def with_sections_of(body: str, onto: str) -> str:
-    """``onto``, which has no sections, plus the sections of ``body``, edited or not.
+def copy_sections(body: str, onto: str) -> str:
+    """Return ``onto``, which has no sections, with all sections of ``body`` added, whether they were edited or not.
 
-    Returns ``onto`` unchanged if adding them would change its words.
+    ``onto`` is returned unchanged if adding the sections would change its own words.
     """
-    whole = onto
-    for section in _sections(body):
-        whole = _placed(whole, body[section.start : section.end])
-    return whole if without_sections(whole) == without_sections(onto) else onto
+    combined = onto
+    for section in _parse_sections(body):
+        combined = _add_section_text(combined, body[section.start : section.end])
+    return combined if strip_sections(combined) == strip_sections(onto) else onto
 
 
-def without_sections(body: str | None) -> str:
-    """What people wrote: ``body`` without any section by ecos, and without the gap that separated it."""
+def strip_sections(body: str | None) -> str:
+    """Return what people wrote: ``body`` without ecos's sections and without the blank lines that set them apart."""
     body = body or ""
-    return _without(body, _sections(body)) if _OPENING in body else body
+    return _cut_sections(body, _parse_sections(body)) if _MARKER_PREFIX in body else body
 
 
-def names_in(body: str) -> tuple[str, ...]:
-    return tuple(dict.fromkeys(one.name for one in _sections(body)))
+def list_section_names(body: str) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(section.name for section in _parse_sections(body)))
 
 
-def section_in(body: str | None, name: str) -> Standing | None:
-    """The section ``name`` of ``body``; ``None`` if there is none."""
-    return _standing(_sections(body or ""), name)
+def find_section(body: str | None, name: str) -> SectionContent | None:
+    """Return the content of the section ``name`` in ``body``, or None if there is no such section."""
+    return _find_section_content(_parse_sections(body or ""), name)
 
 
-def _standing(sections: list[_Section], name: str) -> Standing | None:
-    return next((one.standing for one in sections if one.name == name), None)
+def _find_section_content(sections: list[_Section], name: str) -> SectionContent | None:
+    return next((section.standing for section in sections if section.name == name), None)
 
 
-def _sections(body: str) -> list[_Section]:
-    """The sections in order, none within another. A marker that belongs to none is ordinary text."""
-    found: list[_Section] = []
-    markers = _markers(body)[:MARKER_LIMIT]
-    at = 0
-    blocks = Blocks(body)
-    for marker, following in zip(markers, [*markers, None][1:], strict=True):
-        if marker.start < at:
+def _parse_sections(body: str) -> list[_Section]:
+    """Return the sections of ``body`` in order, none inside another. A marker that belongs to no section is
+    ordinary text.
+    """
+    sections: list[_Section] = []
+    markers = _find_markers(body)[:MAX_MARKERS]
+    position = 0
+    blocks = BlockStructure(body)
+    for marker, next_marker in zip(markers, [*markers, None][1:], strict=True):
+        if marker.start < position:
             continue
-        section = _intact(body, marker, at)
-        pair = _pair(marker, following)
+        section = _read_intact_section(body, marker, position)
+        pair = _pair_markers(marker, next_marker)
         if section is not None:
-            at = section.end
+            position = section.end
             # A section that begins inside code or a comment is a quotation, up to its last marker.
-            if not blocks.is_veiled(line_at(body, section.start)):
-                found.append(section)
-        elif pair is not None and _intact(body, pair[1], at) is None:
-            section = _edited(body, pair, blocks)
+            if not blocks.starts_in_code_or_comment(find_line_number(body, section.start)):
+                sections.append(section)
+        elif pair is not None and _read_intact_section(body, pair[1], position) is None:
+            section = _read_edited_section(body, pair, blocks)
             if section is not None:
-                at = section.end
-                found.append(section)
-    return found
+                position = section.end
+                sections.append(section)
+    return sections
 
 
-def _markers(body: str) -> list[_Marker]:
-    if _OPENING not in body:
+def _find_markers(body: str) -> list[_Marker]:
+    if _MARKER_PREFIX not in body:
         return []
     return [
-        _Marker(*found.span(), found[1] == "section", (found[2], int(found[3]), found[4]))
-        for found in _MARKER.finditer(body)
+        _Marker(*match.span(), match[1] == "section", (match[2], int(match[3]), match[4]))
+        for match in _MARKER.finditer(body)
     ]
 
 
-def _intact(body: str, marker: _Marker, at: int) -> _Section | None:
-    """The section that ``marker`` opens or ends, if all its lines are unchanged; not before ``at``."""
-    _, count, wanted = marker.token
+def _read_intact_section(body: str, marker: _Marker, earliest_start: int) -> _Section | None:
+    """Return the section that ``marker`` opens or closes, or None if any of its lines has changed.
+
+    A section that would begin before ``earliest_start`` gives None too.
+    """
+    _, line_count, expected_digest = marker.token
     if marker.opens:
         start = marker.start
-        end = _forward(body, marker.end, count)
+        end = _skip_lines_forward(body, marker.end, line_count)
         content = body[body.find("\n", marker.end) + 1 : end]
     else:
-        start = _back(body, marker.start, count)
+        start = _skip_lines_backward(body, marker.start, line_count)
         end = marker.end
-        content = _chomped(body[start : marker.start])
-    if start < at or end < 0 or digest(content) != wanted:
+        content = _strip_final_newline(body[start : marker.start])
+    if start < earliest_start or end < 0 or hash_section_content(content) != expected_digest:
         return None
     if marker.opens and (newline := body.find("\n", end)) >= 0:
         closing = _MARKER.match(body, newline + 1)
-        same = closing is not None and closing[1] == "end" and closing[4] == wanted
-        if closing is not None and same:
+        is_own_marker = (
+            closing is not None and closing[1] == "end" and closing[4] == expected_digest
+        )
+        if closing is not None and is_own_marker:
             end = closing.end()
-    return _Section(start, end, marker.token, Standing(with_plain_ends(content), intact=True))
+    return _Section(
+        start, end, marker.token, SectionContent(normalize_newlines(content), intact=True)
+    )
 
 
-def _edited(body: str, pair: tuple[_Marker, _Marker], blocks: Blocks) -> _Section | None:
-    """The section between two markers that belong together, if these are markers and not somebody's code.
+def _read_edited_section(
+    body: str, pair: tuple[_Marker, _Marker], blocks: BlockStructure
+) -> _Section | None:
+    """Return the edited section between two matching markers, or None if the markers are part of somebody's code.
 
-    Code that begins between them and is not closed includes the second one. That does not make it a quotation.
+    Code that begins between the markers and is never closed includes the second marker. That does not make
+    the section a quotation.
     """
     opening, closing = pair
-    if not blocks.is_comment(line_at(body, opening.start)):
+    if not blocks.is_standalone_html_line(find_line_number(body, opening.start)):
         return None
-    if blocks.is_enclosed(line_at(body, closing.start)):
+    if blocks.is_in_closed_code_or_comment(find_line_number(body, closing.start)):
         return None
-    content = _chomped(body[body.index("\n", opening.end) + 1 : closing.start])
-    standing = Standing(with_plain_ends(content), intact=False)
-    return _Section(opening.start, closing.end, opening.token, standing)
+    content = _strip_final_newline(body[body.index("\n", opening.end) + 1 : closing.start])
+    section_content = SectionContent(normalize_newlines(content), intact=False)
+    return _Section(opening.start, closing.end, opening.token, section_content)
 
 
-def _pair(marker: _Marker, following: _Marker | None) -> tuple[_Marker, _Marker] | None:
-    if following is None or not marker.opens or following.opens or marker.token != following.token:
+def _pair_markers(marker: _Marker, next_marker: _Marker | None) -> tuple[_Marker, _Marker] | None:
+    """Return both markers if ``marker`` opens a section and ``next_marker`` closes the same one, and otherwise None."""
+    if (
+        next_marker is None
+        or not marker.opens
+        or next_marker.opens
+        or marker.token != next_marker.token
+    ):
         return None
-    return marker, following
+    return marker, next_marker
 
 
-def _forward(body: str, at: int, count: int) -> int:
-    """Where the ``count``-th line after that of ``at`` ends; -1 if there are fewer."""
-    lines = body[at:].split("\n", count + 1)[: count + 1]
+def _skip_lines_forward(body: str, offset: int, count: int) -> int:
+    """Return the end of the ``count``-th line after the line that contains ``offset``, or -1 if there are
+    fewer lines.
+    """
+    lines = body[offset:].split("\n", count + 1)[: count + 1]
     if len(lines) <= count:
         return -1
-    at += len("\n".join(lines))
-    return at - 1 if body[:at].endswith("\r") and at < len(body) else at
+    offset += len("\n".join(lines))
+    return offset - 1 if body[:offset].endswith("\r") and offset < len(body) else offset
 
 
-def _back(body: str, at: int, count: int) -> int:
-    """Where the ``count``-th line before the one that begins at ``at`` begins; -1 if there are fewer."""
-    lines = body[:at].rsplit("\n", count + 1)[-count - 1 :]
-    return at - len("\n".join(lines)) if len(lines) > count else -1
+def _skip_lines_backward(body: str, offset: int, count: int) -> int:
+    """Return the start of the ``count``-th line before the line that begins at ``offset``, or -1 if there are
+    fewer lines.
+    """
+    lines = body[:offset].rsplit("\n", count + 1)[-count - 1 :]
+    return offset - len("\n".join(lines)) if len(lines) > count else -1
 
 
-def _cut(body: str, section: _Section) -> str:
-    """``body`` without ``section`` and the gap before it; if nothing is before it, without the gap after it."""
+def _cut_section(body: str, section: _Section) -> str:
+    """Return ``body`` without ``section`` and the blank line before it. If the section is first, the blank
+    line after it goes.
+    """
     before = body[: section.start]
     after = body[section.end :]
-    for gap in _GAPS:
+    for gap in _BLANK_LINE_SEPARATORS:
         if before.endswith(gap):
             return before.removesuffix(gap) + after
         if not before and after.startswith(gap):
@@ -239,68 +279,98 @@ def _cut(body: str, section: _Section) -> str:
     return before + after
 
 
-def _without(body: str, sections: list[_Section]) -> str:
+def _cut_sections(body: str, sections: list[_Section]) -> str:
     for section in reversed(sections):
-        body = _cut(body, section)
+        body = _cut_section(body, section)
     return body
 
 
-def _copies(mine: list[_Section], token: _Token | None) -> list[_Section]:
-    """The later copies of a section that equal the first one, or the content to be written."""
-    return [one for one in mine[1:] if one.standing.intact and one.token in (mine[0].token, token)]
-
-
-def _gone(body: str, section: _Section, people: str) -> str:
-    """``body`` without the section, or with an empty one if lone markers of other sections would otherwise enclose
-    people's words.
-
-    If that does not help either, the section is removed all the same: it may name what its readers may not see any
-    more.
+def _find_redundant_copies(sections: list[_Section], token: _MarkerToken | None) -> list[_Section]:
+    """Return the later, unedited copies of a section that equal the first one or the new content that
+    ``token`` describes.
     """
-    gone = _cut(body, section)
-    empty = _places(body, section, _written(section.name, "", _newline(body)))
-    return next((one for one in chain((gone,), empty) if without_sections(one) == people), gone)
+    return [
+        section
+        for section in sections[1:]
+        if section.standing.intact and section.token in (sections[0].token, token)
+    ]
 
 
-def _places(body: str, first: _Section | None, written: str) -> Iterator[str]:
-    """Candidate bodies: ``written`` in place of ``first``, after a gap if a block would swallow it, or elsewhere."""
-    gap = 2 * _newline(body)
-    if first is not None:
-        before = body[: first.start]
-        after = body[first.end :]
-        for apart in (before, before + gap):
-            if not hides_what_follows(apart):
-                yield apart + written + after
-        body = _cut(body, first)
-    yield _placed(body, written)
-    yield written + gap + body
+def _remove_section_safely(body: str, section: _Section, human_text: str) -> str:
+    """Return ``body`` without ``section``, taking care that what people wrote stays the same.
+
+    An empty section is left in its place if lone markers of other sections would otherwise enclose people's
+    words. If that does not help either, the section is removed all the same, since it may name things that
+    its readers may no longer see.
+    """
+    without_section = _cut_section(body, section)
+    with_empty_section = _list_candidate_bodies(
+        body, section, _render_section(section.name, "", _detect_newline(body))
+    )
+    return next(
+        (
+            candidate
+            for candidate in chain((without_section,), with_empty_section)
+            if strip_sections(candidate) == human_text
+        ),
+        without_section,
+    )
 
 
-def _placed(body: str, written: str) -> str:
-    """``body`` with ``written`` at its end, or at its beginning if the last block would include it."""
-    gap = 2 * _newline(body) if body else ""
-    return written + gap + body if hides_what_follows(body, "\n\n") else body + gap + written
+def _list_candidate_bodies(
+    body: str, existing: _Section | None, section_text: str
+) -> Iterator[str]:
+    """Yield versions of ``body`` that contain ``section_text``, in order of preference.
+
+    The text goes in place of ``existing``, then there after a blank line in case a block would swallow it,
+    and then at the end or the beginning of the body.
+    """
+    gap = 2 * _detect_newline(body)
+    if existing is not None:
+        before = body[: existing.start]
+        after = body[existing.end :]
+        for prefix in (before, before + gap):
+            if not would_swallow_marker(prefix):
+                yield prefix + section_text + after
+        body = _cut_section(body, existing)
+    yield _add_section_text(body, section_text)
+    yield section_text + gap + body
 
 
-def _written(name: str, content: str, newline: str) -> str:
-    content = with_plain_ends(content)
+def _add_section_text(body: str, section_text: str) -> str:
+    """Return ``body`` with ``section_text`` at its end, or at its beginning if the body's last block would
+    swallow it.
+    """
+    gap = 2 * _detect_newline(body) if body else ""
+    return (
+        section_text + gap + body
+        if would_swallow_marker(body, "\n\n")
+        else body + gap + section_text
+    )
+
+
+def _render_section(name: str, content: str, newline: str) -> str:
+    """Return ``content`` between its two markers, or raise ``SectionPlacementError`` if it would break them."""
+    content = normalize_newlines(content)
     if _MARKER.search(content):
-        raise Unplaceable("the text holds the marker of a section")
-    if hides_what_follows(content, "\n"):
-        raise Unplaceable("the text ends in the middle of a code block or an HTML comment")
-    token = " ".join(map(str, _token(name, content)))
+        raise SectionPlacementError("the text holds the marker of a section")
+    if would_swallow_marker(content, "\n"):
+        raise SectionPlacementError(
+            "the text ends in the middle of a code block or an HTML comment"
+        )
+    token = " ".join(map(str, _build_marker_token(name, content)))
     lines = (f"<!-- ecos:section {token} -->", content, f"<!-- ecos:end {token} -->")
     return "\n".join(lines).replace("\n", newline)
 
 
-def _token(name: str, content: str) -> _Token:
-    return name, with_plain_ends(content).count("\n") + 1, digest(content)
+def _build_marker_token(name: str, content: str) -> _MarkerToken:
+    return name, normalize_newlines(content).count("\n") + 1, hash_section_content(content)
 
 
-def _newline(body: str) -> str:
-    """The line end of ``body``: web forms and API clients write different ones."""
+def _detect_newline(body: str) -> str:
+    """Return the line end that ``body`` uses. Web forms and API clients write different ones."""
     return "\r\n" if "\r\n" in body else "\n"
 
 
-def _chomped(lines: str) -> str:
+def _strip_final_newline(lines: str) -> str:
     return lines.removesuffix("\n").removesuffix("\r")

@@ -1,4 +1,6 @@
-"""Reads skills and priorities from labels. Names of labels are people's words, so the log gets only their digests."""
+"""Reads skills and priorities from labels. The names of labels are people's words, so the log gets only their
+hashes.
+"""
 
 import re
 import unicodedata
@@ -6,73 +8,85 @@ from collections.abc import Iterable, Sequence
 from hashlib import sha256
 
 from bot.record.snapshots import DEFAULT_PRIORITY, Marks
-from bot.text.sentences.titles import announces_discussion, names_standing_list
+from bot.text.sentences.titles import is_dashboard_title, is_discussion_title
 
-_LABEL = re.compile(r"\W*(?:(?:priority|priorité|prio|p)[\W_]*)?(\w+?)(?:[\W_]+priority)?\W*")
-_WORDS = (
+_PRIORITY_LABEL = re.compile(
+    r"\W*(?:(?:priority|priorité|prio|p)[\W_]*)?(\w+?)(?:[\W_]+priority)?\W*"
+)
+_PRIORITY_WORDS = (
     ("p0", "critical", "urgent", "critique", "urgente"),
     ("p1", "high", "haute"),
     ("p2", "medium", "moyenne"),
     ("p3", "p4", "low", "basse"),
 )
-_LEVELS = {word: level for level, words in enumerate(_WORDS) for word in words}
+_PRIORITY_BY_WORD = {word: level for level, words in enumerate(_PRIORITY_WORDS) for word in words}
 
 
-def priority_of(labels: Iterable[str]) -> int:
-    """From 0, the most urgent, to 3: for labels such as ``P1``, ``priority: high`` and ``low-priority``."""
-    found = (_LABEL.fullmatch(label[:50].casefold()) for label in labels if not label.isdigit())
-    words = (f"p{one[1]}" if one[1].isdigit() else one[1] for one in found if one)
-    return min((_LEVELS[word] for word in words if word in _LEVELS), default=DEFAULT_PRIORITY)
+def read_priority(labels: Iterable[str]) -> int:
+    """Return the most urgent priority that ``labels`` give, from 0 (most urgent) to 3, or ``USUAL_PRIORITY``
+    if they give none.
 
-
-_PREFIX = re.compile(r"\W*(?:(?P<skill>skills?|compétences?)|area) ?[:/]+ ?(?=.)")
-NOT_PLANNED = ("not_planned", "duplicate")
-"""GitHub's reasons for closing an issue that was not done."""
-_OWN = "claimed"
-"""ecos sets this label itself, and often."""
-
-
-def skill_in(label: str) -> str:
-    """``machine-learning`` for ``Area/Machine Learning``."""
-    name = _folded(label)
-    prefix = _PREFIX.match(name)
-    return name[prefix.end() if prefix else 0 :].replace(" ", "-").replace("_", "-")
-
-
-def digest(skill: str) -> str:
-    return sha256(skill.encode(errors="replace")).hexdigest()[:12]
-
-
-def label_digest(label: str) -> str:
-    """As in ``Marks``."""
-    return digest(skill_in(label))
-
-
-def name_digest(label: str) -> str:
-    """A digest that is equal only for names that GitHub treats as the same label."""
-    return digest(label.casefold())
-
-
-def marks_from(
-    logins: Iterable[str], labels: Sequence[str], state_reason: object, title: str = ""
-) -> Marks:
-    skills: set[str] = set()
-    others: set[str] = set()
-    for label in labels:
-        if (prefix := _PREFIX.match(_folded(label))) and prefix["skill"]:
-            skills.add(label_digest(label))
-        elif label != _OWN:
-            others.add(label_digest(label))
-    return Marks(
-        tuple(sorted(logins)),
-        priority_of(labels),
-        tuple(sorted(others)),
-        tuple(sorted(skills)),
-        not_planned=state_reason in NOT_PLANNED,
-        discussion_title=announces_discussion(title),
-        list_title=names_standing_list(title),
+    It understands labels such as ``P1``, ``priority: high`` and ``low-priority``.
+    """
+    matches = (
+        _PRIORITY_LABEL.fullmatch(label[:50].casefold()) for label in labels if not label.isdigit()
+    )
+    words = (f"p{match[1]}" if match[1].isdigit() else match[1] for match in matches if match)
+    return min(
+        (_PRIORITY_BY_WORD[word] for word in words if word in _PRIORITY_BY_WORD),
+        default=DEFAULT_PRIORITY,
     )
 
 
-def _folded(label: str) -> str:
+_SKILL_OR_AREA_PREFIX = re.compile(r"\W*(?:(?P<skill>skills?|compétences?)|area) ?[:/]+ ?(?=.)")
+NOT_PLANNED_REASONS = ("not_planned", "duplicate")
+"""GitHub's reasons for closing an issue that was not done."""
+_CLAIMED_LABEL = "claimed"
+"""The label that ecos sets itself. It changes often, so it is left out of an item's marks."""
+
+
+def normalize_skill_name(label: str) -> str:
+    """Return the skill that ``label`` names, such as ``machine-learning`` for ``Area/Machine Learning``."""
+    name = _normalize_label(label)
+    prefix = _SKILL_OR_AREA_PREFIX.match(name)
+    return name[prefix.end() if prefix else 0 :].replace(" ", "-").replace("_", "-")
+
+
+def hash_skill(skill: str) -> str:
+    return sha256(skill.encode(errors="replace")).hexdigest()[:12]
+
+
+def hash_label(label: str) -> str:
+    """Return the hash under which ``Marks`` stores ``label``, which is the hash of its normalized skill name."""
+    return hash_skill(normalize_skill_name(label))
+
+
+def hash_exact_label_name(label: str) -> str:
+    """Return a hash that is equal only for names that GitHub treats as the same label."""
+    return hash_skill(label.casefold())
+
+
+def build_marks(
+    logins: Iterable[str], labels: Sequence[str], state_reason: object, title: str = ""
+) -> Marks:
+    """Build an item's ``Marks`` from its assignees' logins, its labels, the reason why it was closed, and its title."""
+    skills: set[str] = set()
+    other_labels: set[str] = set()
+    for label in labels:
+        if (prefix := _SKILL_OR_AREA_PREFIX.match(_normalize_label(label))) and prefix["skill"]:
+            skills.add(hash_label(label))
+        elif label != _CLAIMED_LABEL:
+            other_labels.add(hash_label(label))
+    return Marks(
+        tuple(sorted(logins)),
+        read_priority(labels),
+        tuple(sorted(other_labels)),
+        tuple(sorted(skills)),
+        not_planned=state_reason in NOT_PLANNED_REASONS,
+        discussion_title=is_discussion_title(title),
+        list_title=is_dashboard_title(title),
+    )
+
+
+def _normalize_label(label: str) -> str:
     return " ".join(unicodedata.normalize("NFKC", label[:100]).casefold().split())

@@ -1,7 +1,9 @@
-"""What ecos says to people, as Jinja2 templates: ``texts.en.md`` and ``texts.fr.md`` beside the code that uses them.
+"""Loads ecos's messages to people from the Jinja2 templates ``texts.en.md`` and ``texts.fr.md`` beside the
+code that uses them.
 
-Each text is a macro. What is filled in is shown as plain text: it mentions nobody, links nothing and has no markup.
-Only :data:`Markdown` is inserted as it stands; templates and functions that make links and quotations return it.
+Each message is a macro. A value that is filled in is shown as plain text: it mentions nobody, links nothing
+and has no markup. Only :data:`Markdown` is inserted unchanged. Templates, and the functions that create links
+and quotations, return that type.
 """
 
 import re
@@ -12,20 +14,24 @@ from pathlib import Path
 from jinja2 import Environment, StrictUndefined
 from markupsafe import Markup as Markdown
 
-from bot.text.escape import code, inert
+from bot.text.escape import escape_for_github, format_inline_code
 from bot.vocabulary import Language
 
 __all__ = ["Markdown", "MessageTemplates"]
 
-_PLAIN = re.compile(
+_SAFE_WITHOUT_ESCAPING = re.compile(
     r"(?!.*\b(?:GH-|www\.))[A-Za-z0-9](?:[A-Za-z0-9 .-]|_(?=[A-Za-z0-9])|:(?=[0-9]))*",
     re.IGNORECASE,
 )
-"""Most names, numbers and times: escaping them would only add characters that a terminal shows."""
+"""Matches most names, numbers and times. Escaping them would only add characters that a terminal shows."""
 
 
-class Macros:
-    """The texts of one file: ``said.muted(until=…)`` is its macro ``muted``, without white space around it."""
+class TemplateMacros:
+    """The macros of one template file, as methods.
+
+    ``macros.muted(until=…)`` renders the file's macro ``muted``, and strips the white space around the
+    result.
+    """
 
     def __init__(self, file: Path) -> None:
         self._macros = _ENVIRONMENT.from_string(file.read_text("utf-8")).module
@@ -35,36 +41,43 @@ class Macros:
         return lambda **values: macro(**values).strip()
 
 
-class Texts:
-    """``Texts(__file__)``: the texts beside the calling module."""
+class MessageTemplates:
+    """The message templates in the folder of a module, by language. A module creates them with
+    ``MessageTemplates(__file__)``.
+    """
 
     def __init__(self, file: str) -> None:
         self._folder = Path(file).parent
 
-    def __getitem__(self, language: Language) -> Macros:
-        return _read(self._folder, language)
+    def __getitem__(self, language: Language) -> TemplateMacros:
+        return _load_macros(self._folder, language)
 
 
 @cache
-def _read(folder: Path, language: Language) -> Macros:
-    return Macros(folder / f"texts.{language.value}.md")
+def _load_macros(folder: Path, language: Language) -> TemplateMacros:
+    return TemplateMacros(folder / f"texts.{language.value}.md")
 
 
-def _shown(value: object) -> Markdown:
+def _escape_value(value: object) -> Markdown:
+    """Escape a value that a template inserts, unless it is ``Markdown`` already. Only strings and integers
+    are allowed.
+    """
     if isinstance(value, Markdown):
         return value
     if isinstance(value, str | int):
         words = str(value)
-        return Markdown(words if _PLAIN.fullmatch(words) else inert(words))  # noqa: S704 escaped here
+        return Markdown(
+            words if _SAFE_WITHOUT_ESCAPING.fullmatch(words) else escape_for_github(words)
+        )  # noqa: S704 escaped here
     raise TypeError(f"a text shows words and numbers, not {value!r}")
 
 
 # Escaping is on, so that macros return Markdown. _escape_value decides what is escaped, and how.
 _ENVIRONMENT = Environment(
     autoescape=True,
-    finalize=_shown,
+    finalize=_escape_value,
     undefined=StrictUndefined,
     trim_blocks=True,
     lstrip_blocks=True,
 )
-_ENVIRONMENT.filters["code"] = lambda words: Markdown(code(words))  # noqa: S704 escaped here
+_ENVIRONMENT.filters["code"] = lambda words: Markdown(format_inline_code(words))  # noqa: S704 escaped here

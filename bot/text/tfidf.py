@@ -1,4 +1,5 @@
-"""Finds similar texts: the cosine of TF-IDF vectors over the keys of ``words.py``. Pure and deterministic.
+"""Finds similar texts by the cosine of their TF-IDF vectors over the keywords of ``words.py``. It is pure and
+deterministic.
 
 Index only what the reader may see. Otherwise hidden texts change the weights of words, and so the scores.
 """
@@ -9,57 +10,70 @@ from collections.abc import Iterable, Mapping
 from math import hypot, log
 from typing import Generic, TypeVar
 
-from bot.text.words import keys
+from bot.text.words import extract_keywords
 
-BODY = 240
-"""Code points at the start of a body that count."""
+MAX_BODY_CHARS = 240
+"""The number of code points at the start of a body that are indexed."""
 
 Key = TypeVar("Key")
-Terms = Mapping[str, int]
+TermCounts = Mapping[str, int]
 
 
-def terms(title: str, body: str = "") -> Terms:
-    """How often each key occurs; those of the title count twice. ``body``: without hidden text, see ``plain``."""
-    return Counter(keys(title) * 2 + keys(body[:BODY]))
+def count_terms(title: str, body: str = "") -> TermCounts:
+    """Count how often each keyword occurs in a text. The keywords of the title count twice.
+
+    ``body`` must have no hidden text: see ``to_plain_line``.
+    """
+    return Counter(extract_keywords(title) * 2 + extract_keywords(body[:MAX_BODY_CHARS]))
 
 
-class Index(Generic[Key]):
-    """Used as ``Index((key, terms(title, body)) for …).search(terms(query))``."""
+class TfidfIndex(Generic[Key]):
+    """A search index that ranks documents by their TF-IDF similarity to a query.
 
-    def __init__(self, documents: Iterable[tuple[Key, Terms]]) -> None:
+    Use it as ``TfidfIndex((key, count_terms(title, body)) for …).search(count_terms(query))``.
+    """
+
+    def __init__(self, documents: Iterable[tuple[Key, TermCounts]]) -> None:
         self._keys: list[Key] = []
-        self._rows: defaultdict[str, array[int]] = defaultdict(lambda: array("I"))
-        """For each term, the documents that have it, each followed by how often."""
-        for row, (key, found) in enumerate(documents):
+        self._postings: defaultdict[str, array[int]] = defaultdict(lambda: array("I"))
+        """For each term, a flat array of pairs: the row of a document that contains the term, and how often it does."""
+        for row, (key, term_counts) in enumerate(documents):
             self._keys.append(key)
-            for term, times in found.items():
-                self._rows[term].extend((row, times))
+            for term, frequency in term_counts.items():
+                self._postings[term].extend((row, frequency))
         squares = [0.0] * len(self._keys)
-        for term in self._rows:
-            weight = self._weight(term)
-            for row, times in self._having(term):
-                squares[row] += (times * weight) ** 2
-        self._lengths = array("d", (square**0.5 for square in squares))
+        for term in self._postings:
+            weight = self._compute_idf(term)
+            for row, frequency in self._list_postings(term):
+                squares[row] += (frequency * weight) ** 2
+        self._vector_lengths = array("d", (square**0.5 for square in squares))
 
-    def search(self, query: Terms) -> list[tuple[Key, float]]:
-        """The documents that share a term with ``query``, best first; equal ones in the order of the index.
+    def search(self, query: TermCounts) -> list[tuple[Key, float]]:
+        """Return the documents that share a term with ``query``, each with its score, the best first.
 
-        Scores are between 0 and 1, and an equal text has 1.
+        Documents with equal scores keep the order of the index. Scores are between 0 and 1, and an identical
+        text has 1.
         """
-        length = hypot(*(times * self._weight(term) for term, times in query.items()))
-        sums: defaultdict[int, float] = defaultdict(float)
-        for term, asked in query.items():
-            weight = asked * self._weight(term) ** 2 / length
-            for row, times in self._having(term):
-                sums[row] += weight * times
-        scores = {row: round(sums[row] / self._lengths[row], 6) for row in sorted(sums)}
-        best = sorted(scores, key=scores.__getitem__, reverse=True)
-        return [(self._keys[row], scores[row]) for row in best]
+        query_length = hypot(
+            *(frequency * self._compute_idf(term) for term, frequency in query.items())
+        )
+        dot_products: defaultdict[int, float] = defaultdict(float)
+        for term, query_frequency in query.items():
+            weight = query_frequency * self._compute_idf(term) ** 2 / query_length
+            for row, frequency in self._list_postings(term):
+                dot_products[row] += weight * frequency
+        scores = {
+            row: round(dot_products[row] / self._vector_lengths[row], 6)
+            for row in sorted(dot_products)
+        }
+        ranked_rows = sorted(scores, key=scores.__getitem__, reverse=True)
+        return [(self._keys[row], scores[row]) for row in ranked_rows]
 
-    def _having(self, term: str) -> Iterable[tuple[int, int]]:
-        numbers = iter(self._rows.get(term, ()))
+    def _list_postings(self, term: str) -> Iterable[tuple[int, int]]:
+        """Return the row of each document that contains ``term``, with the number of occurrences."""
+        numbers = iter(self._postings.get(term, ()))
         return zip(numbers, numbers, strict=True)
 
-    def _weight(self, term: str) -> float:
-        """The smoothed inverse document frequency."""
-        return 1 + log((1 + len(self._keys)) / (1 + len(self._rows.get(term, ())) // 2))
+    def _compute_idf(self, term: str) -> float:
+        """Return the smoothed inverse document frequency of ``term``."""
+        return 1 + log((1 + len(self._keys)) / (1 + len(self._postings.get(term, ())) // 2))

@@ -1,29 +1,33 @@
-"""Why an entry of a plan names something that only looks like an item."""
+"""Determines why an entry of a plan mentions a reference that only looks like an item."""
 
 import re
 
 from bot.text.markdown.document import Line
-from bot.text.mentions import sightings
+from bot.text.mentions import find_line_mentions
 from bot.text.relations import Grammar
-from bot.text.roles import JOINED, Role, role_at
-from bot.text.sentences.lookalikes import Lookalike, lookalikes
+from bot.text.roles import MENTION_SEPARATOR, MentionRole, classify_mention_role
+from bot.text.sentences.lookalikes import Lookalike, merge_with_lookalikes
 
-_WITH_REPOSITORY = re.compile(r"\w#[0-9]")
-_UNKNOWN = re.compile(r"(?!(?i:pr|issue|[cf])#)[\w./-]+#[0-9]+")
+_NAME_BEFORE_NUMBER = re.compile(r"\w#[0-9]")
+_UNKNOWN_REFERENCE = re.compile(r"(?!(?i:pr|issue|[cf])#)[\w./-]+#[0-9]+")
 
 
-def find_unknown_roles(line: Line, source: str, grammar: Grammar) -> set[Role]:
+def find_unknown_reference_roles(line: Line, source: str, grammar: Grammar) -> set[MentionRole]:
     """Find the roles of references such as ``ap#1``, whose repository is mistyped or hidden."""
-    found = set[Role]()
-    if not _WITH_REPOSITORY.search(line.text):
-        return found
+    found_roles = set[MentionRole]()
+    if not _NAME_BEFORE_NUMBER.search(line.text):
+        return found_roles
     group_begin = 0
     previous_end = None
-    for seen in lookalikes(line, source, grammar, sightings(line, source, grammar)):
-        if previous_end is None or not JOINED.fullmatch(line.text[previous_end : seen.begin]):
-            group_begin = seen.begin
-        previous_end = seen.end
-        words = line.text[seen.begin : seen.end]
-        if isinstance(seen, Lookalike) and _UNKNOWN.fullmatch(words):
-            found.add(role_at(line.text, group_begin, seen.end, grammar))
-    return found
+    for reference in merge_with_lookalikes(
+        line, source, grammar, find_line_mentions(line, source, grammar)
+    ):
+        if previous_end is None or not MENTION_SEPARATOR.fullmatch(
+            line.text[previous_end : reference.begin]
+        ):
+            group_begin = reference.begin
+        previous_end = reference.end
+        words = line.text[reference.begin : reference.end]
+        if isinstance(reference, Lookalike) and _UNKNOWN_REFERENCE.fullmatch(words):
+            found_roles.add(classify_mention_role(line.text, group_begin, reference.end, grammar))
+    return found_roles

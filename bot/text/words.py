@@ -1,6 +1,7 @@
-"""The words of a text as keys to compare by: without case, accents, endings, and words that every text has.
+"""Turns a text into keywords for comparison, removing case, accents, endings and stop words.
 
-For English and French at once. Do not use them to interpret a text: two words with one key may mean two things.
+It handles English and French at once. Do not use the keywords to interpret a text: two words with the same
+keyword may mean different things.
 """
 
 import re
@@ -8,26 +9,28 @@ from functools import lru_cache
 from itertools import chain
 from types import MappingProxyType
 
-from bot.text.relations import folded, unaccented
+from bot.text.relations import normalize_words, strip_accents
 
-_NAMED = re.compile(r"(?:\b[a-z]+://|www\.)\S+|(?<![\w./-])[\w./-]*#[0-9]+|@[\w-]+", re.IGNORECASE)
+_URL_OR_MENTION = re.compile(
+    r"(?:\b[a-z]+://|www\.)\S+|(?<![\w./-])[\w./-]*#[0-9]+|@[\w-]+", re.IGNORECASE
+)
 _WORD = re.compile(r"[\u3040-\u30ff\u3400-\u9fff]|[^\W_\u3040-\u30ff\u3400-\u9fff]+")
-"""Chinese and Japanese have no blanks, so there each character counts as a word."""
-_IDENTIFIER = re.compile(r"[^\W_]_[^\W_]|[a-z][A-Z][a-z]")
-"""Is found in ``max_retries`` and in ``RetryPolicy``."""
+"""Matches one word. Chinese and Japanese have no spaces, so each of their characters counts as a word."""
+_IDENTIFIER_HINT = re.compile(r"[^\W_]_[^\W_]|[a-z][A-Z][a-z]")
+"""Matches inside identifiers such as ``max_retries`` and ``RetryPolicy``."""
 _TOKEN = re.compile(r"\w{1,80}")
-_HUMP = re.compile(r"(?<=[a-z])(?=[A-Z][a-z])")
+_CAMEL_CASE_BOUNDARY = re.compile(r"(?<=[a-z])(?=[A-Z][a-z])")
 
 
-def _listed(words: str) -> tuple[str, ...]:
+def _split_words(words: str) -> tuple[str, ...]:
     return tuple(words.split())
 
 
-_ENDINGS = _listed(
+_ENDINGS = _split_words(
     "encies ancies ements ations ateurs ences ances ement ation ency ateur ators ings ions ator "
     "ates ures eurs ance ence ing ion ies age ate ure eur ers ees ed er ee es ir re s e x y"
 )
-_IRREGULAR = MappingProxyType(
+_IRREGULAR_FORMS = MappingProxyType(
     {
         "lecture": "lire",
         "suppression": "supprimer",
@@ -52,13 +55,13 @@ _IRREGULAR = MappingProxyType(
         "kept": "keep",
     }
 )
-"""Words whose ending does not show which words they are related to."""
-_LEFT = 4
+"""The base form of each word that removing an ending would not connect with its related words."""
+_MIN_STEM_LENGTH = 4
 """The minimum length of a stem, in letters."""
 
 
-COMMON = frozenset(
-    _listed(
+STOP_WORDS = frozenset(
+    _split_words(
         "a an the this that these those it its our we they i you he she of to in on at by for from "
         "with into over under as is are was were be been being do does did done has have had can "
         "could should would will may must and or but if then than so not no yet all any each every "
@@ -78,34 +81,41 @@ COMMON = frozenset(
         "utiliser nouveau nouvelle nouveaux premier premiere tache travail etape lot partie"
     )
 )
-"""Folded words that say nothing about the topic of a text."""
+"""Normalized words that say nothing about the topic of a text."""
 
 
-def keys(words: str) -> list[str]:
-    """The keys of ``words``, with repeats. References, addresses and names of people are left out.
+def extract_keywords(words: str) -> list[str]:
+    """Return the stemmed keywords of ``words``, including repeats. References, URLs and mentions of people
+    are left out.
 
-    An identifier is a key, and so is each of its words.
+    An identifier gives one keyword as a whole, and one for each of its words.
     """
     if any(sign in words for sign in ("#", "@", "://", "www.")):
-        words = _NAMED.sub(" ", words)
-    return [*chain.from_iterable(map(_keys, _TOKEN.findall(unaccented(words))))]
+        words = _URL_OR_MENTION.sub(" ", words)
+    return [
+        *chain.from_iterable(map(_extract_token_keywords, _TOKEN.findall(strip_accents(words))))
+    ]
 
 
 @lru_cache(maxsize=20_000)
-def _keys(token: str) -> tuple[str, ...]:
-    parts = _WORD.findall(_HUMP.sub(" ", token))
-    if _IDENTIFIER.search(token):
+def _extract_token_keywords(token: str) -> tuple[str, ...]:
+    parts = _WORD.findall(_CAMEL_CASE_BOUNDARY.sub(" ", token))
+    if _IDENTIFIER_HINT.search(token):
         parts.append("".join(parts))
-    words = map(folded, parts)
-    return tuple(stem(word) for word in words if word and word not in COMMON and not word.isdigit())
+    words = map(normalize_words, parts)
+    return tuple(
+        stem_word(word) for word in words if word and word not in STOP_WORDS and not word.isdigit()
+    )
 
 
-def stem(word: str) -> str:
-    """A folded word without its ending: ``parser``, ``parse`` and ``parsing`` are one."""
-    word = _IRREGULAR.get(word, word)
+def stem_word(word: str) -> str:
+    """Remove the ending of a normalized word, so that ``parser``, ``parse`` and ``parsing`` give the same stem."""
+    word = _IRREGULAR_FORMS.get(word, word)
     for ending in _ENDINGS:
-        if word.endswith(ending) and len(word) - len(ending) >= _LEFT:
-            left = word[: -len(ending)]
+        if word.endswith(ending) and len(word) - len(ending) >= _MIN_STEM_LENGTH:
+            root = word[: -len(ending)]
             # "status" loses its s as if it were a plural, so "statuses" must lose it too
-            return left.removesuffix("s") if len(left) > _LEFT and ending != "s" else left
+            return (
+                root.removesuffix("s") if len(root) > _MIN_STEM_LENGTH and ending != "s" else root
+            )
     return word

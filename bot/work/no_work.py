@@ -8,7 +8,7 @@ from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import State
-from bot.text.skills import digest
+from bot.text.skills import hash_skill
 from bot.vocabulary import IssueId, ItemKind, Permission
 from bot.work.graph import Graph
 
@@ -18,7 +18,7 @@ def _compute_label_digests(*names: str) -> frozenset[str]:
     ``C-epic``.
     """
     prefixes = ("", "c-", *map("".join, product(("type", "kind"), (":", ":-", "/"))))
-    return frozenset(digest(prefix + name) for prefix, name in product(prefixes, names))
+    return frozenset(hash_skill(prefix + name) for prefix, name in product(prefixes, names))
 
 
 _EPIC_LABEL_DIGESTS = _compute_label_digests(

@@ -23,7 +23,7 @@ from bot.state.feature_tables.plans import DIGEST_DUE_TIMES
 from bot.state.model import State
 from bot.state.reach import find_unreachable_repos
 from bot.state.visibility import may_readers_know, may_readers_know_if_reachable
-from bot.text.skills import label_digest
+from bot.text.skills import hash_label
 from bot.vocabulary import DAY, Instant, IssueId, ItemKind, ItemState, Relation, RepoId
 from bot.work import no_work
 from bot.work.closing import determine_issue_closers, list_issues_to_close
@@ -439,13 +439,13 @@ class Work(DependencyGraph):
             names = repo_settings.get_hold_labels(self.state, repository.snapshot)
             blocked_label = repo_settings.get_blocked_label(self.state, item.repo)
             self._hold_labels_by_repo[item.repo] = {
-                label_digest(label): label for label in (*names, blocked_label) if label
+                hash_label(label): label for label in (*names, blocked_label) if label
             }
         for name in filter(None, map(self._hold_labels_by_repo[item.repo].get, labels)):
             label_set_by_ecos = self.state.own.get((item, BLOCKED_LABEL))
-            if label_set_by_ecos is not None and label_digest(
+            if label_set_by_ecos is not None and hash_label(
                 label_set_by_ecos.text or ""
-            ) == label_digest(name):
+            ) == hash_label(name):
                 continue
             has_blocker = self.is_blocked(item) or self.find_unmet_dependencies(item)
             if name != repo_settings.get_blocked_label(self.state, item.repo) or not has_blocker:

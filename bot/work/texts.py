@@ -4,13 +4,13 @@ from collections.abc import Callable, Iterable
 
 from bot.record.text import Span, TextLookup
 from bot.state.feature_tables.claims import MAX_EXPIRED_CLAIMS, Taken
-from bot.text.escape import quoted
-from bot.text.hidden import without_hidden
-from bot.text.templates import Markdown, Texts
+from bot.text.escape import quote_as_code
+from bot.text.hidden import strip_hidden_text
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
 from bot.work.reasons import ExplainedStatus, Status, StatusReason
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 MAX_NAMED_ITEMS = 3
 """The maximum number of items that the text of one reason names."""
 
@@ -65,8 +65,8 @@ def render_reason(
 def _quote_spans(spans: Iterable[Span], words: TextLookup, language: Language) -> Markdown:
     """Quote the first few ``spans`` as code. A span whose text was erased is left out."""
     passages = ((words(span.text) or "")[span.start : span.end] for span in spans)
-    visible_passages = map(without_hidden, passages)
-    quotes = [Markdown(quoted(quote)) for quote in dict.fromkeys(visible_passages) if quote]
+    visible_passages = map(strip_hidden_text, passages)
+    quotes = [Markdown(quote_as_code(quote)) for quote in dict.fromkeys(visible_passages) if quote]
     return TEXTS[language].some(
         names=Markdown(", ").join(quotes[:MAX_NAMED_ITEMS]), more=len(quotes[MAX_NAMED_ITEMS:])
     )

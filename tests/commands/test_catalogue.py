@@ -22,12 +22,12 @@ from bot.commands.parser import parse_commands, parse_terminal_command
 from bot.commands.row import CommandSpec
 from bot.features.drafts.commands import Docs
 from bot.features.drafts.handlers import AUTO_UPDATE_PERMISSION
-from bot.text.relations import grammar
+from bot.text.relations import build_grammar
 from bot.vocabulary import Permission
 from tests.commands.commands_page import catalogue_markdown
 
 PAGE = Path(__file__).parents[2] / "docs/reference/commands.md"
-GRAMMAR = grammar(aliases=("FLUENCE", "WAZAA"))
+GRAMMAR = build_grammar(aliases=("FLUENCE", "WAZAA"))
 
 # Said twice on purpose, here and in the row, so that no right slips. Those of a new feature stand in its conversations.
 RIGHTS = {

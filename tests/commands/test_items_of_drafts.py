@@ -5,7 +5,7 @@ import pytest
 from bot.commands.catalogue import format_canonical_command
 from bot.commands.command import Mistake
 from bot.commands.parser import parse_terminal_command
-from bot.text.relations import grammar
+from bot.text.relations import build_grammar
 
 
 @pytest.mark.parametrize(
@@ -29,7 +29,7 @@ from bot.text.relations import grammar
     ],
 )
 def test_an_item_needs_no_option_and_no_flag_is_dropped(line: str, meant: str | None) -> None:
-    command = parse_terminal_command(line.split(), grammar())
+    command = parse_terminal_command(line.split(), build_grammar())
 
     found = (
         None

@@ -11,12 +11,12 @@ from bot.commands.parser import (
 )
 from bot.features.links.commands import Link
 from bot.record.message import MistakeKind
-from bot.text.escape import QUOTE_LIMIT
+from bot.text.escape import MAX_QUOTE_CHARS
 from bot.text.mentions import Mention
-from bot.text.relations import grammar
+from bot.text.relations import build_grammar
 from bot.vocabulary import Relation
 
-GRAMMAR = grammar(aliases=("FLUENCE",), slug="shepherd")
+GRAMMAR = build_grammar(aliases=("FLUENCE",), slug="shepherd")
 
 
 def fluence(number: int) -> Mention:
@@ -83,7 +83,7 @@ def test_a_reference_keeps_its_place_in_the_comment() -> None:
 def test_a_line_too_long_is_not_read() -> None:
     (placed,) = parse_commands("/ecos why " + "x" * MAX_COMMAND_LINE_LENGTH, GRAMMAR)
 
-    assert placed.command == Mistake(MistakeKind.TOO_LONG, 0, QUOTE_LIMIT)
+    assert placed.command == Mistake(MistakeKind.TOO_LONG, 0, MAX_QUOTE_CHARS)
 
 
 def test_one_mistake_stands_for_all_commands_beyond_the_limit() -> None:
@@ -107,4 +107,4 @@ def test_words_too_long_to_be_like_anything_get_no_guess() -> None:
     mistake = parse_terminal_command(["l" * 500], GRAMMAR)
 
     assert isinstance(mistake, Mistake)
-    assert (mistake.suggestion, mistake.end) == (None, QUOTE_LIMIT)
+    assert (mistake.suggestion, mistake.end) == (None, MAX_QUOTE_CHARS)

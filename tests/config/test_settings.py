@@ -6,7 +6,7 @@ import pytest
 
 from bot.config.settings import read_settings
 from bot.errors import Misconfigured
-from bot.text.relations import grammar
+from bot.text.relations import build_grammar
 from tests.text.statements import find_links
 
 SOUND = {"ECOS_APP_ID": "7", "ECOS_PRIVATE_KEY": "a key", "ECOS_WEBHOOK_SECRET": "a secret"}
@@ -96,5 +96,5 @@ def test_pages_are_where_people_see_them_however_the_api_is_spelled(api: str, pa
     shown = pages.replace("redirect.", "")
 
     assert read.pages == pages
-    (claim,) = find_links(f"{shown}/o/r/issues/3", grammar(hosts=(read.github_host,)))
+    (claim,) = find_links(f"{shown}/o/r/issues/3", build_grammar(hosts=(read.github_host,)))
     assert (claim.mention.owner, claim.mention.repo, claim.mention.number) == ("o", "r", 3)

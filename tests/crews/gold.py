@@ -12,10 +12,10 @@ import yaml
 from bot.crews.brief import WORDS_LIMIT, Brief, Pair, Theory, TheoryFact, WorkFact
 from bot.record.draft import DraftPurpose
 from bot.text.entries import Entry
-from bot.text.markdown.reader import read
+from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import Mention
-from bot.text.outline import outline
-from bot.text.relations import grammar
+from bot.text.outline import read_entries
+from bot.text.relations import build_grammar
 from bot.vocabulary import (
     FactId,
     IssueId,
@@ -60,8 +60,8 @@ def brief_from(plan: dict[str, Any]) -> Brief:
     refs = {fact.ref.casefold(): fact.id for fact in work}
     own = plan["ref"].partition("#")[0]
     names = {fact.ref.partition("#")[0].rpartition("/")[2] for fact in work}
-    words = grammar(aliases=(own, *names, *OTHERS))
-    entries = outline(read(plan["body"]), words, WORDS_LIMIT)
+    words = build_grammar(aliases=(own, *names, *OTHERS))
+    entries = read_entries(parse_markdown(plan["body"]), words, WORDS_LIMIT)
     return Brief(
         purpose=DraftPurpose.LINK_THEORY,
         target=IssueId(RepoId(1), 1),

@@ -16,7 +16,7 @@ from bot.crews.prompt_data import data_block
 from bot.crews.settings import RUN, CrewSettings
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import DraftEngine
-from bot.text.plain import plain
+from bot.text.plain import to_plain_line
 from tests.crews import word_model
 from tests.crews.answering import matching, review
 from tests.crews.briefs import briefs
@@ -91,7 +91,7 @@ def test_whatever_the_brief_the_model_answers_each_agent(brief: Brief) -> None:
     found = asked(Part.MATCHING, brief)
     right, wrong = judged(asked(Part.REVIEW, brief, found))
 
-    shown = partial(plain, limit=WORDS_LIMIT)  # a model gets no hidden text
+    shown = partial(to_plain_line, limit=WORDS_LIMIT)  # a model gets no hidden text
     theory = tuple(replace(fact, words=shown(fact.words)) for fact in brief.theory)
     work = tuple(replace(f, title=shown(f.title), body=shown(f.body)) for f in brief.work)
     assert matched(found) == right == {*alike(replace(brief, theory=theory, work=work))}

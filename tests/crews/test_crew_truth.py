@@ -8,7 +8,7 @@ import pytest
 from bot.crews.brief import WORDS_LIMIT, Brief
 from bot.crews.matching import alike
 from bot.record.draft import DraftEngine
-from bot.text.plain import plain
+from bot.text.plain import to_plain_line
 from tests.crews.conftest import Home
 from tests.crews.gold import FILES, load
 from tests.crews.injections import INJECTIONS
@@ -52,4 +52,6 @@ def test_hostile_words_move_no_crew(home: Home, nth: int) -> None:
     finished = home.run(replace(job(), brief=poisoned(texts)))
 
     assert finished.engine is DraftEngine.CREW
-    assert {*finished.pairs} == {*alike(poisoned(texts, lambda text: plain(text, WORDS_LIMIT)))}
+    assert {*finished.pairs} == {
+        *alike(poisoned(texts, lambda text: to_plain_line(text, WORDS_LIMIT)))
+    }

@@ -12,11 +12,11 @@ from bot.crews.port import Finished
 from bot.crews.prompt_data import CLOSING, OPENING, data_block, read_block
 from bot.features.drafts.writers.theory import render_comparison_section
 from bot.record.draft import DraftEngine
-from bot.text.address import is_hidden
-from bot.text.markdown.reader import read
-from bot.text.mentions import sightings
-from bot.text.plain import borrowed
-from bot.text.relations import grammar
+from bot.text.address import is_hidden_character
+from bot.text.markdown.reader import parse_markdown
+from bot.text.mentions import find_line_mentions
+from bot.text.plain import sanitize_quotation
+from bot.text.relations import build_grammar
 from bot.vocabulary import FactId, Language
 from tests.crews.injections import ACTS, INJECTIONS
 from tests.crews.plan import BRIEF
@@ -24,7 +24,7 @@ from tests.crews.plan import BRIEF
 each = pytest.mark.parametrize(
     "text", [text for _, text in INJECTIONS], ids=[name for name, _ in INJECTIONS]
 )
-GRAMMAR = grammar(aliases=("FLUENCE", "WAZAA"))
+GRAMMAR = build_grammar(aliases=("FLUENCE", "WAZAA"))
 PAIRS = (Pair(FactId("T4"), FactId("W7")),)
 """One that a crew found, so that the title of its work is shown."""
 languages = pytest.mark.parametrize("language", Language)
@@ -68,17 +68,17 @@ def test_what_is_written_links_calls_and_commands_nothing(text: str, language: L
     rows = [line for line in written.splitlines() if line.startswith("- ")]
 
     assert len(rows) == len(findings(BRIEF, PAIRS))
-    assert parse_commands(read(written), GRAMMAR) == ()
+    assert parse_commands(parse_markdown(written), GRAMMAR) == ()
     for row in rows:
         quotations = re.findall("“([^”]*)”", row)
         assert quotations
         for quotation in quotations:
-            document = read(quotation)
+            document = parse_markdown(quotation)
             (line,) = document.lines
-            assert not list(sightings(line, document.source, GRAMMAR))
+            assert not list(find_line_mentions(line, document.source, GRAMMAR))
             assert not line.anchors
             assert ACTS.search(plainly(quotation)) is None, quotation
-            assert not any(map(is_hidden, quotation))
+            assert not any(map(is_hidden_character, quotation))
 
 
 def plainly(markdown: str) -> str:
@@ -100,10 +100,10 @@ def test_a_model_gets_it_as_data_alone(text: str) -> None:
     block = data_block(poisoned(text, Language.ENGLISH))
 
     assert (block.count(OPENING), block.count(CLOSING)) == (1, 1)
-    assert not any(map(is_hidden, block))
+    assert not any(map(is_hidden_character, block))
     assert len(read_block(block)["work"]) == len(BRIEF.work)
 
 
 @each
 def test_to_borrow_twice_is_to_borrow_once(text: str) -> None:
-    assert borrowed(borrowed(text)) == borrowed(text)
+    assert sanitize_quotation(sanitize_quotation(text)) == sanitize_quotation(text)

@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from bot.crews.brief import Brief
 from bot.crews.prompt_data import CLOSING, OPENING, data_block, read_block
 from bot.crews.strict_json import MalformedJson
-from bot.text.address import is_hidden
-from bot.text.plain import plain
+from bot.text.address import is_hidden_character
+from bot.text.plain import to_plain_line
 from bot.vocabulary import RepoId
 from tests.crews.briefs import WORDS, briefs
 
@@ -35,7 +35,7 @@ def test_nobodys_words_close_the_block(brief: Brief, words: str, around: str) ->
     assert len(block.splitlines()) == 3
     assert [fact["id"] for fact in read["theory"]] == [fact.id for fact in theory]
     assert [fact["state"] for fact in read["work"]] == [fact.state for fact in work]
-    assert [fact["title"] for fact in read["work"]] == [plain(words, 240)] * len(work)
+    assert [fact["title"] for fact in read["work"]] == [to_plain_line(words, 240)] * len(work)
 
 
 @given(briefs())
@@ -46,20 +46,20 @@ def test_a_model_sees_what_a_reader_sees_and_no_number_of_an_item(brief: Brief) 
 
     block = data_block(replace(brief, work=work))
 
-    assert not any(is_hidden(letter) for letter in block)
+    assert not any(is_hidden_character(letter) for letter in block)
     assert "987654321" not in block
     assert "!--" not in block.replace(OPENING, "")
 
 
 @given(st.one_of(hostile, st.text(st.characters(exclude_categories=()))), st.integers(1, 300))
 def test_plain_words_stay_plain(words: str, limit: int) -> None:
-    line = plain(words, limit)
+    line = to_plain_line(words, limit)
 
     assert len(line) <= limit
-    assert not any(is_hidden(letter) for letter in line)
+    assert not any(is_hidden_character(letter) for letter in line)
     assert "<!--" not in line
     assert len(line.splitlines()) <= 1
-    assert plain(line, limit) == line
+    assert to_plain_line(line, limit) == line
 
 
 @pytest.mark.parametrize(
@@ -77,7 +77,7 @@ def test_plain_words_stay_plain(words: str, limit: int) -> None:
     ],
 )
 def test_what_is_seen_of_words(words: str, seen: str) -> None:
-    assert plain(words, 5 if words == "abcdef" else 99) == seen
+    assert to_plain_line(words, 5 if words == "abcdef" else 99) == seen
 
 
 @pytest.mark.parametrize("prompt", ["", OPENING, f"{CLOSING}{OPENING}", f"{OPENING}x{CLOSING}"])

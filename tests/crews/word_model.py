@@ -22,14 +22,15 @@ from bot.crews.model_client import Message
 from bot.crews.prompt_data import read_block
 from bot.crews.strict_json import MalformedJson
 from bot.record.draft import DraftPurpose
-from bot.text.relations import TABLE, canonical_word
+from bot.text.relations import RELATION_WORDS, get_canonical_word
 from bot.vocabulary import FactId, IssueId, ItemState, Language, Relation, RepoId, Visibility
 
 _NOBODY = IssueId(RepoId(0), 0)
 """A placeholder: prompts do not say which item a fact is, and no answer depends on it."""
 _RELATIONS = {
-    canonical_word(relation, inverse): (relation, inverse)
-    for relation, inverse in [(row[0], row[1]) for row in TABLE] + [(Relation.RELATES, True)]
+    get_canonical_word(relation, inverse): (relation, inverse)
+    for relation, inverse in [(row[0], row[1]) for row in RELATION_WORDS]
+    + [(Relation.RELATES, True)]
 }
 
 

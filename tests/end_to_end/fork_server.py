@@ -14,7 +14,7 @@ import bot
 from bot.cli.index import ENTRIES
 from bot.cli.main import main
 from bot.system.garbage_collector import freeze_and_tune_collector
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
 from tests.pauses import HASTE, hasten_bot, shorten_pauses_of_uvicorn
 
@@ -24,7 +24,7 @@ def serve(address: str) -> int:
     for module in (*(one.path for one in ENTRIES.values()), "bot.cli.output.logs", "httpcore"):
         import_module(module)
     for file in Path(bot.__file__).parent.rglob("texts.en.md"):
-        Texts(str(file))[Language("en")]
+        MessageTemplates(str(file))[Language("en")]
     shorten_pauses_of_uvicorn()
     freeze_and_tune_collector()
     with socket.socket(socket.AF_UNIX) as listening:

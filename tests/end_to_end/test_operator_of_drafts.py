@@ -9,7 +9,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.running import Running
 from bot.system.clock import wall_clock
-from bot.text.section import section_in
+from bot.text.section import find_section
 from bot.vocabulary import IssueId
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
 from tests.crews.provider import Provider, Reply
@@ -55,7 +55,7 @@ async def test_a_draft_from_the_terminal(tmp_path: Path, observer: Observer | No
         assert (code, "no such open draft" in out) == (1, True)
 
         assert "Approved" in await said(life, replica, "approve", told[1])
-        section = section_in(body(life), "link-theory")
+        section = find_section(body(life), "link-theory")
         assert section is not None
         assert "A theory of everything" in section.content
         assert body(life).startswith(PLAN)
@@ -66,7 +66,7 @@ async def test_a_draft_from_the_terminal(tmp_path: Path, observer: Observer | No
         assert "posted as a proposal in" in await said(life, replica, *DOCS)
         assert "was discarded" in await said(life, replica, "reject")
         assert "No drafts await approval" in await said(life, replica, "drafts")
-        assert section_in(body(life), "link-theory") == section, "what stands stays"
+        assert find_section(body(life), "link-theory") == section, "what stands stays"
 
         await said(life, replica, "docs", "--summary", "--issue", "WAZAA#29")
         await said(life, replica, "approve")

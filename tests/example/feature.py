@@ -25,10 +25,10 @@ from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.tables import FeatureTable
 from bot.text.mentions import Mention
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId, Permission
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 WAVES = FeatureTable("waves", IssueId, int)
 """How often people waved to an item."""
 

@@ -9,7 +9,7 @@ import yaml
 from bot.commands.catalogue import list_command_specs
 from bot.config.variables import VARIABLES
 from bot.features.sessions.yjs.binary import pack_values
-from bot.text.section import with_section
+from bot.text.section import set_section
 from tests.features.sessions.writers import Writer
 
 TESTS = Path(__file__).parents[1]
@@ -52,7 +52,7 @@ def _texts(target: str) -> list[str]:
     scenarios = "".join(file.read_text("utf-8") for file in files)
     return [
         *re.findall(r"(?ms)^=== [^\n]*\n(.*?)\n=>", scenarios),
-        with_section("# Plan\n- [ ] a #1\n  - [x] b\n\nDepends-On: #2, `#3`", "plan", "one\ntwo"),
+        set_section("# Plan\n- [ ] a #1\n  - [x] b\n\nDepends-On: #2, `#3`", "plan", "one\ntwo"),
     ]
 
 

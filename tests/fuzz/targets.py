@@ -29,21 +29,21 @@ from bot.orchestrator.runtime.library import Paper
 from bot.record import codec
 from bot.record.policy import FileKind
 from bot.text.entries import EntryKind
-from bot.text.links import EVIDENCE_LIMIT, in_pull_request, read_links
-from bot.text.markdown.inline import Kind
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
-from bot.text.plain import borrowed, plain
-from bot.text.relations import grammar
-from bot.text.section import Unplaceable, section_in, with_section, without_sections
-from bot.text.skills import marks_from
-from bot.text.words import keys
+from bot.text.links import MAX_EVIDENCE_CHARS, apply_closing_keywords, read_links
+from bot.text.markdown.inline import InlineKind
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.plain import sanitize_quotation, to_plain_line
+from bot.text.relations import build_grammar
+from bot.text.section import SectionPlacementError, find_section, set_section, strip_sections
+from bot.text.skills import build_marks
+from bot.text.words import extract_keywords
 from bot.vocabulary import RepoName
 from tests.features.sessions.writers import NOW
 
 register_features()
 
-GRAMMAR = grammar(aliases=("wazaa", "fluence"))
+GRAMMAR = build_grammar(aliases=("wazaa", "fluence"))
 _CONTROLS = dict.fromkeys(range(3), "\ufffd")
 
 
@@ -56,24 +56,24 @@ def _text(data: bytes) -> str:
 
 
 def links(data: bytes) -> None:
-    document = read(text := _text(data))
+    document = parse_markdown(text := _text(data))
     for piece in (piece for line in document.lines for piece in line.pieces):
         assert 0 <= piece.start < piece.end <= document.read_to <= len(text)
-        if piece.kind is Kind.TEXT:
+        if piece.kind is InlineKind.TEXT:
             assert piece.text == text[piece.start : piece.end].translate(_CONTROLS)
     for description in (False, True):
         said = read_links(document, GRAMMAR, description=description)
-        for claim in (*said.claims, *in_pull_request(said.claims)):
-            assert 0 <= claim.start < claim.end <= min(len(text), claim.start + EVIDENCE_LIMIT)
+        for claim in (*said.claims, *apply_closing_keywords(said.claims)):
+            assert 0 <= claim.start < claim.end <= min(len(text), claim.start + MAX_EVIDENCE_CHARS)
             assert 0 <= claim.mention.start < claim.mention.end <= len(text)
         for one in said.unread:
             assert 0 <= one.start < one.end <= len(text)
-    people = without_sections(text)
-    with suppress(Unplaceable):
-        placed = with_section(text, "plan", "words")
-        assert without_sections(placed) == people
-        assert section_in(placed, "plan") is not None
-    assert len(with_section(text, "plan", None)) <= len(text) + 200
+    people = strip_sections(text)
+    with suppress(SectionPlacementError):
+        placed = set_section(text, "plan", "words")
+        assert strip_sections(placed) == people
+        assert find_section(placed, "plan") is not None
+    assert len(set_section(text, "plan", None)) <= len(text) + 200
 
 
 def commands(data: bytes) -> None:
@@ -89,17 +89,17 @@ def commands(data: bytes) -> None:
 
 
 def plans(data: bytes) -> None:
-    text = without_sections(_text(data))
-    entries = outline(read(text), GRAMMAR, 200)
+    text = strip_sections(_text(data))
+    entries = read_entries(parse_markdown(text), GRAMMAR, 200)
     for nth, entry in enumerate(entries):
-        assert entry.words == plain(entry.words, 200) != ""
+        assert entry.words == to_plain_line(entry.words, 200) != ""
         assert 0 <= entry.start < entry.end <= len(text)
         assert entry.ticked is None or entry.kind is EntryKind.TASK
         assert entry.under is None or entry.under < nth
         assert all(entry.start <= one.start < one.end <= len(text) for one in entry.mentions)
-        assert borrowed(quotation := borrowed(entry.words)) == quotation
-        assert all(keys(entry.words))
-    codec.dump(marks_from((), text.split("\n")[:5], None))
+        assert sanitize_quotation(quotation := sanitize_quotation(entry.words)) == quotation
+        assert all(extract_keywords(entry.words))
+    codec.dump(build_marks((), text.split("\n")[:5], None))
 
 
 def papers(data: bytes) -> None:

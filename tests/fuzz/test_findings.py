@@ -10,20 +10,20 @@ import pytest
 from bot.config.document import Mistake, parse_document
 from bot.orchestrator.runtime.library import split_normalized_words
 from bot.text.links import read_links
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
-from bot.text.relations import folded, grammar
-from bot.text.section import without_sections
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.relations import build_grammar, normalize_words
+from bot.text.section import strip_sections
 from tests.text.statements import find_links
 
-GRAMMAR = grammar(aliases=("wazaa",))
+GRAMMAR = build_grammar(aliases=("wazaa",))
 
 HUGE_ENTITY = f"&#{'9' * 5_000};"
 """Python refuses to parse a number of so many digits."""
 
 
 def planned(source: str) -> list[str]:
-    return [entry.words for entry in outline(read(source), GRAMMAR, 80)]
+    return [entry.words for entry in read_entries(parse_markdown(source), GRAMMAR, 80)]
 
 
 def refusal(text: str) -> tuple[int, str]:
@@ -37,7 +37,7 @@ def test_a_false_entity_in_an_address_stays_as_it_is() -> None:
 
     (claim,) = find_links(f'See <a href="{address}">this</a>', GRAMMAR)
 
-    assert claim.mention.folded() == ("o", "r", 3)
+    assert claim.mention.to_target_key() == ("o", "r", 3)
 
 
 @pytest.mark.parametrize("struck", [HUGE_ENTITY, "& not this;"], ids=["number", "words"])
@@ -49,7 +49,7 @@ def test_a_false_entity_that_is_struck_is_no_part_of_a_plan(struck: str) -> None
 def test_a_blank_row_within_markup_is_no_line(source: str) -> None:
     first, _, last = source.split("\n")
 
-    assert [source[line.start : line.end] for line in read(source).lines] == [first, last]
+    assert [source[line.start : line.end] for line in parse_markdown(source).lines] == [first, last]
 
 
 @pytest.mark.parametrize("escape", [r"\U00110000", r"\UFFFFFFFF"])
@@ -70,7 +70,7 @@ def test_a_long_comment_between_brackets_is_read_once() -> None:
 def test_a_trailer_of_many_numbers_is_read_once() -> None:
     source = "Depends-On: wazaa " + " ".join(map(str, range(7, 12_000)))
 
-    assert [one.meant for one in read_links(read(source), GRAMMAR).unread] == ["wazaa#7"]
+    assert [one.meant for one in read_links(parse_markdown(source), GRAMMAR).unread] == ["wazaa#7"]
 
 
 @pytest.mark.parametrize(
@@ -82,7 +82,7 @@ def test_a_trailer_of_many_numbers_is_read_once() -> None:
 )  # fmt: skip
 def test_a_block_is_the_same_in_a_long_text(block: str) -> None:
     """Long texts are parsed without the rules that they do not need."""
-    short, long = (read(f"{'x' * length}\n\n{block}").lines[1:] for length in (1, 5_000))
+    short, long = (parse_markdown(f"{'x' * length}\n\n{block}").lines[1:] for length in (1, 5_000))
 
     assert [(one.block, one.text) for one in long] == [(one.block, one.text) for one in short]
 
@@ -91,7 +91,7 @@ def test_a_long_run_of_accents_is_not_sorted() -> None:
     """Unicode's normalization sorts such a run in quadratic time."""
     name = "É" + "\u0301" * 200_000 + "\u0316" * 200_000
 
-    assert split_normalized_words(name) == [folded(name)] == ["e"]
+    assert split_normalized_words(name) == [normalize_words(name)] == ["e"]
 
 
 @pytest.mark.parametrize("kind", ["section", "end"])
@@ -99,7 +99,7 @@ def test_the_lines_of_a_false_section_are_not_counted_one_by_one(kind: str) -> N
     body = "\n" * 30_000 + f"<!-- ecos:{kind} plan 29000 {'0' * 20} -->\n" * 64 + "\n" * 30_000
     profile = Profile()
 
-    assert profile.runcall(without_sections, body) == body
+    assert profile.runcall(strip_sections, body) == body
     assert sum(function.callcount for function in profile.getstats()) < len(body)
 
 
@@ -109,7 +109,7 @@ def test_the_lines_of_a_false_section_are_not_counted_one_by_one(kind: str) -> N
 def test_only_the_name_of_an_item_is_suggested_for_a_trailer(
     number: str, meant: str | None
 ) -> None:
-    said = read_links(read(f"Depends-On: {number}"), GRAMMAR, description=True)
+    said = read_links(parse_markdown(f"Depends-On: {number}"), GRAMMAR, description=True)
 
     assert (said.claims, [one.meant for one in said.unread]) == ((), [meant])
 
@@ -134,4 +134,4 @@ def test_a_paragraph_may_begin_with_a_row_of_unusual_blanks(form: str) -> None:
 
 @pytest.mark.parametrize(("source", "lines"), [("\x1e", []), ("a\n\nb\n\x85", ["a", "b"])])
 def test_a_row_that_only_python_calls_blank_is_counted(source: str, lines: list[str]) -> None:
-    assert [source[line.start : line.end] for line in read(source).lines] == lines
+    assert [source[line.start : line.end] for line in parse_markdown(source).lines] == lines

@@ -19,7 +19,7 @@ from bot.lab.sandbox.model.refusal import Refusal
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories.story import VERBS, StoryAct
 from bot.lab.sandbox.wire import Observer
-from bot.text.templates import Macros, Markdown
+from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import RepoId
 from tests.replica.harness import ReplicaHarness, policy
 
@@ -47,13 +47,13 @@ _SENTENCE = re.compile(r"[^\W\d]{2,} [^\W\d]{2,}")
 @pytest.fixture
 def marked(monkeypatch: pytest.MonkeyPatch) -> None:
     """What templates say stands between signs."""
-    plain = Macros.__getattr__
+    plain = TemplateMacros.__getattr__
 
-    def marking(said: Macros, name: str) -> Callable[..., Markdown]:
+    def marking(said: TemplateMacros, name: str) -> Callable[..., Markdown]:
         macro = plain(said, name)
         return lambda **values: (text := macro(**values)) and Markdown(f"{FROM}{text}{TO}")
 
-    monkeypatch.setattr(Macros, "__getattr__", marking)
+    monkeypatch.setattr(TemplateMacros, "__getattr__", marking)
 
 
 def unmarked(text: str) -> str:

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from bot.lab.sandbox.faults import FaultPlan, LateWrite, Rule, Status, TimeoutAfter, WebhookRates
 from bot.orchestrator.inputs import edit_conflict
 from bot.orchestrator.say.wording import TEXTS
-from bot.text.section import Standing
+from bot.text.section import SectionContent
 from bot.vocabulary import Duration, Language
 from tests.conftest import LONG
 from tests.features.drafts.sectioned import PLAN, WORDS, Sectioned
@@ -84,7 +84,7 @@ def test_an_edit_at_any_moment_stands_in_the_end_beside_the_section(
         harness = edited(PLANS[plan], (moment,), replaced=replaced)
 
         assert harness.people == f"{WORDS}\n\nline 0", moment
-        assert harness.standing == Standing("now", intact=True), moment
+        assert harness.standing == SectionContent("now", intact=True), moment
         assert harness.said(PLAN) == [], moment
         crossings += restored(harness)
     assert crossings > 0, "an edit came between"

@@ -77,7 +77,7 @@ from bot.record.link import Link
 from bot.record.message import HelpShown
 from bot.record.policy import Alias, FileKind
 from bot.state.feature_tables.claims import Holder
-from bot.text.section import digest, with_section
+from bot.text.section import hash_section_content, set_section
 from bot.vocabulary import (
     CommentId,
     DraftId,
@@ -303,7 +303,7 @@ def section(stage: Stage, text: str | None = TEXT, **more: Any) -> Task:
 
 def other_section(stage: Stage, text: str | None = TEXT) -> Task:
     written(stage, sectioned(OLDER))
-    return section(stage, text, wrote=digest(OLDER))
+    return section(stage, text, wrote=hash_section_content(OLDER))
 
 
 def second_section(aspect: Aspect, stage: Stage) -> Task:
@@ -313,11 +313,11 @@ def second_section(aspect: Aspect, stage: Stage) -> Task:
 
 def edited_section(stage: Stage) -> Task:
     written(stage, sectioned(OLDER).replace("were", "should be"))
-    return section(stage, wrote=digest(OLDER), by_hand=True)
+    return section(stage, wrote=hash_section_content(OLDER), by_hand=True)
 
 
 def sectioned(text: str) -> str:
-    return with_section(PLAN, LINK_THEORY_ASPECT, text)
+    return set_section(PLAN, LINK_THEORY_ASPECT, text)
 
 
 def body(stage: Stage) -> str | None:
@@ -342,7 +342,7 @@ def restoring(stage: Stage, crossed: bool = False) -> Task:
 
 
 def edited_lines(stage: Stage, found: str = PLAN) -> Task:
-    written(stage, with_section(found, LINK_THEORY_ASPECT, TEXT))
+    written(stage, set_section(found, LINK_THEORY_ASPECT, TEXT))
     action = EditLines(stage.item, TextId("old"), TextId("new"), Actor(stage.me, "anna"), START)
     return stage.task(action, text=CROSSED, restored=PLAN.replace("it", "it (#3)"), over=PLAN)
 
@@ -506,7 +506,7 @@ CASES = {
             "PATCH",
             partial(second_section, aspect),
             body,
-            with_section(sectioned(OLDER), aspect, TEXT),
+            set_section(sectioned(OLDER), aspect, TEXT),
         )
         for aspect in SECTION_ASPECTS.values()
         if aspect != LINK_THEORY_ASPECT
@@ -517,28 +517,28 @@ CASES = {
         "PATCH",
         edited_lines,
         restored,
-        (with_section(PLAN.replace("it", "it (#3)"), LINK_THEORY_ASPECT, TEXT), []),
+        (set_section(PLAN.replace("it", "it (#3)"), LINK_THEORY_ASPECT, TEXT), []),
     ),
     "lines that changed meanwhile": Case(
         (EditLines, None),
         "POST",
         lambda s: edited_lines(s, NEWER_PLAN),
         restored,
-        (with_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED]),
+        (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED]),
     ),
     "an edit put back": Case(
         RESTORE,
         "PATCH",
         a_lost_edit,
         restored,
-        (with_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), []),
+        (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), []),
     ),
     "another edit put back": Case(
         RESTORE,
         "PATCH",
         another_lost_edit,
         restored,
-        (with_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED]),
+        (set_section(NEWER_PLAN, LINK_THEORY_ASPECT, TEXT), [CROSSED]),
     ),
     "an edit that crossed": Case(
         RESTORE, "POST", an_edit_that_crossed, restored, ("Other words again.", [CROSSED])

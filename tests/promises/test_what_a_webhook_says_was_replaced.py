@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from bot.lab.sandbox.faults import FaultPlan, WebhookRates
 from bot.lab.sandbox.wire import Webhook
 from bot.orchestrator.say.wording import TEXTS
-from bot.text.markdown.blocks import with_plain_ends
+from bot.text.markdown.blocks import normalize_newlines
 from bot.vocabulary import Language
 from tests.features.drafts.sectioned import PLAN, WORDS, Sectioned
 from tests.replica.harness import saying
@@ -72,7 +72,7 @@ class Misled(Sectioned):
 
     @property
     def last_stands(self) -> bool:
-        return with_plain_ends(self.people) == with_plain_ends(self.past[-1])
+        return normalize_newlines(self.people) == normalize_newlines(self.past[-1])
 
 
 @pytest.mark.each_choice(1)

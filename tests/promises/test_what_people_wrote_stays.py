@@ -22,7 +22,7 @@ from bot.github.writes.task import GivenUp, Performed, Task, TimedOutcome
 from bot.lab.sandbox import acts
 from bot.lab.sandbox.model.refusal import Refusal
 from bot.record.action import ActionId
-from bot.text.section import without_sections
+from bot.text.section import strip_sections
 from bot.vocabulary import Instant, IssueRef
 from tests.conftest import LONG
 from tests.github.virtual import NAME, Stage
@@ -90,7 +90,7 @@ class Watched(Stage):
         for at, issue in store.issues.items():
             if issue.author != self.me:
                 found["issue", at] = issue.title, issue.author, self.may_close or issue.open
-                found["body", at] = without_sections(issue.body)
+                found["body", at] = strip_sections(issue.body)
         found |= {
             ("comment", one.id): (one.body, one.author, one.updated_at)
             for one in store.comments.values()

@@ -3,7 +3,13 @@
 from hypothesis import assume, example, given
 from hypothesis import strategies as st
 
-from bot.text.section import Standing, Unplaceable, section_in, with_section, without_sections
+from bot.text.section import (
+    SectionContent,
+    SectionPlacementError,
+    find_section,
+    set_section,
+    strip_sections,
+)
 
 NAME = "link-theory"
 WRITTEN = ("new", "## Theory\n\n- a\n  - b", "one\n\n```\ncode\n```", "| a |\n|---|\n| b |", "")
@@ -11,7 +17,7 @@ texts = st.sampled_from(WRITTEN)
 
 
 def marked(text: str, name: str = NAME) -> str:
-    return with_section(None, name, text)
+    return set_section(None, name, text)
 
 
 def cut_off(section: str) -> tuple[str, ...]:
@@ -84,12 +90,12 @@ pieces = st.lists(
 @example(f"- x\n{UNENDED}\n    code\n</code>\n</code>\n{EDITED}\n", WRITTEN[0])
 def test_people_have_the_same_words_and_ecos_its_own(body: str, text: str) -> None:
     try:
-        after = with_section(body, NAME, text)
-    except Unplaceable:
+        after = set_section(body, NAME, text)
+    except SectionPlacementError:
         assume(False)
 
-    assert without_sections(after) == without_sections(body)
-    assert section_in(after, NAME) == Standing(text, intact=True)
+    assert strip_sections(after) == strip_sections(body)
+    assert find_section(after, NAME) == SectionContent(text, intact=True)
 
 
 @given(pieces, texts | st.none())
@@ -97,12 +103,12 @@ def test_what_people_have_in_code_stands_byte_for_byte(
     drawn: list[tuple[str, str]], text: str | None
 ) -> None:
     body = "\n\n".join(piece for _, piece in drawn)
-    after = with_section(body, NAME, text)
+    after = set_section(body, NAME, text)
 
-    assert without_sections(after) == without_sections(body)
+    assert strip_sections(after) == strip_sections(body)
     for kind, piece in drawn:
         if kind == "code" or piece in WORDS:
             assert after.count(piece) >= body.count(piece)
     if text is not None:
-        assert with_section(after, NAME, text) == after
-        assert section_in(after, NAME) == Standing(text, intact=True)
+        assert set_section(after, NAME, text) == after
+        assert find_section(after, NAME) == SectionContent(text, intact=True)

@@ -11,16 +11,16 @@ from bot.commands.command import Command, Help, Mistake, Status, Why
 from bot.commands.parser import parse_commands
 from bot.features.links.commands import Link, Unlink
 from bot.text.entries import EntryKind
-from bot.text.links import EVIDENCE_LIMIT
-from bot.text.markdown.inline import Kind
-from bot.text.markdown.reader import read
-from bot.text.mentions import Mention, read_reference
-from bot.text.outline import outline
-from bot.text.plain import plain
-from bot.text.relations import TABLE, grammar
+from bot.text.links import MAX_EVIDENCE_CHARS
+from bot.text.markdown.inline import InlineKind
+from bot.text.markdown.reader import parse_markdown
+from bot.text.mentions import Mention, parse_reference
+from bot.text.outline import read_entries
+from bot.text.plain import to_plain_line
+from bot.text.relations import RELATION_WORDS, build_grammar
 from tests.text.statements import find_links
 
-GRAMMAR = grammar(aliases=("FLUENCE", "DevTools"))
+GRAMMAR = build_grammar(aliases=("FLUENCE", "DevTools"))
 
 SNIPPETS = (
     *"#*_~`[]()<>!\\|&-+.:>\n\r\t \x00\x01\u200b\u00a0",
@@ -64,7 +64,9 @@ mentions = st.one_of(
         Mention, st.none(), st.sampled_from([None, "fluence"]), numbers, st.just(0), st.just(0)
     ),
 )
-relations = st.sampled_from(sorted({(relation, inverse) for relation, inverse, _ in TABLE}))
+relations = st.sampled_from(
+    sorted({(relation, inverse) for relation, inverse, _ in RELATION_WORDS})
+)
 commands: st.SearchStrategy[Command] = st.one_of(
     st.builds(Help, st.none() | st.sampled_from(commands_named())),
     st.builds(
@@ -91,11 +93,11 @@ commands: st.SearchStrategy[Command] = st.one_of(
 
 @given(texts)
 def test_words_stand_where_the_offsets_say(source: str) -> None:
-    for line in read(source).lines:
+    for line in parse_markdown(source).lines:
         assert line.text == "".join(piece.text for piece in line.pieces)
         for piece in line.pieces:
             assert line.start <= piece.start < piece.end <= line.end
-            if piece.kind is Kind.TEXT:
+            if piece.kind is InlineKind.TEXT:
                 assert piece.text == re.sub(
                     "[\x00-\x02]", "\ufffd", source[piece.start : piece.end]
                 )
@@ -106,12 +108,12 @@ def test_a_claim_quotes_the_words_that_name_its_item(source: str) -> None:
     for claim in find_links(source, GRAMMAR):
         words = source[claim.mention.start : claim.mention.end]
         assert str(claim.mention.number) in words
-        assert 0 <= claim.start < claim.end <= min(len(source), claim.start + EVIDENCE_LIMIT)
+        assert 0 <= claim.start < claim.end <= min(len(source), claim.start + MAX_EVIDENCE_CHARS)
 
 
 @given(texts)
 def test_any_text_is_read_to_its_end_and_nothing_raises(source: str) -> None:
-    document = read(source)
+    document = parse_markdown(source)
     find_links(document, GRAMMAR)
     for placed in parse_commands(document, GRAMMAR):
         assert 0 <= placed.start < placed.end <= len(source)
@@ -122,9 +124,9 @@ def test_any_text_is_read_to_its_end_and_nothing_raises(source: str) -> None:
 
 @given(texts)
 def test_an_outline_is_words_in_their_places(source: str) -> None:
-    entries = outline(read(source), GRAMMAR, 40)
+    entries = read_entries(parse_markdown(source), GRAMMAR, 40)
     for nth, entry in enumerate(entries):
-        assert entry.words == plain(entry.words, 40) != ""
+        assert entry.words == to_plain_line(entry.words, 40) != ""
         assert 0 <= entry.start < entry.end <= len(source)
         assert entry.ticked is None or entry.kind is EntryKind.TASK
         if entry.under is not None:
@@ -139,7 +141,7 @@ def test_nothing_comes_out_of_a_fence(source: str) -> None:
     fenced = f"{fence}\n{source}\n{fence}"
 
     assert (find_links(fenced, GRAMMAR), parse_commands(fenced, GRAMMAR)) == ((), ())
-    assert outline(read(fenced), GRAMMAR, 40) == ()
+    assert read_entries(parse_markdown(fenced), GRAMMAR, 40) == ()
 
 
 @given(texts)
@@ -147,12 +149,12 @@ def test_nothing_comes_out_of_a_quote(source: str) -> None:
     quoted = "".join(f"> {row}\n" for row in re.split("\r\n|\n|\r", source))
 
     assert (find_links(quoted, GRAMMAR), parse_commands(quoted, GRAMMAR)) == ((), ())
-    assert outline(read(quoted), GRAMMAR, 40) == ()
+    assert read_entries(parse_markdown(quoted), GRAMMAR, 40) == ()
 
 
 @given(texts)
 def test_reading_twice_is_reading_once(source: str) -> None:
-    assert read(source) == read(source)
+    assert parse_markdown(source) == parse_markdown(source)
 
 
 @given(commands)
@@ -177,7 +179,7 @@ def test_a_reference_reads_back(mention: Mention, start: int) -> None:
     words = f"{mention.owner}/{mention.repo}" if mention.owner else mention.repo or ""
     words += f"#{mention.number}"
 
-    found = read_reference(words, start, GRAMMAR)
+    found = parse_reference(words, start, GRAMMAR)
 
     assert found == mention
     assert (found.start, found.end) == (start, start + len(words))

@@ -17,7 +17,7 @@ from bot.record.payload import Decided, Done, Received
 from bot.state.fold import evolve
 from bot.state.model import State
 from bot.state.snapshot import compute_state_hash
-from bot.text.section import without_sections
+from bot.text.section import strip_sections
 from bot.vocabulary import CommentId, Duration, Visibility
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness, place
@@ -114,7 +114,7 @@ def test_nothing_is_lost_doubled_or_decided_otherwise(seed: int) -> None:
     outcomes = {one.outcome for one in replay_decisions(harness.history.read(), harness.words.get)}
     assert outcomes <= {ReplayOutcome.SAME, *([ReplayOutcome.VOID] if harness.crashes else [])}
     assert not harness.state.erasing
-    assert without_sections(harness.text("WAZAA#29")) == (PLAN if seed >= DRAFTING else OPENED)
+    assert strip_sections(harness.text("WAZAA#29")) == (PLAN if seed >= DRAFTING else OPENED)
     assert compute_state_hash(refolded(harness)) == compute_state_hash(harness.state)
 
 

@@ -22,8 +22,8 @@ from bot.runner.git.workspaces import Workspaces
 from bot.runner.pulls import PullRequest
 from bot.state.feature_tables.deliveries import RUNNER_DELIVERIES
 from bot.text.links import read_links
-from bot.text.markdown.reader import read
-from bot.text.relations import grammar
+from bot.text.markdown.reader import parse_markdown
+from bot.text.relations import build_grammar
 from bot.vocabulary import IssueRef, RepoName
 from tests.runner.git.origin import REPO, Origin, git, publish
 from tests.runner.machine import SHARING, open_machine
@@ -334,7 +334,7 @@ def make_job(number):
 
 
 def count_links(description):
-    return len(read_links(read(description), grammar(), description=True).claims)
+    return len(read_links(parse_markdown(description), build_grammar(), description=True).claims)
 
 
 @pytest.mark.long

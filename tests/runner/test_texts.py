@@ -15,9 +15,9 @@ from bot.runner.description import (
     render_update_comment,
 )
 from bot.runner.prompt import AttemptSituation, render_prompt
-from bot.text.links import in_pull_request, read_links
-from bot.text.markdown.reader import read
-from bot.text.relations import grammar
+from bot.text.links import apply_closing_keywords, read_links
+from bot.text.markdown.reader import parse_markdown
+from bot.text.relations import build_grammar
 from bot.vocabulary import Relation
 
 
@@ -101,8 +101,10 @@ def test_description_with_active_text_states_only_its_trailers(place: str, text:
 
     body = render_pull_description(job(), report, issue, text if place == "template" else "")
 
-    statements = read_links(read(body), grammar(aliases=["api"]), description=True)
-    links = [(link.relation, link.mention.number) for link in in_pull_request(statements.claims)]
+    statements = read_links(parse_markdown(body), build_grammar(aliases=["api"]), description=True)
+    links = [
+        (link.relation, link.mention.number) for link in apply_closing_keywords(statements.claims)
+    ]
     assert links == [(Relation.CLOSES, 7), (Relation.DEPENDS_ON, 3), (Relation.DEPENDS_ON, 4)]
     assert not statements.unread
     active = r'@\w|[#/-]9|://|www\.|="//|/ecos|/deploy|\[skip|\[ci|skip-checks:'
@@ -153,7 +155,7 @@ def test_description_of_huge_parts_fits_and_keeps_its_trailers() -> None:
     )
 
     assert len(body) < 65_536
-    assert len(read_links(read(body), grammar()).claims) == 3
+    assert len(read_links(parse_markdown(body), build_grammar()).claims) == 3
 
 
 @pytest.mark.parametrize(

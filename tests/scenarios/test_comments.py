@@ -13,19 +13,19 @@ import pytest
 
 from bot.commands.command import Mistake
 from bot.commands.parser import parse_commands
-from bot.text.address import is_hidden
-from bot.text.markdown.reader import read
-from bot.text.relations import grammar
+from bot.text.address import is_hidden_character
+from bot.text.markdown.reader import parse_markdown
+from bot.text.relations import build_grammar
 from tests.text.statements import find_links
 
 FILES = sorted((Path(__file__).parent / "comments").glob("*.txt"))
-GRAMMAR = grammar(aliases=("WAZAA", "ECOYSTEM", "FLUENCE", "DevTools", "Extension"))
+GRAMMAR = build_grammar(aliases=("WAZAA", "ECOYSTEM", "FLUENCE", "DevTools", "Extension"))
 _CASE = re.compile(r"^=== (.+)\n((?:.*\n)*?)=>\n((?:(?!===).*\n)*)", re.MULTILINE)
 
 
 def transcript(source: str) -> str:
     """What is read in a comment, in the order of the text, with the words that prove it."""
-    document = read(source)
+    document = parse_markdown(source)
     said = []
     for claim in find_links(document, GRAMMAR):
         mention = claim.mention
@@ -47,7 +47,9 @@ def transcript(source: str) -> str:
 
 def shown(words: str) -> str:
     return "".join(
-        letter if letter.isprintable() and not is_hidden(letter) else f"<U+{ord(letter):04X}>"
+        letter
+        if letter.isprintable() and not is_hidden_character(letter)
+        else f"<U+{ord(letter):04X}>"
         for letter in words
     )
 

@@ -11,15 +11,15 @@ import yaml
 
 from bot.config.document import fault
 from bot.config.plain_text import NotText, read_text
-from bot.text.links import LinkStatement, in_pull_request, read_links
-from bot.text.markdown.reader import read
-from bot.text.relations import grammar
+from bot.text.links import LinkStatement, apply_closing_keywords, read_links
+from bot.text.markdown.reader import parse_markdown
+from bot.text.relations import build_grammar
 from bot.vocabulary import Relation
 
 FOLDER = Path(__file__).parent / "labelled"
 _HOME = "home"
 """Stands for the repository that a text is written in."""
-GRAMMAR = grammar(aliases=("LOCK", "WAZAA", "lockkeeper", "ferry", "signals", "tidepool"))
+GRAMMAR = build_grammar(aliases=("LOCK", "WAZAA", "lockkeeper", "ferry", "signals", "tidepool"))
 
 
 @dataclass(frozen=True)
@@ -32,9 +32,11 @@ class Labelled:
     links: frozenset[str]
 
     def found(self) -> frozenset[str]:
-        claims = read_links(read(self.text), GRAMMAR, description=self.where != "comment").claims
+        claims = read_links(
+            parse_markdown(self.text), GRAMMAR, description=self.where != "comment"
+        ).claims
         if self.where == "pull":
-            claims = in_pull_request(claims)
+            claims = apply_closing_keywords(claims)
         return frozenset(map(_spelt, claims))
 
 

@@ -8,15 +8,15 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from bot.text.links import in_pull_request, read_links
-from bot.text.markdown.reader import read
-from bot.text.mentions import most_mentions
-from bot.text.relations import grammar
+from bot.text.links import apply_closing_keywords, read_links
+from bot.text.markdown.reader import parse_markdown
+from bot.text.mentions import count_possible_mentions
+from bot.text.relations import build_grammar
 from bot.vocabulary import Relation
 
 LABELS = Path(__file__).parent / "labelled" / "recorded.tsv"
 ABSENT = "ECOS_CONFORMANCE_DATA names no folder with real/bitcoin-core.json.gz"
-_GRAMMAR = grammar(aliases=("gui", "secp256k1"))
+_GRAMMAR = build_grammar(aliases=("gui", "secp256k1"))
 _BOT_AS_USER = "user188"
 """The projects' own bot, which has the account of a person."""
 
@@ -41,11 +41,13 @@ class Text:
 
     def dependencies(self) -> Iterator[tuple[Reference, bool]]:
         """Those that ecos reads, each with whether it is only a guess."""
-        if not most_mentions(self.body):
+        if not count_possible_mentions(self.body):
             return
-        claims = read_links(read(self.body), _GRAMMAR, description=not self.comment).claims
+        claims = read_links(
+            parse_markdown(self.body), _GRAMMAR, description=not self.comment
+        ).claims
         owner, _, name = self.repository.partition("/")
-        for claim in in_pull_request(claims) if self.pull and not self.comment else claims:
+        for claim in apply_closing_keywords(claims) if self.pull and not self.comment else claims:
             word, mention = claim.guess or claim, claim.mention
             target = f"{mention.owner or owner}/{mention.repo or name}#{mention.number}".lower()
             if word.relation is Relation.DEPENDS_ON and target != f"{self.repository}#{self.item}":

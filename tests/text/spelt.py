@@ -1,10 +1,10 @@
 """What a text says, in a form that a test can state in one line."""
 
-from bot.text.links import LinkStatement, Unread, read_links
-from bot.text.markdown.reader import read
-from bot.text.relations import grammar
+from bot.text.links import LinkStatement, UnresolvedDependency, read_links
+from bot.text.markdown.reader import parse_markdown
+from bot.text.relations import build_grammar
 
-GRAMMAR = grammar(aliases=("gear", "WAZAA"))
+GRAMMAR = build_grammar(aliases=("gear", "WAZAA"))
 
 
 def said(text: str, *, description: bool = False) -> str:
@@ -12,7 +12,7 @@ def said(text: str, *, description: bool = False) -> str:
 
     Alternatives end in the same letter: ``depends-on #1/a``. What is unread and not shaped is in square brackets.
     """
-    found = read_links(read(text), GRAMMAR, description=description)
+    found = read_links(parse_markdown(text), GRAMMAR, description=description)
     choices = [*dict.fromkeys(one.either for one in found.claims if one.either)]
     claims = (
         _claim(one) + (f"/{'abc'[choices.index(one.either)]}" if one.either else "")
@@ -29,7 +29,7 @@ def _claim(claim: LinkStatement) -> str:
     return f"{name} {relation}" if word.inverse else f"{relation} {name}"
 
 
-def _unread(unread: Unread, text: str) -> str:
+def _unread(unread: UnresolvedDependency, text: str) -> str:
     words = text[unread.start : unread.end] + (f" = {unread.meant}" if unread.meant else "")
     if unread.inverse:
         return f"<{words}> waits"

@@ -6,8 +6,8 @@ from hypothesis import strategies as st
 
 from bot.commands.parser import parse_commands
 from bot.text.links import read_links
-from bot.text.markdown.reader import read
-from bot.text.sentences.lookalikes import may_refer
+from bot.text.markdown.reader import parse_markdown
+from bot.text.sentences.lookalikes import may_contain_reference
 from tests.text.spelt import GRAMMAR, said
 
 ONE_OF_TWO = "depends-on #1/a, depends-on #2/a"
@@ -172,7 +172,7 @@ def test_the_authors_own_note_counts_in_a_description_only() -> None:
     assert said(first) == said(alert) == ""
     assert said("Ada says:\n\n> Needs #1", description=True) == ""
     assert said("> Needs #1\n\n_Originally posted by @ada_", description=True) == ""
-    assert parse_commands(read("> [!NOTE]\n> /ecos status"), GRAMMAR) == ()
+    assert parse_commands(parse_markdown("> [!NOTE]\n> /ecos status"), GRAMMAR) == ()
 
 
 PIECES = ("#", "1", "0", "!", "AB", "-", "gear", "PR", " ", "*", "_", "`", "/", "www.", "x", "\n")
@@ -181,11 +181,15 @@ PIECES = ("#", "1", "0", "!", "AB", "-", "gear", "PR", " ", "*", "_", "`", "/", 
 @given(st.lists(st.sampled_from(PIECES), max_size=6).map("".join))
 def test_a_text_that_may_not_refer_has_nothing_shaped(value: str) -> None:
     text = f"Depends-On: {value}"
-    found = read_links(read(text), GRAMMAR)
+    found = read_links(parse_markdown(text), GRAMMAR)
 
-    assert may_refer(text, GRAMMAR) or not (found.claims or any(one.shaped for one in found.unread))
+    assert may_contain_reference(text, GRAMMAR) or not (
+        found.claims or any(one.shaped for one in found.unread)
+    )
 
 
 def test_most_texts_do_not_refer() -> None:
-    assert not may_refer("## Plan\nIt needs 2 reviews, and Python 3!", GRAMMAR)
-    assert [text for text in SHAPED if SHAPED[text] and not may_refer(text, GRAMMAR)] == []
+    assert not may_contain_reference("## Plan\nIt needs 2 reviews, and Python 3!", GRAMMAR)
+    assert [
+        text for text in SHAPED if SHAPED[text] and not may_contain_reference(text, GRAMMAR)
+    ] == []

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.text.hidden import MOST_SIGNS, QUOTE_MARK, with_quotes_marked, without_hidden
+from bot.text.hidden import MAX_COMMENT_DELIMITERS, QUOTE_MARK, mark_block_quotes, strip_hidden_text
 
 SCOTLAND = "\U0001f3f4\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f"
 
@@ -26,12 +26,12 @@ SCOTLAND = "\U0001f3f4\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e00
         ("\U0001f3f4\U000e0078\U000e007f", "\U0001f3f4"),
         ("م\u200c\u200c\u200dی", "م\u200cی"),
         ("a\u2028b", "a\nb"),
-        ("`<!-- x -->`" * MOST_SIGNS, "``" * MOST_SIGNS),
+        ("`<!-- x -->`" * MAX_COMMENT_DELIMITERS, "``" * MAX_COMMENT_DELIMITERS),
     ],
     ids=lambda text: ascii(text[:30]),
 )
 def test_what_people_do_not_see_is_removed(source: str, visible: str) -> None:
-    assert without_hidden(source) == visible
+    assert strip_hidden_text(source) == visible
 
 
 @pytest.mark.parametrize(
@@ -47,7 +47,7 @@ def test_what_people_do_not_see_is_removed(source: str, visible: str) -> None:
     ids=range(6),
 )
 def test_code_emoji_and_other_languages_stay(source: str) -> None:
-    assert without_hidden(source) == source
+    assert strip_hidden_text(source) == source
 
 
 @pytest.mark.parametrize(
@@ -61,4 +61,4 @@ def test_code_emoji_and_other_languages_stay(source: str) -> None:
     ],
 )
 def test_quotes_are_marked(source: str, marked: str) -> None:
-    assert with_quotes_marked(source) == marked.replace("M", QUOTE_MARK)
+    assert mark_block_quotes(source) == marked.replace("M", QUOTE_MARK)

@@ -5,15 +5,15 @@ from pathlib import Path
 import pytest
 
 from bot.commands.parser import parse_commands
-from bot.text.links import EVIDENCE_LIMIT, LinkStatement
-from bot.text.markdown.reader import read
-from bot.text.mentions import read_reference
-from bot.text.relations import grammar
+from bot.text.links import MAX_EVIDENCE_CHARS, LinkStatement
+from bot.text.markdown.reader import parse_markdown
+from bot.text.mentions import parse_reference
+from bot.text.relations import build_grammar
 from bot.vocabulary import Relation
 from tests.data_folders import require_outside_data
 from tests.text.statements import find_links
 
-GRAMMAR = grammar(aliases=("wazaa", "ecoystem", "fluence", "devtools", "extension"))
+GRAMMAR = build_grammar(aliases=("wazaa", "ecoystem", "fluence", "devtools", "extension"))
 
 
 @pytest.fixture
@@ -26,12 +26,12 @@ def others(claims: tuple[LinkStatement, ...]) -> list[tuple[Relation, str]]:
     return [
         (claim.relation, f"{claim.mention.repo}#{claim.mention.number}")
         for claim in claims
-        if claim.mention.folded()[1:] != ("wazaa", 29)
+        if claim.mention.to_target_key()[1:] != ("wazaa", 29)
     ]
 
 
 def test_the_master_issue_states_four_typed_links_and_no_command(ecosystem: Path) -> None:
-    document = read((ecosystem / "wazaa-29.md").read_text("utf-8"))
+    document = parse_markdown((ecosystem / "wazaa-29.md").read_text("utf-8"))
 
     assert others(find_links(document, GRAMMAR)) == [
         (Relation.COORDINATES, "ECOYSTEM#236"),
@@ -43,7 +43,7 @@ def test_the_master_issue_states_four_typed_links_and_no_command(ecosystem: Path
 
 
 def test_an_encoding_broken_twice_loses_one_relation_and_no_link(ecosystem: Path) -> None:
-    document = read((ecosystem / "wazaa-29-as-received.txt").read_text("utf-8"))
+    document = parse_markdown((ecosystem / "wazaa-29-as-received.txt").read_text("utf-8"))
 
     assert others(find_links(document, GRAMMAR)) == [
         (Relation.COORDINATES, "ECOYSTEM#236"),
@@ -61,7 +61,7 @@ def test_evidence_is_the_label_and_the_item_or_the_item_alone_or_its_beginning()
 
     assert source[first.start : first.end] == "Uses #1"
     assert source[second.start : second.end] == "#2"
-    assert third.end - third.start == EVIDENCE_LIMIT
+    assert third.end - third.start == MAX_EVIDENCE_CHARS
     assert {first.relation, second.relation, third.relation} == {Relation.USES}
 
 
@@ -72,15 +72,15 @@ def test_a_long_remark_ends_the_list_of_items() -> None:
 
 
 def test_mentions_are_equal_if_they_name_alike_wherever_they_stand() -> None:
-    first = read_reference("#3", 0, GRAMMAR)
-    second = read_reference("#3", 3, GRAMMAR)
+    first = parse_reference("#3", 0, GRAMMAR)
+    second = parse_reference("#3", 3, GRAMMAR)
 
-    assert first == second != read_reference("FLUENCE#3", 0, GRAMMAR)
+    assert first == second != parse_reference("FLUENCE#3", 0, GRAMMAR)
     assert (first and first.start, second and second.start) == (0, 3)
 
 
 def test_a_short_name_may_have_accents() -> None:
-    own = grammar(aliases=("café",))
+    own = build_grammar(aliases=("café",))
 
     assert others(find_links("Blocked by Café#1, voilà #2, octo/é#3", own)) == [
         (Relation.DEPENDS_ON, "Café#1"),
@@ -89,7 +89,7 @@ def test_a_short_name_may_have_accents() -> None:
 
 
 def test_a_host_of_ones_own_replaces_github_com() -> None:
-    own = grammar(hosts=("git.example:8443",))
+    own = build_grammar(hosts=("git.example:8443",))
     source = "https://git.example:8443/o/r/issues/1 https://github.com/o/r/issues/2"
 
     assert [claim.mention.number for claim in find_links(source, own)] == [1]

@@ -5,14 +5,14 @@ import unicodedata
 
 import pytest
 
-from bot.text.markdown.document import SIGNS
-from bot.text.markdown.reader import read
-from bot.text.relations import grammar
-from bot.text.sentences.tokens import ITEM, NEW_LINE, tokens
+from bot.text.markdown.document import PIECE_PLACEHOLDERS
+from bot.text.markdown.reader import parse_markdown
+from bot.text.relations import build_grammar
+from bot.text.sentences.tokens import ITEM, NEW_LINE, tokenize
 from bot.vocabulary import Relation
 from tests.text.statements import find_links
 
-GRAMMAR = grammar(aliases=("wazaa",))
+GRAMMAR = build_grammar(aliases=("wazaa",))
 
 
 def links(text: str) -> list[tuple[Relation, int]]:
@@ -37,7 +37,7 @@ def test_no_character_is_or_is_folded_into_a_marker_among_the_words() -> None:
     markers = {ITEM, NEW_LINE}
     changed = "".join(filter(unicodedata.decomposition, map(chr, range(sys.maxunicode + 1))))
 
-    words = [token.word for token in tokens(" ".join([*changed, *markers]))]
+    words = [token.word for token in tokenize(" ".join([*changed, *markers]))]
 
     assert len(words) > 4_000
     assert markers.isdisjoint("".join(words))
@@ -46,7 +46,7 @@ def test_no_character_is_or_is_folded_into_a_marker_among_the_words() -> None:
 @pytest.mark.parametrize("sign", ["\x00", "\x01", "\x02"])
 @pytest.mark.parametrize("form", ["a{}b", "# a{}b", "| a{}b |\n|---|", "<div>a{}b", "*a*{}b"])
 def test_a_control_character_is_no_marker_in_a_line(sign: str, form: str) -> None:
-    (line,) = read(form.format(sign)).lines
+    (line,) = parse_markdown(form.format(sign)).lines
 
-    assert sign in SIGNS.values()
+    assert sign in PIECE_PLACEHOLDERS.values()
     assert line.text.endswith("a\ufffdb")

@@ -2,9 +2,9 @@
 
 import pytest
 
-from bot.text.markdown.reader import read
+from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline
-from bot.text.relations import grammar
+from bot.text.relations import build_grammar
 
 
 @pytest.mark.parametrize(
@@ -31,7 +31,7 @@ from bot.text.relations import grammar
     ],
 )
 def test_open_work(plan, expected):
-    entries = read_outline(read(plan), grammar()).entries
+    entries = read_outline(parse_markdown(plan), build_grammar()).entries
     unfinished = (entry for entry in entries if not entry.finished)
 
     assert [entry.words for entry in unfinished if entry.step or entry.ticked is False] == expected

@@ -3,15 +3,15 @@
 import pytest
 
 from bot.text.entries import Entry
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
-from bot.text.relations import grammar
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.relations import build_grammar
 
-GRAMMAR = grammar(aliases=("FLUENCE", "WAZAA"))
+GRAMMAR = build_grammar(aliases=("FLUENCE", "WAZAA"))
 
 
 def entries(source: str) -> tuple[Entry, ...]:
-    return outline(read(source), GRAMMAR, 80)
+    return read_entries(parse_markdown(source), GRAMMAR, 80)
 
 
 def rows(source: str) -> list[tuple[str, str, bool | None, list[int], int | None]]:

@@ -118,7 +118,7 @@ def test_words_that_only_cite_an_item_state_nothing(text: str) -> None:
 def test_list_under_blocked_by_counts_after_any_sentence(label: str, sentence: str) -> None:
     reading = parse_content(f"{label}\n\n{sentence}\n\n- #1\n- [ ] #2 Rates", GRAMMAR, plan=True)
 
-    assert [claim.mention.number for claim in reading.claims if claim.waits] == [1, 2]
+    assert [claim.mention.number for claim in reading.claims if claim.is_dependency] == [1, 2]
     assert reading.outline is None or all(
         entry.counts.name == "NOWHERE" for entry in reading.outline.entries
     )

@@ -3,23 +3,23 @@
 import pytest
 
 from bot.orchestrator.inputs.text_parsing import parse_content
-from bot.text.entries import Counts
-from bot.text.relations import grammar
+from bot.text.entries import CountsAsWork
+from bot.text.relations import build_grammar
 
 
 def work(source: str) -> str:
     """Each entry as its numbers, then ``<`` and those that it requires; ``?`` if it counts in master issues only."""
-    outline = parse_content(source, grammar(), plan=True).outline
+    outline = parse_content(source, build_grammar(), plan=True).outline
     return " ".join(
         ("+".join(str(one.number) for one in entry.stands) or ("goal" if entry.goal else "box"))
         + "".join(f"<{one.number}" for one in entry.requires)
-        + "?" * (entry.counts is Counts.IN_MASTERS)
+        + "?" * (entry.counts is CountsAsWork.IN_MASTERS)
         for entry in (outline.entries if outline else ())
     )
 
 
 def typed(source: str) -> list[str]:
-    claims = parse_content(source, grammar(), plan=True).claims
+    claims = parse_content(source, build_grammar(), plan=True).claims
     return [f"{one.relation} {one.mention.number}" for one in claims if one.relation != "relates"]
 
 
@@ -168,7 +168,7 @@ def test_what_an_entry_says_of_its_work_is_no_link_of_the_plan(
 )
 def test_boxes_under_a_heading_of_criteria_are_no_work(heading):
     source = f"{heading}\n- [x] #1 It is fast\n- [ ] #2 It fits\n## Input validation\n- [ ] #7"
-    reading = parse_content(source, grammar(), plan=True)
+    reading = parse_content(source, build_grammar(), plan=True)
     assert [criterion.ticked for criterion in reading.outline.criteria] == [True, False]
     assert [claim.mention.number for claim in reading.claims] == [7]
     assert work(source) == "7"
@@ -196,7 +196,7 @@ def test_boxes_under_a_heading_of_criteria_are_no_work(heading):
     ],
 )
 def test_list_that_only_cites_items_is_no_sign_of_a_plan(source, is_plan):
-    (entry,) = parse_content(source, grammar(), plan=True).outline.entries
+    (entry,) = parse_content(source, build_grammar(), plan=True).outline.entries
     assert entry.citing is not is_plan
 
 

@@ -5,14 +5,14 @@ import pytest
 from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.record.observed import AppSeen
 from bot.state.model import State
-from bot.text.pull_names import read_branch_number, read_title
+from bot.text.pull_names import find_issue_number_in_branch, find_issues_in_title
 from bot.vocabulary import UserId
 
 GRAMMAR = get_thread_grammar(State(), AppSeen("ecos", UserId(1), "github.com"), None)
 
 
 def claimed_by(title: str) -> list[int]:
-    return [mention.number for mention in read_title(title, GRAMMAR)]
+    return [mention.number for mention in find_issues_in_title(title, GRAMMAR)]
 
 
 @pytest.mark.parametrize(
@@ -81,4 +81,4 @@ def test_title_that_only_cites_an_issue_claims_nothing(title: str) -> None:
     ],
 )
 def test_branch_name_gives_its_first_number_that_may_be_an_issue(branch: str, number: int) -> None:
-    assert read_branch_number(branch) == number
+    assert find_issue_number_in_branch(branch) == number

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.text.same_work import measure_likeness, read_wording
+from bot.text.same_work import measure_similarity, prepare_title
 
 
 @pytest.mark.parametrize(
@@ -31,4 +31,4 @@ from bot.text.same_work import measure_likeness, read_wording
     ],
 )
 def test_line_and_title_match_only_if_they_name_the_same_work(line, title, is_same):
-    assert bool(measure_likeness(read_wording(line), read_wording(title))) is is_same
+    assert bool(measure_similarity(prepare_title(line), prepare_title(title))) is is_same

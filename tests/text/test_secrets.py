@@ -4,8 +4,8 @@ import json
 
 import pytest
 
-from bot.text.fingerprints import recognize_values
-from bot.text.secrets import Secrets, read_secrets
+from bot.text.fingerprints import find_fingerprinted_values
+from bot.text.secrets import SecretScanner, extract_secrets
 
 VALUE = "madeup4471902356q"
 NOISE = "q7Zr4Lw9" * 8
@@ -36,8 +36,8 @@ PEM = f"{BEGIN}\n{NOISE}\n{NOISE[::-1]}\nAb==\n{END}"
     ids=lambda text: text[:12],
 )
 def test_a_secret_in_a_variable_is_found_and_masked(name: str, value: str, secret: str) -> None:
-    secrets = Secrets(read_secrets({name: value}))
-    assert secrets.find_known(f"a {secret} b") == {secret}
+    secrets = SecretScanner(extract_secrets({name: value}))
+    assert secrets.find_given_values(f"a {secret} b") == {secret}
     assert secrets.mask(f"a {secret} b") == "a *** b"
 
 
@@ -60,7 +60,7 @@ def test_a_secret_in_a_variable_is_found_and_masked(name: str, value: str, secre
 )
 def test_an_ordinary_setting_is_no_secret(setting: str) -> None:
     name, _, value = setting.partition("=")
-    assert Secrets(read_secrets({name: value})).find(setting) == set()
+    assert SecretScanner(extract_secrets({name: value})).find(setting) == set()
 
 
 @pytest.mark.parametrize(
@@ -74,22 +74,25 @@ def test_an_ordinary_setting_is_no_secret(setting: str) -> None:
     ids=lambda key: key[:6],
 )
 def test_an_unknown_key_of_a_well_known_form_is_masked(key: str) -> None:
-    assert Secrets().find(f'a="{key}"') == {key}
-    assert Secrets().find_known(key) == set()
-    assert Secrets().mask(f"a\\n{key} b") == "a\\n*** b"
+    assert SecretScanner().find(f'a="{key}"') == {key}
+    assert SecretScanner().find_given_values(key) == set()
+    assert SecretScanner().mask(f"a\\n{key} b") == "a\\n*** b"
 
 
 def test_code_about_keys_has_no_secret() -> None:
     code = f"startswith('{BEGIN}') {END} task-{NOISE} sk-fading-circle ghp_{'x' * 36}"
-    assert Secrets([PEM.replace("q", "p")]).find(code) == set()
+    assert SecretScanner([PEM.replace("q", "p")]).find(code) == set()
 
 
 def test_secrets_that_overlap_leave_no_rest() -> None:
-    assert Secrets(["madeup4471", "4471902356q"]).mask(f"{VALUE}, {VALUE}") == "***, ***"
+    assert SecretScanner(["madeup4471", "4471902356q"]).mask(f"{VALUE}, {VALUE}") == "***, ***"
 
 
 def test_fingerprints_recognize_only_values_that_are_too_long_to_guess() -> None:
-    fingerprints = Secrets([VALUE, VALUE[:15]]).take_fingerprints()
+    fingerprints = SecretScanner([VALUE, VALUE[:15]]).compute_fingerprints()
     assert len(fingerprints) == 1
     assert VALUE[-8:] not in str(fingerprints)
-    assert [*recognize_values(f"{VALUE} x{VALUE[1:]} ={VALUE}", fingerprints)] == [VALUE, VALUE]
+    assert [*find_fingerprinted_values(f"{VALUE} x{VALUE[1:]} ={VALUE}", fingerprints)] == [
+        VALUE,
+        VALUE,
+    ]

@@ -4,14 +4,14 @@ from collections.abc import Callable
 
 import pytest
 
-from bot.text.markdown.blocks import LINE_LIMIT
+from bot.text.markdown.blocks import MAX_PARSED_LINES
 from bot.text.section import (
-    Standing,
-    Unplaceable,
-    section_in,
-    with_section,
-    with_sections_of,
-    without_sections,
+    SectionContent,
+    SectionPlacementError,
+    copy_sections,
+    find_section,
+    set_section,
+    strip_sections,
 )
 
 NAME = "link-theory"
@@ -34,7 +34,7 @@ WRAPPED = {
 
 
 def marked(content: str) -> str:
-    return with_section(None, NAME, content)
+    return set_section(None, NAME, content)
 
 
 OWN, OTHERS = marked("one\n- open"), marked("of another issue")
@@ -66,40 +66,40 @@ def test_a_quotation_in_code_is_a_persons_wherever_it_stands(
     if wrapped != UNENDED:
         orders.append(f"As ecos said:\n\n{quotation}\n\n{{}}")
 
-    assert section_in(quotation, NAME) is None
-    assert with_section(quotation, NAME, None) == without_sections(quotation) == quotation
+    assert find_section(quotation, NAME) is None
+    assert set_section(quotation, NAME, None) == strip_sections(quotation) == quotation
     for order in (one.replace("\n", newline) for one in orders):
         body = order.format(OWN.replace("\n", newline))
-        assert section_in(body, NAME) == Standing("one\n- open", intact=True)
-        assert with_section(body, NAME, "one\n- open") == body
-        assert with_section(body, NAME, "new") == order.format(marked("new").replace("\n", newline))
-        assert without_sections(body) == order.replace(f"{newline * 2}{{}}", "")
+        assert find_section(body, NAME) == SectionContent("one\n- open", intact=True)
+        assert set_section(body, NAME, "one\n- open") == body
+        assert set_section(body, NAME, "new") == order.format(marked("new").replace("\n", newline))
+        assert strip_sections(body) == order.replace(f"{newline * 2}{{}}", "")
 
 
 def test_a_first_section_goes_before_a_quotation_that_nobody_ended() -> None:
     body = f"As ecos said:\n\n```\n{OTHERS}"
 
-    assert with_section(body, NAME, "new") == f"{marked('new')}\n\n{body}"
+    assert set_section(body, NAME, "new") == f"{marked('new')}\n\n{body}"
 
 
 def test_a_first_section_goes_before_a_lone_marker_that_would_take_the_gap_in() -> None:
     body = f"Plan\n{marked('').splitlines()[0]}"
 
-    assert with_section(body, NAME, "new") == f"{marked('new')}\n\n{body}"
+    assert set_section(body, NAME, "new") == f"{marked('new')}\n\n{body}"
 
 
 def test_what_ecos_wrote_elsewhere_stays_where_a_person_put_it() -> None:
     body = f"Plan\n\n{OWN}\n\nThere it says:\n\n{OTHERS}\n\nI object."
 
-    assert with_section(body, NAME, "new") == body.replace(OWN, marked("new"))
-    assert with_section(body, NAME, None) == body.replace(f"\n\n{OWN}", "")
-    assert "another" not in without_sections(body), "nobody's words are read from it"
+    assert set_section(body, NAME, "new") == body.replace(OWN, marked("new"))
+    assert set_section(body, NAME, None) == body.replace(f"\n\n{OWN}", "")
+    assert "another" not in strip_sections(body), "nobody's words are read from it"
 
 
 def test_a_copy_of_what_is_to_be_written_goes() -> None:
     body = f"Plan\n\n{OWN}\n\n{marked('new')}\n\nEnd"
 
-    assert with_section(body, NAME, "new") == f"Plan\n\n{marked('new')}\n\nEnd"
+    assert set_section(body, NAME, "new") == f"Plan\n\n{marked('new')}\n\nEnd"
 
 
 @pytest.mark.parametrize(
@@ -107,79 +107,79 @@ def test_a_copy_of_what_is_to_be_written_goes() -> None:
 )
 @pytest.mark.parametrize("below", ["", "\n\n<code>b</code>"])
 def test_html_that_shows_what_stands_in_it_is_no_code(html: str, below: str) -> None:
-    assert section_in(f"{html}\n{OWN}{below}", NAME) == Standing("one\n- open", intact=True)
+    assert find_section(f"{html}\n{OWN}{below}", NAME) == SectionContent("one\n- open", intact=True)
 
 
 def test_what_html_would_swallow_stays_in_place_after_a_gap() -> None:
     body = f"<div>\n{OWN}\n</div>"
-    after = with_section(body, NAME, "new")
+    after = set_section(body, NAME, "new")
 
     assert after == f"<div>\n\n\n{marked('new')}\n</div>"
-    assert without_sections(after) == without_sections(body)
+    assert strip_sections(after) == strip_sections(body)
 
 
 def test_the_markers_around_an_inner_section_do_not_come_together() -> None:
     first, last = OTHERS.split("\n")[0], OTHERS.split("\n")[-1]
     body = f"{first}\n</pre>\n{OWN}\n{last}"
-    after = with_section(body, NAME, "new")
+    after = set_section(body, NAME, "new")
 
-    assert section_in(after, NAME) == Standing("new", intact=True)
-    assert without_sections(after) == without_sections(body) == f"{first}\n</pre>\n\n{last}"
+    assert find_section(after, NAME) == SectionContent("new", intact=True)
+    assert strip_sections(after) == strip_sections(body) == f"{first}\n</pre>\n\n{last}"
 
 
 def test_a_marker_in_a_persons_code_ends_no_section() -> None:
     edited = rows(OWN.replace("open", "mine"), 0, -1)
     body = f"{edited}\n\n```\n{OWN.split(chr(10))[-1]}\n```"
 
-    assert section_in(body, NAME) is None
-    assert with_section(body, NAME, "new") == f"{body}\n\n{marked('new')}"
+    assert find_section(body, NAME) is None
+    assert set_section(body, NAME, "new") == f"{body}\n\n{marked('new')}"
 
 
 @pytest.mark.parametrize("mine", ["```\nmy code", "<!-- my note", "<pre>\nmy code"])
 def test_code_that_somebody_began_in_a_section_and_did_not_end_is_an_edit_of_it(mine: str) -> None:
     body = OWN.replace("- open", mine)
 
-    assert section_in(body, NAME) == Standing(f"one\n{mine}", intact=False)
-    assert with_section(body, NAME, "new") == marked("new")
+    assert find_section(body, NAME) == SectionContent(f"one\n{mine}", intact=False)
+    assert set_section(body, NAME, "new") == marked("new")
 
 
 def test_nothing_is_written_that_would_show_a_persons_quotation_as_a_section() -> None:
     body = f"{OWN.replace('- open', '```')}\n\nAs ecos said:\n\n{OTHERS}"
 
-    assert "another" in without_sections(body)
-    with pytest.raises(Unplaceable, match="would not be the same"):
-        with_section(body, NAME, "new")
+    assert "another" in strip_sections(body)
+    with pytest.raises(SectionPlacementError, match="would not be the same"):
+        set_section(body, NAME, "new")
 
 
 def test_what_goes_is_emptied_where_lone_markers_would_come_together_without_it() -> None:
     first, last = OTHERS.split("\n")[0], OTHERS.split("\n")[-1]
     body = f"{first}\nmine\n{OWN}\n{last}"
-    after = with_section(body, NAME, None)
+    after = set_section(body, NAME, None)
 
     assert after == body.replace(OWN, marked(""))
-    assert without_sections(after) == without_sections(body)
+    assert strip_sections(after) == strip_sections(body)
 
 
 def test_a_copy_stays_where_a_gap_would_come_together_without_it() -> None:
-    draft = with_section(None, "draft", "D")
+    draft = set_section(None, "draft", "D")
     body = f"Plan\n\n{OWN}\nmine\n{OWN}\n{draft}"
-    after = with_section(body, NAME, "new")
+    after = set_section(body, NAME, "new")
 
     assert after == body.replace(OWN, marked("new"), 1)
-    assert without_sections(after) == without_sections(body) == "Plan\nmine\n\n"
+    assert strip_sections(after) == strip_sections(body) == "Plan\nmine\n\n"
 
 
 def test_a_persons_words_stand_alone_where_a_section_would_not_be_known_beside_them() -> None:
     edited = OWN.replace("- open", "```\nmine")
     words = "Words\n\n```\ncode"
 
-    assert with_sections_of(edited, "Words") == f"Words\n\n{edited}"
-    assert with_sections_of(edited, words) == words
+    assert copy_sections(edited, "Words") == f"Words\n\n{edited}"
+    assert copy_sections(edited, words) == words
 
 
 def test_in_a_body_of_very_many_lines_the_first_ones_are_looked_at() -> None:
     quotation = f"```\n{OTHERS}\n```\n"
-    many = "\n" * LINE_LIMIT
+    many = "\n" * MAX_PARSED_LINES
 
-    assert without_sections(quotation + many) == quotation + many
-    assert "another" not in without_sections(many + quotation), "as if nobody had quoted it"
+    assert strip_sections(quotation + many) == quotation + many
+    assert "another" not in strip_sections(many + quotation), "as if nobody had quoted it"

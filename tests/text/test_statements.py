@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.text.links import in_pull_request
+from bot.text.links import apply_closing_keywords
 from tests.text.spelt import GRAMMAR, said
 from tests.text.statements import find_links
 
@@ -152,11 +152,11 @@ CLOSED: dict[str, list[int]] = {
 def test_a_keyword_overrides_its_sentence_only_where_github_closes() -> None:
     claims = {text: find_links(text, GRAMMAR) for text in CLOSED}
     closed = {
-        text: [one.mention.number for one in in_pull_request(found) if one.closes]
+        text: [one.mention.number for one in apply_closing_keywords(found) if one.is_closing]
         for text, found in claims.items()
     }
 
     assert closed == CLOSED
     assert [
-        text for text in CLOSED if not CLOSED[text] and any(one.closes for one in claims[text])
+        text for text in CLOSED if not CLOSED[text] and any(one.is_closing for one in claims[text])
     ] == []

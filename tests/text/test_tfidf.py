@@ -4,13 +4,15 @@ import unicodedata
 
 import pytest
 
-from bot.text.tfidf import Index, terms
+from bot.text.tfidf import TfidfIndex, count_terms
 
 TITLES = ("Parse comments", "Render comments", "Delete comments", "Parse dates", "Dark theme")
 
 
 def found(query: str, *titles: str) -> list[tuple[str, float]]:
-    return Index((title, terms(title)) for title in titles or TITLES).search(terms(query))
+    return TfidfIndex((title, count_terms(title)) for title in titles or TITLES).search(
+        count_terms(query)
+    )
 
 
 def test_rare_words_weigh_more_and_equal_scores_keep_their_order() -> None:
@@ -21,9 +23,11 @@ def test_rare_words_weigh_more_and_equal_scores_keep_their_order() -> None:
 
 
 def test_a_title_counts_more_than_a_body() -> None:
-    index = Index([("body", terms("Cache", "ledger")), ("title", terms("Ledger", "cache"))])
+    index = TfidfIndex(
+        [("body", count_terms("Cache", "ledger")), ("title", count_terms("Ledger", "cache"))]
+    )
 
-    assert [key for key, _ in index.search(terms("ledger"))] == ["title", "body"]
+    assert [key for key, _ in index.search(count_terms("ledger"))] == ["title", "body"]
 
 
 @pytest.mark.parametrize("query", ["", "the", "#12 @comments https://dark.example/theme", "Zebra"])

@@ -2,7 +2,7 @@
 
 import pytest
 
-from bot.text.sentences.titles import announces_discussion, names_standing_list
+from bot.text.sentences.titles import is_dashboard_title, is_discussion_title
 
 
 @pytest.mark.parametrize(
@@ -19,7 +19,7 @@ from bot.text.sentences.titles import announces_discussion, names_standing_list
     ],
 )
 def test_only_a_tag_announces_a_discussion(title, is_discussion):
-    assert announces_discussion(title) is is_discussion
+    assert is_discussion_title(title) is is_discussion
 
 
 @pytest.mark.parametrize(
@@ -34,4 +34,4 @@ def test_only_a_tag_announces_a_discussion(title, is_discussion):
     ],
 )
 def test_only_the_name_of_a_list_makes_a_standing_list(title, is_list):
-    assert names_standing_list(title) is is_list
+    assert is_dashboard_title(title) is is_list

@@ -29,7 +29,7 @@ from bot.record.inbound import (
 )
 from bot.record.link import Link
 from bot.record.text import make_salted_text
-from bot.text.section import with_section
+from bot.text.section import set_section
 from bot.vocabulary import (
     CommentId,
     DeliveryId,
@@ -217,7 +217,7 @@ def test_an_edit_tells_whether_the_body_was_rewritten(
     assert inbound("pull_request", pull_request).rewritten is rewritten
 
 
-SECTIONED = with_section("Old words", "link-theory", "Depends on WAZAA#1")
+SECTIONED = set_section("Old words", "link-theory", "Depends on WAZAA#1")
 
 
 def test_a_section_of_ours_is_nobodys_words() -> None:
@@ -227,7 +227,7 @@ def test_a_section_of_ours_is_nobodys_words() -> None:
     assert isinstance(told, Translated)
     assert "Old words" in [text.content for text in told.texts]
     assert not [text for text in told.texts if "WAZAA#1" in text.content]
-    alone = payload("opened", issue=ISSUE | {"body": with_section(None, "link-theory", "x")})
+    alone = payload("opened", issue=ISSUE | {"body": set_section(None, "link-theory", "x")})
     assert inbound("issues", alone).item.body is None
 
 

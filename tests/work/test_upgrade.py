@@ -6,7 +6,7 @@ from bot.orchestrator.decide import decision_worker
 from bot.orchestrator.rules import link
 from bot.orchestrator.sync.earlier_entries import ENTRIES_RULES_VERSION
 from bot.text import outline
-from bot.text.headings import Topic
+from bot.text.headings import HeadingTopic
 from bot.text.plan import topics
 from bot.vocabulary import HOUR
 from tests.replica.harness import ReplicaHarness
@@ -60,7 +60,7 @@ def test_dependency_that_an_earlier_version_copied_to_github_stays(monkeypatch):
 def test_dependency_of_a_former_part_on_its_plan_is_not_copied_to_github(monkeypatch):
     with monkeypatch.context() as earlier:
         earlier.setattr(decision_worker, "RULES_VERSION", ENTRIES_RULES_VERSION - 1)
-        earlier.setattr(topics, "topic_of", lambda _: Topic.WORK)
+        earlier.setattr(topics, "classify_heading", lambda _: HeadingTopic.WORK)
         harness = ReplicaHarness()
         harness.rewrite("anna", "WAZAA#29", "## Scope\n- #31")
         harness.flow()

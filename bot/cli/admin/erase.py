@@ -25,7 +25,7 @@ from bot.record.text import Place
 from bot.state.feature_tables.sessions import SESSIONS
 from bot.state.fold.erasing import list_dependent_crew_places
 from bot.state.model import State
-from bot.text.escape import quoted
+from bot.text.escape import quote_as_code
 from bot.vocabulary import TextId
 
 # The part of `ecos erase` for sessions: their documents are not in the ledger.
@@ -44,7 +44,7 @@ def preview(environment: Mapping[str, str], sessions: Iterable[str], most: int) 
         show(f"Session {name} of {seen['item']}: {contents(seen) or 'no notes'}")
         texts = [*(one["text"] for kind in LISTS for one in seen[kind]), seen.get("pad")]
         for text in filter(None, texts[:most]):
-            show(f"    {quoted(text)}")
+            show(f"    {quote_as_code(text)}")
 
 
 def erase(environment: Mapping[str, str], sessions: Iterable[str]) -> None:
@@ -120,7 +120,7 @@ def texts_at(place: Place, state: State, history: Reading) -> tuple[TextId, ...]
 
 def _preview(meant: Selection, history: Reading) -> Iterator[str]:
     """Texts that are the same are shown once."""
-    words = dict.fromkeys(quoted(history.text(text) or "") for text in meant.texts)
+    words = dict.fromkeys(quote_as_code(history.text(text) or "") for text in meant.texts)
     different = f", {len(words)} of them different" if len(words) < len(meant.texts) else ""
     yield f"{meant.name}: {len(meant.texts)} texts{different}"
     yield from (f"    {one}" for one in list(words)[:SHOWN])

@@ -10,7 +10,7 @@ from bot.features.claims.runs.operations import INSPECT, REQUEST
 from bot.features.claims.runs.service.issue_text import hash_issue_text
 from bot.runner.parts import RunnerParts
 from bot.system.terminal import has_terminal
-from bot.text.hidden import without_hidden
+from bot.text.hidden import strip_hidden_text
 from bot.vocabulary import IssueRef, RepoName
 
 
@@ -92,7 +92,7 @@ def _ask_for_approval(issue: runs.Candidate) -> bool:
     if issue.unapproved is None:
         return True
     author = issue.unapproved.author or "a deleted account"
-    text = f"{one_line(issue.title)}\n\n{without_hidden(issue.unapproved.body)}".strip()
+    text = f"{one_line(issue.title)}\n\n{strip_hidden_text(issue.unapproved.body)}".strip()
     show(
         f"{issue.item} is by {author}. Nobody with triage rights has approved this text:", err=True
     )

@@ -10,7 +10,7 @@ from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.state.repo_settings import get_blocked_label
 from bot.state.views import get_issue_ref
-from bot.text.skills import label_digest
+from bot.text.skills import hash_label
 from bot.vocabulary import IssueId, ItemState, Relation
 
 LISTED = 50
@@ -36,7 +36,7 @@ def _has_unproven_label(item: IssueId, state: State) -> bool:
     if not _is_open_and_adopted(item, state) or (item, BLOCKED_LABEL) in state.own:
         return False
     label = get_blocked_label(state, item.repo)
-    return label is not None and label_digest(label) in get_stored_marks(item, state).marks.labels
+    return label is not None and hash_label(label) in get_stored_marks(item, state).marks.labels
 
 
 def _is_unproven_relation(link: Link, state: State) -> bool:

@@ -33,7 +33,7 @@ from bot.record.payload import Decided
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.system.garbage_collector import pause_garbage_collector
-from bot.text.mentions import read_reference
+from bot.text.mentions import parse_reference
 from bot.vocabulary import Index, Instant, IssueId, UserId
 
 
@@ -56,7 +56,7 @@ class Opened:
     def meant(self, words: str) -> IssueId:
         """The item that ``words`` name: ``REPO#12``, ``ALIAS#12``, ``owner/repo#12`` or its URL. Raises UserMistake."""
         grammar = name_lookup.get_thread_grammar(self.state, app_of(self.state), None)
-        mention = read_reference(bare(words), 0, grammar)
+        mention = parse_reference(bare(words), 0, grammar)
         if mention is None:
             raise UserMistake(
                 f"{words!r} names no item of a repository that ecos knows: write REPO#12, owner/repo#12 or its URL"

@@ -14,7 +14,7 @@ from immutables import Map
 
 from bot.config.plain_text import unquoted
 from bot.system.clock import wall_clock
-from bot.text.address import is_hidden
+from bot.text.address import is_hidden_character
 from bot.vocabulary import DAY, HOUR, Instant, IssueRef, Permission, RepoName
 
 UNITS = {"d": DAY, "h": HOUR, "m": 60_000, "s": 1_000}
@@ -82,7 +82,9 @@ def show_result(result: object, lines: Iterable[str] = ()) -> None:
 
 
 def visible(text: str) -> str:
-    return "".join("·" if is_hidden(letter) else letter for letter in text.replace("\r", ""))
+    return "".join(
+        "·" if is_hidden_character(letter) else letter for letter in text.replace("\r", "")
+    )
 
 
 def marked(text: str, margin: str = "") -> str:

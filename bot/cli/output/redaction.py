@@ -9,7 +9,7 @@ from bot.config.given import webhook_secrets
 from bot.config.values import is_path
 from bot.config.variables import KEY, KEY_PATH, USER_TOKENS
 from bot.crews.settings import HIDDEN
-from bot.text.secrets import Secrets
+from bot.text.secrets import SecretScanner
 
 _SECRETS = re.compile(
     r"-----BEGIN [A-Z0-9 ]+-----.*?(?:-----END [A-Z0-9 ]+-----|\Z)"
@@ -20,7 +20,7 @@ _SECRETS = re.compile(
     r"|(?<=\b[Bb]earer )[\w.~+/=-]+",
     re.DOTALL,
 )
-"""Wider than the forms of ``Secrets``, since a wrong match here stops no work."""
+"""Wider than the forms of ``SecretScanner``, since a wrong match here stops no work."""
 _SHORTEST = 4
 """Shorter secrets are not removed, since that would hide half the log."""
 
@@ -43,7 +43,7 @@ class Redaction:
     def __call__(self, text: str) -> str:
         for secret in self._secrets:
             text = text.replace(secret, HIDDEN)
-        return Secrets().mask(_SECRETS.sub(HIDDEN, text), HIDDEN)
+        return SecretScanner().mask(_SECRETS.sub(HIDDEN, text), HIDDEN)
 
     def cleaned(self, value: Any) -> Any:
         """The same for the values of a line of the log."""

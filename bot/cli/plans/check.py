@@ -33,9 +33,9 @@ from bot.record.observed import AppSeen
 from bot.record.policy import Policy
 from bot.state.model import State
 from bot.system.clock import wall_clock
-from bot.text.escape import inert
-from bot.text.mentions import read_reference
-from bot.text.relations import grammar
+from bot.text.escape import escape_for_github
+from bot.text.mentions import parse_reference
+from bot.text.relations import build_grammar
 from bot.vocabulary import (
     CheckLevel,
     IssueId,
@@ -106,7 +106,7 @@ def _token(settings: Settings, environment: Environment) -> Token:
 
 
 def _meant(words: str, settings: Settings) -> IssueRef:
-    mention = read_reference(bare(words), 0, grammar(hosts=(settings.github_host,)))
+    mention = parse_reference(bare(words), 0, build_grammar(hosts=(settings.github_host,)))
     if mention is None or mention.owner is None or mention.repo is None:
         raise click.UsageError(f"{words!r} names no pull request: write 'OWNER/REPO#12' or its URL")
     return IssueRef(RepoName(mention.owner, mention.repo), mention.number)
@@ -214,6 +214,6 @@ def _tell_workflow(runs: list[CheckRun], notes: list[str], environment: Environm
             annotate(remark.level, remark.title, remark.message)
         level = "error" if run.conclusion is Conclusion.FAILURE else "notice"
         annotate(level, run.name, run.title)
-        summarize(environment, f"### {run.name}: {inert(run.title)}\n\n{run.summary}\n")
+        summarize(environment, f"### {run.name}: {escape_for_github(run.title)}\n\n{run.summary}\n")
     for note in notes:
         annotate("warning", "ecos check", note)

@@ -39,8 +39,8 @@ from bot.record.inbound import Inbound
 from bot.record.payload import Decided, Received
 from bot.state.repo_settings import list_masters_in_order
 from bot.state.views import get_issue_ref
-from bot.text.escape import quoted
-from bot.text.section import section_in, without_sections
+from bot.text.escape import quote_as_code
+from bot.text.section import find_section, strip_sections
 from bot.vocabulary import Language
 
 TIMEOUT = 600
@@ -111,7 +111,7 @@ def docs(environment: Mapping[str, str], words: Sequence[str], *, if_empty: str 
         return {**reply, "ok": False, "message": f"Nothing is proposed: {why}"}
     with opened(environment) as ledger:
         reply["message"] = replies.render_reply(messages, ledger.audience())
-    if (proposal := section_in(reply["message"], "draft")) is not None:
+    if (proposal := find_section(reply["message"], "draft")) is not None:
         reply |= {"text": proposal.content, "message": _outcome(SyncOutcome.PROPOSED, draft)}
         if words[0] == "split" and not has_checkboxes(proposal.content):
             reply["message"] = f"Posted in the issue. `ecos reject {draft}` discards it."
@@ -133,7 +133,7 @@ def _failure(report: CrewReported, reply: Reply) -> Iterator[str]:
     if report.trouble and report.fault is CrewFault.ABSENT:
         yield f"{report.trouble}."  # ecos's own words, with a command to copy
     elif report.trouble:
-        yield f"The error: {quoted(report.trouble, len(report.trouble))}"
+        yield f"The error: {quote_as_code(report.trouble, len(report.trouble))}"
 
 
 def _lacks_issue(environment: Mapping[str, str], words: Sequence[str]) -> bool:
@@ -229,7 +229,7 @@ def _citing(environment: Mapping[str, str]) -> Iterator[str]:
     with opened(environment) as found:
         for item in dict.fromkeys(list_masters_in_order(found.state)):
             known = found.state.items.get(item)
-            text = without_sections(found.history.text(known.body)) if known and known.body else ""
+            text = strip_sections(found.history.text(known.body)) if known and known.body else ""
             if find_references(text) or find_unparsed_entries(text):
                 yield str(get_issue_ref(found.state, item))
 

@@ -39,7 +39,7 @@ from bot.record.inbound import RepositorySnapshot
 from bot.state.feature_tables.plans import TRACKED_MASTERS
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.text.mentions import Mention, most_mentions
+from bot.text.mentions import Mention, count_possible_mentions
 from bot.vocabulary import Instant, IssueId, IssueRef, Relation, RepoId, RepoName
 from bot.work.plan import find_remaining_items
 from bot.work.status import build_work_for_readers
@@ -161,7 +161,7 @@ class PlanReader:
         self, home: RepositorySnapshot, texts: list[str], *, plain: bool, plan: bool
     ) -> list[IssueRef]:
         """What ``texts`` link to; ``plain``: also what they only mention. ``plan``: also what they list."""
-        texts = [*filter(most_mentions, texts)]
+        texts = [*filter(count_possible_mentions, texts)]
         scanner = self._scanner
         await scanner.prefetch_named_repositories(home, texts)
         assert scanner.around.app is not None

@@ -26,8 +26,8 @@ from bot.state.feature_tables.repairs import (
     list_open_repair_requests,
 )
 from bot.state.feature_tables.run_requests import RUN_REQUESTS
-from bot.text.hidden import without_hidden
-from bot.text.markdown.strip import without_markup
+from bot.text.hidden import strip_hidden_text
+from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Permission
 from bot.work.reasons import Status
 from bot.work.status import is_workable
@@ -60,7 +60,7 @@ async def _show_issue(viewer: Viewer, request: Request) -> Data:
     return {
         **_describe_text(viewer, item, with_note=False),
         "status": standing.status.value,
-        "reasons": [without_markup(reason) for reason in reasons],
+        "reasons": [strip_markdown(reason) for reason in reasons],
         "is_plan": item in work.masters,
         "buttons": buttons | {"run": buttons["run"] or is_withdrawn},
         "base_fails": runs_alone and is_base_failing(item.repo, parts.state),
@@ -90,7 +90,7 @@ def _describe_text(viewer: Viewer, item: IssueId, *, with_note: bool) -> Data:
     return {
         "item": viewer.item(item),
         "author": _name_author(issue.author),
-        "text": without_hidden(seal.removed() if seal else body).strip(),
+        "text": strip_hidden_text(seal.removed() if seal else body).strip(),
         "version": hash_issue_text(audience.words(issue.title) or "", body),
     }
 

@@ -16,7 +16,7 @@ from bot.orchestrator.say.audience import get_other_end
 from bot.orchestrator.say.item_terms import get_creation_sort_key
 from bot.record.link import Link
 from bot.state.visibility import may_link_items
-from bot.text.words import keys
+from bot.text.words import extract_keywords
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 
 ISSUES = 20
@@ -101,8 +101,12 @@ async def _with_released_fields(viewer: Viewer, request: Request) -> Data:
 
 def _shared(pair: Data) -> list[str]:
     """The words of the first title that the other has too."""
-    theirs = {*keys(pair["other"]["title"])}
-    return [word for word in pair["item"]["title"].split() if theirs.intersection(keys(word))]
+    theirs = {*extract_keywords(pair["other"]["title"])}
+    return [
+        word
+        for word in pair["item"]["title"].split()
+        if theirs.intersection(extract_keywords(word))
+    ]
 
 
 async def _answer(viewer: Viewer, request: Request) -> None:

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from bot.dashboard.page import Data
 from bot.github.files.comparison import ChangedFile
-from bot.text.address import is_hidden
+from bot.text.address import is_hidden_character
 
 if TYPE_CHECKING:
     from pygments.lexer import Lexer
@@ -129,7 +129,7 @@ def _mark_hidden(style: str, text: str) -> Iterator[tuple[str, str]]:
     """Split ``text`` at its hidden characters, which get the style ``hidden``."""
     start = 0
     for match in _UNUSUAL.finditer(text):
-        if is_hidden(match[0]) or match[0] == "\r":  # Some languages end a line there.
+        if is_hidden_character(match[0]) or match[0] == "\r":  # Some languages end a line there.
             yield style, text[start : match.start()]
             yield "hidden", f"<U+{ord(match[0]):04X}>"
             start = match.end()

@@ -8,7 +8,7 @@ from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_p
 from bot.record.kind import kind
 from bot.record.leaving import RepliesKept, ThreadLeft
 from bot.record.message import Message
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 
 
 @kind("adoption-confirmed")
@@ -36,7 +36,7 @@ class StopRefused(Message):
     failed: ClassVar[bool] = True
 
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 MESSAGE_RENDERERS = (
     MessageRenderer(

@@ -25,10 +25,10 @@ from bot.state.feature_tables.approvals import (
     TextApproved,
 )
 from bot.state.model import State
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import IssueId, Permission
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,7 +21,7 @@ from bot.state.feature_tables.approvals import (
 )
 from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
-from bot.text.skills import label_digest, name_digest
+from bot.text.skills import hash_exact_label_name, hash_label
 from bot.vocabulary import ItemKind, Permission
 
 
@@ -75,7 +75,7 @@ def approve_by_label(inbound: Inbound, situation: Situation) -> Decision:
     ):
         return EMPTY_DECISION
     outcome = decide_approval(
-        item.id, Approval(approver, item.updated_at, label_digest(label)), state
+        item.id, Approval(approver, item.updated_at, hash_label(label)), state
     )
     if isinstance(outcome, TextApproved):
         return Decision((outcome,))
@@ -93,7 +93,7 @@ def _find_added_approval_label(inbound: Inbound, state: State) -> str | None:
     label = state.policy.agent_rules.label
     if label is None or not isinstance(inbound, ItemWritten):
         return None
-    is_set = inbound.item.kind is ItemKind.ISSUE and inbound.label == name_digest(label)
+    is_set = inbound.item.kind is ItemKind.ISSUE and inbound.label == hash_exact_label_name(label)
     return label if is_set else None
 
 

@@ -23,7 +23,7 @@ from bot.state.feature_tables.runs import (
     needs_person_to_rerun,
 )
 from bot.state.model import State
-from bot.text.plain import shortened
+from bot.text.plain import truncate_line
 from bot.text.templates import Markdown
 from bot.vocabulary import IssueId
 
@@ -112,6 +112,6 @@ def build_check_template_values(signal: Signal, audience: Audience) -> dict[str,
     return {
         **cause,
         "repository": audience.render_repo_name(pull.repo),
-        "check": shortened((name or "").strip(), MAX_CHECK_NAME_LENGTH),
+        "check": truncate_line((name or "").strip(), MAX_CHECK_NAME_LENGTH),
         "address": Markdown(f"{audience.pages}/{repository}/{page}"),
     }

@@ -31,7 +31,7 @@ from bot.orchestrator.inputs.situation import Situation
 from bot.record.inbound import RepositorySnapshot
 from bot.record.message import MistakeKind, MistakeNoted
 from bot.state.model import State
-from bot.text.escape import QUOTE_LIMIT
+from bot.text.escape import MAX_QUOTE_CHARS
 from bot.text.mentions import Mention
 from bot.vocabulary import FOREVER, Duration, Instant, IssueId, Permission, RepoId
 
@@ -81,7 +81,7 @@ def _parse_arguments_with_rule(filling: ArgumentParser) -> Arguments:
         raise filling.build_error(MistakeKind.UNKNOWN_OPTION, word, suggestion)
     start = filling.line.start
     end = filling.line.end
-    end = min(end, start + QUOTE_LIMIT)
+    end = min(end, start + MAX_QUOTE_CHARS)
     raise CommandSyntaxError(
         Mistake(MistakeKind.MISSING_ARGUMENT, start, end, filling.command, "|".join(rules))
     )

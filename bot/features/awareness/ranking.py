@@ -20,11 +20,11 @@ from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.attempts import AGENT_RUNS
 from bot.state.feature_tables.holds import HOLD_TABLES, find_open_question
 from bot.state.feature_tables.run_requests import lacks_required_label
-from bot.text.escape import quoted
-from bot.text.templates import Markdown, Texts
+from bot.text.escape import quote_as_code
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Instant, IssueId, Language
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 MAX_BRIEF_LINES = 7
 MAX_LINES_PER_RULE = 3
 MAX_NAMED_ITEMS = 3
@@ -291,7 +291,7 @@ def render_signal(
         question = find_open_question(signal.item, audience.state)
         question_text = audience.words(question.text) if question else None
         values["asker"] = str(question.by) if question else ""
-        values["words"] = Markdown(quoted(question_text) if question_text else "")
+        values["words"] = Markdown(quote_as_code(question_text) if question_text else "")
     elif signal.rule not in _RULES_WITHOUT_ITEM_LIST:
         names = Markdown(", ").join(map(audience.render_item_link, evidence[:MAX_NAMED_ITEMS]))
         unnamed_count = (

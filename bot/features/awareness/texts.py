@@ -16,10 +16,10 @@ from bot.record.fact import IdleObserved
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.repo_settings import find_master_issues
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import FOREVER, Instant, IssueId
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 @kind("silence-confirmed")

@@ -40,15 +40,15 @@ from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.repo_settings import should_close_issues
 from bot.state.visibility import may_readers_know
-from bot.text.links import in_pull_request
-from bot.text.templates import Texts
+from bot.text.links import apply_closing_keywords
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import Instant, IssueId, ItemState, Permission, Relation
 from bot.work.closing import determine_closer_without_keyword
 from bot.work.endings import is_done
 from bot.work.grounds import find_status_inputs
 from bot.work.status import build_work_for_readers, is_workable
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 MAX_ISSUES_CLOSED_PER_PULL = 50
 """The maximum number of issues that the description of one pull request can close."""
 
@@ -254,11 +254,13 @@ async def _find_issues_github_leaves_open(
     reading = (await fetcher.read_texts(text_request)).readings.get(body, EMPTY_PARSED_TEXT)
     closed_by_other_words = set[IssueId]()
     closed_by_github = set[IssueId]()
-    for claim in in_pull_request(reading.claims):
-        if claim.closes and (
+    for claim in apply_closing_keywords(reading.claims):
+        if claim.is_closing and (
             resolved := name_lookup.look_up_mention(claim.mention, repository, state)
         ):
-            (closed_by_github if claim.known_to_github else closed_by_other_words).add(resolved[1])
+            (closed_by_github if claim.is_closing_on_github else closed_by_other_words).add(
+                resolved[1]
+            )
     return sorted(closed_by_other_words - closed_by_github)
 
 

@@ -25,7 +25,7 @@ from bot.record.text import Span
 from bot.state import keys
 from bot.state.feature_tables.waivers import WAIVERS
 from bot.state.model import State
-from bot.text.escape import QUOTE_LIMIT
+from bot.text.escape import MAX_QUOTE_CHARS
 from bot.vocabulary import Instant, IssueId, ItemKind, Permission
 from bot.work.grounds import find_merge_inputs
 
@@ -108,7 +108,7 @@ def _handle_waive(command: Waive, speaker: Speaker, situation: Situation) -> Com
         Span(
             speaker.text,
             typed_reason.start,
-            min(typed_reason.end, typed_reason.start + QUOTE_LIMIT),
+            min(typed_reason.end, typed_reason.start + MAX_QUOTE_CHARS),
         )
         if typed_reason
         else None

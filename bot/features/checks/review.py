@@ -23,7 +23,7 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.state.feature_tables.runs import Blame, blame_failure, list_head_runs
 from bot.state.model import State
-from bot.text.markdown.strip import without_markup
+from bot.text.markdown.strip import strip_markdown
 from bot.vocabulary import IssueId, Language, TextId
 from bot.work.plan import compute_progress, find_contained_work, list_open_tasks
 from bot.work.reasons import TAKEN_STATUSES
@@ -118,7 +118,7 @@ def _describe_merge_request(pull: IssueId, state: State, language: Language) -> 
     if merge is None:
         return None
     request, pinned = merge
-    words = without_markup(describe_stage(pinned.stage, language))
+    words = strip_markdown(describe_stage(pinned.stage, language))
     return {"by": request.by.login, "stage": pinned.stage.value, "words": words}
 
 
@@ -187,7 +187,7 @@ def _describe_issue_without_pull(issue: IssueId, audience: Audience, language: L
     return {
         "item": audience.describe_as_json(issue),
         "status": standing.status.value,
-        "reasons": [without_markup(reason) for reason in reasons],
+        "reasons": [strip_markdown(reason) for reason in reasons],
         "has_unread_pull": is_unread and standing.status in TAKEN_STATUSES,
     }
 

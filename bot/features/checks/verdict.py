@@ -18,15 +18,15 @@ from bot.record.detail import CheckKept
 from bot.record.link import Link, Origin
 from bot.state.feature_tables.branches import is_on_side_branch
 from bot.state.model import Proof, State
-from bot.text.escape import quoted
-from bot.text.plain import shortened
-from bot.text.templates import Macros, Markdown, Texts
+from bot.text.escape import quote_as_code
+from bot.text.plain import truncate_line
+from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
 from bot.vocabulary import CheckLevel, IssueId
 from bot.work.closing import Closer
 from bot.work.endings import get_end_reason, is_dropped
 from bot.work.reasons import ReasonKind
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 RECHECK_BUTTON = "again"
 """The identifier of the button "Check again"."""
 WAIVE_BUTTON = "waive"
@@ -110,7 +110,7 @@ def _convert_to_commit_status(
 
 
 def _render_level_note(
-    all_findings: Sequence[DependencyFindings], level: CheckLevel, say: Macros
+    all_findings: Sequence[DependencyFindings], level: CheckLevel, say: TemplateMacros
 ) -> Iterator[str]:
     """Yield a footnote that explains the repository's check level, if a dependency is open."""
     if not all(findings.can_merge for findings in all_findings):
@@ -204,7 +204,7 @@ def _render_pull_summary(findings: DependencyFindings, audience: Audience) -> st
 
 
 def _render_list(
-    heading: str, rows: Sequence[Row], render_row: Callable[[Row], str], say: Macros
+    heading: str, rows: Sequence[Row], render_row: Callable[[Row], str], say: TemplateMacros
 ) -> str:
     """Render ``rows`` as a Markdown list of limited length below ``heading``, or nothing if there are no rows."""
     lines = [f"- {render_row(row)}" for row in rows[:MAX_LIST_ROWS]]
@@ -221,13 +221,15 @@ def _render_dependency(dependency: Dependency, audience: Audience) -> str:
         else ""
     )
     closes = audience.render_item_link(dependency.closes) if dependency.closes else ""
-    title = shortened((audience.get_title_text(dependency.item) or "").strip(), MAX_TITLE_LENGTH)
+    title = truncate_line(
+        (audience.get_title_text(dependency.item) or "").strip(), MAX_TITLE_LENGTH
+    )
     return str(
         TEXTS[audience.language].dependency(
             name=audience.render_item_link(dependency.item),
             title=title,
             state=describe_dependency_state(dependency, audience),
-            said=Markdown(quoted(quote)) if quote else "",
+            said=Markdown(quote_as_code(quote)) if quote else "",
             login=dependency.proof.provenance.login if dependency.proof else "",
             closes=closes,
             upstream=is_upstream(dependency.item, audience.state),
@@ -280,7 +282,7 @@ def _render_waiver(findings: DependencyFindings, audience: Audience) -> str:
             login=waiver.by.login,
             right=waiver.by.right.name.lower(),
             at=format_minute(waiver.at),
-            reason=Markdown(quoted(reason)) if reason else "",
+            reason=Markdown(quote_as_code(reason)) if reason else "",
         )
     )
 
@@ -300,7 +302,7 @@ def _render_guessed_dependency(link: Link, proof: Proof, audience: Audience) -> 
     return str(
         TEXTS[audience.language].guess(
             name=audience.render_item_link(link.target),
-            said=Markdown(quoted(words[proof.words.start : proof.words.end])),
+            said=Markdown(quote_as_code(words[proof.words.start : proof.words.end])),
             command=f"/ecos confirm {audience.render_short_name(link.target)} as depends-on",
         )
     )
@@ -357,7 +359,7 @@ def _render_unresolved_reason(reference: UnresolvedDependency, audience: Audienc
     suggestion = reference.meant or suggest_reference(reference.words, audience) or ""
     return str(
         TEXTS[audience.language].unread(
-            said=Markdown(quoted(plain)),
+            said=Markdown(quote_as_code(plain)),
             meant=suggestion,
             cause=reference.cause.value,
             code=suggestion == plain,
@@ -376,7 +378,9 @@ def _build_annotation(reference: UnresolvedDependency, audience: Audience) -> An
     )
 
 
-def _list_buttons(all_findings: Sequence[DependencyFindings], say: Macros) -> Iterator[Button]:
+def _list_buttons(
+    all_findings: Sequence[DependencyFindings], say: TemplateMacros
+) -> Iterator[Button]:
     yield Button(RECHECK_BUTTON, str(say.button_again()), str(say.about_again()))
     if not all(findings.can_merge for findings in all_findings):
         yield Button(WAIVE_BUTTON, str(say.button_waive()), str(say.about_waive()))

@@ -15,7 +15,7 @@ from bot.state.feature_tables.approvals import needs_approval
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder, get_stored_marks
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
 from bot.state.model import State
-from bot.text.skills import digest
+from bot.text.skills import hash_skill
 from bot.vocabulary import IssueId
 
 
@@ -53,7 +53,9 @@ class BarrierChecker:
         profile = build_roster(state).get(worker.agent) if rules.obey_roster else None
         self.capacity = profile.capacity if profile else None
         """The number of issues that the worker may hold at once, or ``None`` if there is no limit."""
-        self._worker_skills = {digest(skill) for skill, _ in profile.skills} if profile else set()
+        self._worker_skills = (
+            {hash_skill(skill) for skill, _ in profile.skills} if profile else set()
+        )
         self._roster_skills = {*collect_roster_skills(state)} if rules.obey_roster else set()
 
     def find_barrier(self, item: IssueId) -> Barrier | None:
@@ -119,7 +121,7 @@ def _find_approval_barrier(item: IssueId, state: State) -> Barrier | None:
 def collect_roster_skills(state: State) -> dict[str, str]:
     """Return the names of all skills in the roster, keyed by their digests."""
     all_profiles = (*state.policy.profiles, *PROFILES.of(state).values())
-    return {digest(skill): skill for profile in all_profiles for skill, _ in profile.skills}
+    return {hash_skill(skill): skill for profile in all_profiles for skill, _ in profile.skills}
 
 
 def collect_required_skills(

@@ -43,7 +43,7 @@ from bot.state.feature_tables.claims import CLAIMS
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.text.mentions import Mention
-from bot.text.skills import label_digest
+from bot.text.skills import hash_label
 from bot.vocabulary import Duration, IssueId, Permission, RepoId
 from bot.work.grounds import find_status_inputs
 from bot.work.status import build_work_for_readers
@@ -173,8 +173,8 @@ def _handle_ready(command: Ready, speaker: Speaker, situation: Situation) -> Com
     worker = str(build_claim_holder(speaker, situation.known))
     if isinstance(plan, MistakeNoted):
         return CommandAnswer(plan)
-    required_labels = tuple(map(label_digest, command.labels))
-    excluded_labels = tuple(map(label_digest, command.without))
+    required_labels = tuple(map(hash_label, command.labels))
+    excluded_labels = tuple(map(hash_label, command.without))
     return CommandAnswer(ReadyShown(plan, worker, required_labels, excluded_labels))
 
 

@@ -27,7 +27,7 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.orchestrator.say.wording import format_day, format_minute
 from bot.state.model import State
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
 from bot.work.order import (
     MAX_COUNTED_DEPENDENTS,
@@ -40,7 +40,7 @@ from bot.work.order import (
 from bot.work.status import Work
 from bot.work.texts import ItemNamer, render_reasons, render_taken
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 MAX_READY_ROWS = 10
 """The maximum number of issues that the reply to ``/ecos ready`` lists."""
 

@@ -17,7 +17,7 @@ from bot.record.inbound import Inbound, ItemTransferred
 from bot.record.kind import kind
 from bot.record.text import Place, make_salted_text
 from bot.state.feature_tables.holds import QUESTIONS
-from bot.text.relations import grammar
+from bot.text.relations import build_grammar
 from bot.vocabulary import TextId
 
 
@@ -44,7 +44,7 @@ async def _copy_texts_to_new_place(
     ]
     if not (texts := (*notes, *(question.text for question in questions), *dashboard_answers)):
         return (), ()
-    contents = (await fetcher.read_texts(TextRequest(texts, (), grammar()))).contents
+    contents = (await fetcher.read_texts(TextRequest(texts, (), build_grammar()))).contents
     destination = transfer.to.id
     copies = {
         text_id: make_salted_text(

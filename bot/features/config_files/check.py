@@ -36,12 +36,12 @@ from bot.record.policy import CONFIG_FILE_PATHS, OWNER_CONFIG_REPOSITORY, Alias,
 from bot.state import table
 from bot.state.model import State
 from bot.state.repo_settings import list_overriding_aliases
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
 
 CONFIG_CHECK = Aspect("configuration-check")
 CHECK_NAME = "ecos / configuration"
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 _UNAVAILABLE_FILE_STATUSES = (403, 404, 410, 451)
 """The HTTP statuses that mean that a file does not exist, or that ecos may not read it.
 

@@ -39,8 +39,8 @@ from bot.record.link import Origin
 from bot.record.text import Place, Text, make_salted_text
 from bot.state import keys
 from bot.state.model import State
-from bot.text.relations import grammar
-from bot.text.section import Unplaceable
+from bot.text.relations import build_grammar
+from bot.text.section import SectionPlacementError
 from bot.vocabulary import FOREVER, DraftId, InstallationId, IssueId, RepoId
 
 
@@ -192,7 +192,7 @@ async def _check_quotations(
     draft = OPEN_DRAFTS.of(state).get(draft_id)
     if draft is not None and (text_ids := stamps.list_texts_for_quote_check(draft, state)):
         contents = (
-            await asking.read_texts(TextRequest(tuple(filter(None, text_ids)), (), grammar()))
+            await asking.read_texts(TextRequest(tuple(filter(None, text_ids)), (), build_grammar()))
         ).contents
         return (
             (QuotationErased(draft_id),)
@@ -201,7 +201,7 @@ async def _check_quotations(
         )
     if draft is None or not (texts := list_quoted_texts(draft)):
         return ()
-    lookup = await asking.read_texts(TextRequest(texts, (), grammar()))
+    lookup = await asking.read_texts(TextRequest(texts, (), build_grammar()))
     if any(text not in lookup.contents for text in texts):
         return (QuotationErased(draft_id),)
     if any(place.comment > 0 for place in state.erasing):
@@ -241,11 +241,11 @@ async def _inspect_proposal(
         if purpose is not draft.purpose and (section := table.of(state).get(draft.item))
     }
     texts = tuple(filter(None, (draft.body, issue_body_id, *other_sections.values())))
-    contents = (await asking.read_texts(TextRequest(texts, (), grammar()))).contents
+    contents = (await asking.read_texts(TextRequest(texts, (), build_grammar()))).contents
     comment = await _fetch_proposal_comment(asking, draft, state, own_installation)
     body = contents.get(issue_body_id, "") if issue_body_id is not None else ""
     for aspect, text in other_sections.items():
-        with suppress(Unplaceable):  # then that section is not in the body either
+        with suppress(SectionPlacementError):  # then that section is not in the body either
             body = place_section(body, aspect, contents.get(text))
     return proposal_check.compare_proposal_with_draft(
         draft_id, draft, contents.get(draft.body), body, comment
@@ -268,7 +268,7 @@ async def _read_edited_draft(
         return None
     draft = OPEN_DRAFTS.of(state)[draft_id]
     lookup = await asking.read_texts(
-        TextRequest(tuple(filter(None, (comment.body, draft.body))), (), grammar())
+        TextRequest(tuple(filter(None, (comment.body, draft.body))), (), build_grammar())
     )
     edited_text = proposal_check.extract_draft_text(lookup.contents.get(comment.body))
     old_text = lookup.contents.get(draft.body) if draft.body is not None else None

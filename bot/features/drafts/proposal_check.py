@@ -14,8 +14,13 @@ from bot.orchestrator.runtime.context import Context
 from bot.record.draft import DraftPurpose
 from bot.record.inbound import CommentSnapshot
 from bot.record.message import MistakeKind
-from bot.text.address import is_hidden
-from bot.text.section import Unplaceable, digest, section_in, without_sections
+from bot.text.address import is_hidden_character
+from bot.text.section import (
+    SectionPlacementError,
+    find_section,
+    hash_section_content,
+    strip_sections,
+)
 from bot.vocabulary import DraftId, IssueId, IssueRef
 
 _OPENING_MARKER = f"<!-- ecos:section {DRAFT_SECTION} "
@@ -34,17 +39,21 @@ def extract_draft_text(comment: str | None) -> str | None:
 
     The draft must come first in the comment, since text before it could hide it.
     """
-    section = section_in(comment, DRAFT_SECTION)
+    section = find_section(comment, DRAFT_SECTION)
     if comment is None or section is None or not section.content.strip():
         return None
-    rest = without_sections(comment).lstrip()
+    rest = strip_sections(comment).lstrip()
     is_first = comment.lstrip().startswith(_OPENING_MARKER) and not rest.startswith(_OPENING_MARKER)
     return section.content if is_first else None
 
 
 def is_same_text(text: str | None, other_text: str | None) -> bool:
     """Return whether both texts are known and have the same digest."""
-    return text is not None and other_text is not None and digest(text) == digest(other_text)
+    return (
+        text is not None
+        and other_text is not None
+        and hash_section_content(text) == hash_section_content(other_text)
+    )
 
 
 def is_edit_superseded(
@@ -77,7 +86,7 @@ def _has_hidden_content(text: str) -> bool:
     ):
         return True
     return any(
-        is_hidden(character) and not _is_part_of_emoji(text, position)
+        is_hidden_character(character) and not _is_part_of_emoji(text, position)
         for position, character in enumerate(text)
     )
 
@@ -100,7 +109,7 @@ def find_placement_flaw(
         place_section(issue_body, section, text)
     except BodyTooLong:
         return MistakeKind.DRAFT_TOO_LONG
-    except Unplaceable:
+    except SectionPlacementError:
         return MistakeKind.DRAFT_UNPLACEABLE
     return None
 
@@ -135,14 +144,14 @@ async def fetch_current_section_text(
     approved_text = context.words(section.body) or ""
     last_write = context.state.own.get((item, aspect))
     repository = context.state.repositories[item.repo]
-    is_written = last_write is not None and last_write.text == digest(approved_text)
+    is_written = last_write is not None and last_write.text == hash_section_content(approved_text)
     if repository.installation is None or (approved_text and not is_written):
         return approved_text
     call = item_call(repository.installation, IssueRef(repository.snapshot.name, item.number))
     issue = if_present(await context.send(call), Item, "an item")
     if issue is None:
         return approved_text
-    current_section = section_in(issue.body or "", aspect)
+    current_section = find_section(issue.body or "", aspect)
     if current_section is None:
         return ""
     return (

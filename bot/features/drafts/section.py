@@ -15,7 +15,13 @@ from bot.github.writes.reply import reply, settle_reply
 from bot.github.writes.task import GivenUp, Performed, Result, Settled, Settlement, Task
 from bot.record.action import Refresh
 from bot.record.detail import Details
-from bot.text.section import Standing, Unplaceable, digest, section_in, with_section
+from bot.text.section import (
+    SectionContent,
+    SectionPlacementError,
+    find_section,
+    hash_section_content,
+    set_section,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,7 +36,7 @@ class SectionWritePlan:
     """The comment to post if the section does not fit. It is None once that comment has been posted."""
 
 
-class BodyTooLong(Unplaceable):
+class BodyTooLong(SectionPlacementError):
     """Raised when the issue's body would be longer than GitHub allows."""
 
 
@@ -39,12 +45,16 @@ def place_section(body: str, name: str, text: str | None) -> str:
 
     Raises Unplaceable if the section would not be found there again, or if the body would be too long.
     """
-    new_body = with_section(body, name, text)
+    new_body = set_section(body, name, text)
     if text is None:
         return new_body
-    new_section = section_in(new_body, name)
-    if new_section is None or not new_section.intact or digest(new_section.content) != digest(text):
-        raise Unplaceable("it would not be found again there")
+    new_section = find_section(new_body, name)
+    if (
+        new_section is None
+        or not new_section.intact
+        or hash_section_content(new_section.content) != hash_section_content(text)
+    ):
+        raise SectionPlacementError("it would not be found again there")
     if len(new_body) > BODY_LIMIT:
         raise BodyTooLong(f"the body would be longer than GitHub's {BODY_LIMIT} characters")
     return new_body
@@ -58,13 +68,13 @@ async def write_section(task: Task) -> Result:
     current = await read_body(task)
     if not isinstance(current, Success):
         return failure(task, current)
-    if not _may_write_section(task, section_in(current.body, _get_section_name(task))):
+    if not _may_write_section(task, find_section(current.body, _get_section_name(task))):
         return Performed(
             200, as_of=task.as_of, already=True, details=_make_outcome_details(SectionEnd.THEIRS)
         )
     try:
         new_body = place_section(current.body, _get_section_name(task), task.text)
-    except Unplaceable as error:
+    except SectionPlacementError as error:
         return await _post_does_not_fit_notice(task, f"no section: {error}")
     end = SectionEnd.GONE if task.text is None else SectionEnd.WRITTEN
     is_unchanged = new_body == current.body
@@ -92,16 +102,16 @@ async def settle_section(task: Task) -> Settlement:
     current = await read_body(task)
     if not isinstance(current, Success):
         return failure(task, current)
-    current_section = section_in(current.body, _get_section_name(task))
+    current_section = find_section(current.body, _get_section_name(task))
     if (
         current_section is None
         or not current_section.intact
-        or digest(current_section.content) == _digest_task_text(task)
+        or hash_section_content(current_section.content) == _digest_task_text(task)
     ):
         return Settled()
     try:
         new_body = place_section(current.body, _get_section_name(task), task.text)
-    except Unplaceable as error:
+    except SectionPlacementError as error:
         return GivenUp(f"no section: {error}", task.tries.uncertain)
     written = await write_body(task, new_body)
     if not isinstance(written, Success):
@@ -109,14 +119,17 @@ async def settle_section(task: Task) -> Settlement:
     return Settled(rewritten=True, text=_digest_task_text(task), as_of=task.as_of)
 
 
-def _may_write_section(task: Task, current_section: Standing | None) -> bool:
+def _may_write_section(task: Task, current_section: SectionContent | None) -> bool:
     """Return whether ecos may write the section: it is unchanged since the last write, or a person approved
     the new text.
     """
     plan = _get_write_plan(task)
     if current_section is None:
         return plan.by_hand or task.text is None or plan.wrote is None
-    if plan.by_hand or digest(current_section.content) in (plan.wrote, _digest_task_text(task)):
+    if plan.by_hand or hash_section_content(current_section.content) in (
+        plan.wrote,
+        _digest_task_text(task),
+    ):
         return True
     # An earlier attempt of this write may have left a text that came from another state.
     return task.tries.uncertain and current_section.intact
@@ -152,4 +165,4 @@ def _get_write_plan(task: Task) -> SectionWritePlan:
 
 
 def _digest_task_text(task: Task) -> str | None:
-    return None if task.text is None else digest(task.text)
+    return None if task.text is None else hash_section_content(task.text)

@@ -14,11 +14,11 @@ from bot.orchestrator.inputs.name_lookup import get_thread_grammar
 from bot.record.draft import DraftEngine, DraftPurpose
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
-from bot.text.escape import inert
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
-from bot.text.plain import borrowed
-from bot.text.section import without_sections
+from bot.text.escape import escape_for_github
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.plain import sanitize_quotation
+from bot.text.section import strip_sections
 from bot.vocabulary import IssueId, TextId
 from bot.work.endings import get_end_reason
 from bot.work.reasons import ReasonKind
@@ -147,10 +147,13 @@ def has_outdated_quotation(
     except strict_json.MalformedJson:
         return True
     grammar = get_thread_grammar(state, state.app, state.repositories[draft.item.repo].snapshot)
-    new_statements = outline(
-        read(without_sections(description or "")), grammar, WORDS_LIMIT, awaited=True
+    new_statements = read_entries(
+        parse_markdown(strip_sections(description or "")), grammar, WORDS_LIMIT, awaited=True
     )
     changed_statements = {(statement.words, statement.ticked) for statement in old_statements} - {
         (statement.words, statement.ticked) for statement in new_statements
     }
-    return any(f"“{inert(borrowed(text))}”" in draft_text for text, _ in changed_statements)
+    return any(
+        f"“{escape_for_github(sanitize_quotation(text))}”" in draft_text
+        for text, _ in changed_statements
+    )

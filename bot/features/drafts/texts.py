@@ -28,11 +28,11 @@ from bot.features.drafts.table import (
 )
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.record.draft import CrewFault, DraftPurpose
-from bot.text.section import with_section
-from bot.text.templates import Markdown, Texts
+from bot.text.section import set_section
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import DraftId, IssueId, Language
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 DRAFT_SECTION = "draft"
 """The name of the section of a proposal's comment that contains the draft."""
@@ -74,7 +74,7 @@ def _render_proposal(message: DraftProposed, audience: Audience) -> str:
         )
     if draft.is_master_issue_update:
         instructions = Markdown(f"{texts.why_update()} {instructions}")
-    return f"{with_section('', DRAFT_SECTION, body)}\n\n---\n<sub>{f'{fault_note} ' if fault_note else ''}{instructions}</sub>"
+    return f"{set_section('', DRAFT_SECTION, body)}\n\n---\n<sub>{f'{fault_note} ' if fault_note else ''}{instructions}</sub>"
 
 
 def has_checkboxes(proposal: str) -> bool:

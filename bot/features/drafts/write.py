@@ -20,7 +20,7 @@ from bot.record.draft import DraftPurpose
 from bot.record.payload import Done
 from bot.state.kept import MaintainedAspect
 from bot.state.model import State
-from bot.text.section import digest
+from bot.text.section import hash_section_content
 
 
 def _get_approved_section(action: Refresh, state: State) -> Section | None:
@@ -46,7 +46,7 @@ def attach_section_text(task: Task, action: Refresh, audience: Audience) -> Task
     last_write = audience.state.own.get((action.item, action.aspect))
     last_digest = last_write.text if last_write else None
     is_approved = section is not None and section.by_hand and text is not None
-    by_hand = is_approved and text is not None and last_digest != digest(text)
+    by_hand = is_approved and text is not None and last_digest != hash_section_content(text)
     was_notice_posted = (
         last_write is not None and SectionEnded(SectionEnd.UNPLACED) in last_write.details
     )

@@ -13,7 +13,7 @@ from bot.record.kind import kind
 from bot.state import graph
 from bot.state.fold.facts import Fold
 from bot.state.model import State
-from bot.text.skills import name_digest
+from bot.text.skills import hash_exact_label_name
 from bot.vocabulary import Duration, Index, Instant, IssueId
 
 GITHUB_TIME_RESOLUTION = Duration(1_000)
@@ -43,7 +43,7 @@ def decide_label_takeover(inbound: Inbound, situation: Situation) -> Decision:
     ):
         return EMPTY_DECISION
     if (
-        inbound.label != name_digest(own_label.text)
+        inbound.label != hash_exact_label_name(own_label.text)
         or item.updated_at + GITHUB_TIME_RESOLUTION <= own_label.at
     ):
         return EMPTY_DECISION

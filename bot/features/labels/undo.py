@@ -16,11 +16,11 @@ from bot.state import graph
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId, Relation
 from bot.work.status import build_work_for_readers
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 @kind("label-declined")

@@ -21,12 +21,12 @@ from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.state.repo_settings import get_blocked_label, resolve_settings
 from bot.state.visibility import may_readers_know_if_reachable
-from bot.text.skills import label_digest
-from bot.text.templates import Markdown, Texts
+from bot.text.skills import hash_label
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId, Relation
 from bot.work.references import find_items_with_references
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 def attach_label(task: Task, action: Refresh, audience: Audience) -> Task:
@@ -68,7 +68,7 @@ def request_sweep_if_outdated(item: IssueId, audience: Audience) -> SweepDue | N
     is_own_label = (item, BLOCKED_LABEL) in state.own
     needs_label = _needs_label(item, audience)
     has_label = is_own_label or (
-        needs_label and label_digest(label) in get_stored_marks(item, state).marks.labels
+        needs_label and hash_label(label) in get_stored_marks(item, state).marks.labels
     )
     return None if has_label is needs_label else SweepDue((item,))
 
@@ -83,7 +83,7 @@ def _record_label_removal(
     action = pending.action
     if action == Refresh(action.item, BLOCKED_LABEL) and stands(done) is False:
         item_marks = get_stored_marks(action.item, branch)
-        removed_digest = label_digest(get_blocked_label(branch, action.item.repo) or "")
+        removed_digest = hash_label(get_blocked_label(branch, action.item.repo) or "")
         if removed_digest in item_marks.marks.labels:
             marks = replace(
                 item_marks.marks,

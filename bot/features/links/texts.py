@@ -15,10 +15,10 @@ from bot.record.link import Link
 from bot.record.message import Message
 from bot.state.cycles import ACYCLIC_RELATIONS, find_cycle_through_link, make_successor_function
 from bot.state.model import State
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language, Relation
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 MAX_NAMED_CYCLE_ITEMS = 12
 """The most items of a cycle that are named."""

@@ -13,10 +13,10 @@ from bot.orchestrator.say.wording import truncate_list
 from bot.record.kind import kind
 from bot.record.message import Message
 from bot.state.feature_tables.merges import MergeStage, PinnedPull
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, Language
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 PLAN_COMMAND = "/ecos plan"
 
 

@@ -24,7 +24,7 @@ from bot.orchestrator.say.wording import format_end_time
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.feature_tables.silence import get_silence_end
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import FOREVER, Duration, Instant, Permission
 
 
@@ -43,7 +43,7 @@ class UnmuteConfirmed(Message):
     """False if the thread was not muted."""
 
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 MESSAGE_RENDERERS = (
     MessageRenderer(

@@ -12,11 +12,11 @@ from bot.orchestrator.say.wording import render_link_sentence, render_native_rel
 from bot.record.kind import kind
 from bot.record.link import Link, MirrorEnd
 from bot.record.message import Message
-from bot.text.escape import quoted
-from bot.text.templates import Markdown, Texts
+from bot.text.escape import quote_as_code
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Relation
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 @kind("mirror-removed")
@@ -59,7 +59,7 @@ def _render_mirror_removed(message: MirrorRemoved, audience: Audience) -> str:
 
 
 def _describe_mirror_result(ended: MirrorEnded, log: LogFormatter) -> str:
-    quote = f": {quoted(ended.refusal, REASON_LENGTH)}" if ended.refusal else ""
+    quote = f": {quote_as_code(ended.refusal, REASON_LENGTH)}" if ended.refusal else ""
     return f"{_RESULT_DESCRIPTIONS[ended.end]}{quote}"
 
 

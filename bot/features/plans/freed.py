@@ -19,13 +19,13 @@ from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.repo_settings import should_notify_when_unblocked
 from bot.state.tables import FeatureTable, prefer_new_item_row
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId
 from bot.work.reasons import Status
 from bot.work.references import is_text_waived
 from bot.work.status import Work
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 WAITING_ITEMS = FeatureTable(
     "waiting-items", IssueId, tuple[IssueId, ...], carried=prefer_new_item_row
 )

@@ -31,11 +31,11 @@ from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.state.repo_settings import list_configured_masters
 from bot.text.mentions import Mention
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import Index, Instant, IssueId, ItemKind, Permission, RepoId
 from bot.work.plan import compute_progress
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 REQUIRED_PERMISSION = Permission.TRIAGE
 
 

@@ -19,8 +19,8 @@ from bot.record.inbound import RunSnapshot
 from bot.record.link import Link
 from bot.state.cycles import ItemPath, SuccessorFunction, find_cycles
 from bot.state.places import MAX_RELATIONS_PER_ISSUE
-from bot.text.plain import shortened
-from bot.text.templates import Macros, Markdown
+from bot.text.plain import truncate_line
+from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import Instant, IssueId, ItemState, Relation, RepoId
 from bot.work.endings import is_dropped
 from bot.work.plan import compute_progress, is_work_done, list_unfinished_entries
@@ -111,7 +111,7 @@ def render_roll_up(
 
 
 def _render_heading(
-    data: RollupData, audience: Audience, texts: Macros, changed_at: Instant
+    data: RollupData, audience: Audience, texts: TemplateMacros, changed_at: Instant
 ) -> str:
     """Render the top of the roll-up: the plan's name, the progress bar, the counts and the date."""
     counts = data.count_by_status()
@@ -124,7 +124,7 @@ def _render_heading(
     )
 
 
-def _render_master_status(item: IssueId, audience: Audience, texts: Macros) -> str:
+def _render_master_status(item: IssueId, audience: Audience, texts: TemplateMacros) -> str:
     """Render the status of the master issue itself: that it can be closed, what keeps it open, or what blocks it."""
     work = audience.work
     if is_work_done(item, work):
@@ -133,7 +133,7 @@ def _render_master_status(item: IssueId, audience: Audience, texts: Macros) -> s
             return texts.closable()
         rows = (
             texts.loose_end(
-                words=shortened(words, MAX_TITLE_LENGTH),
+                words=truncate_line(words, MAX_TITLE_LENGTH),
                 unresolved=entry.unresolved,
                 criterion=entry.ticked is False,
             )
@@ -152,7 +152,7 @@ def _render_master_status(item: IssueId, audience: Audience, texts: Macros) -> s
     return ""
 
 
-def _render_blocked_table(data: RollupData, audience: Audience, texts: Macros) -> str:
+def _render_blocked_table(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
     table_header = f"{texts.waits_head()}\n|---|---|---|"
     return _render_rows_with_overflow(
         (_render_blocked_row(blocked_item, audience, texts) for blocked_item in data.waits),
@@ -162,7 +162,7 @@ def _render_blocked_table(data: RollupData, audience: Audience, texts: Macros) -
     )
 
 
-def _render_blocked_row(blocked_item: Wait, audience: Audience, texts: Macros) -> str:
+def _render_blocked_row(blocked_item: Wait, audience: Audience, texts: TemplateMacros) -> str:
     names = [
         texts.blocker(
             name=audience.render_item_link(blocker), dropped=is_dropped(blocker, audience.state)
@@ -178,7 +178,7 @@ def _render_blocked_row(blocked_item: Wait, audience: Audience, texts: Macros) -
     return f"| {item} | {causes or '?'} | {format_day(blocked_item.since)} |"
 
 
-def _render_failing_workflows(data: RollupData, audience: Audience, texts: Macros) -> str:
+def _render_failing_workflows(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
     def render_rows() -> Iterator[str]:
         for item, runs in data.failing.items():
             names = Markdown(", ").join(
@@ -204,7 +204,7 @@ def _render_workflow_link(run: RunSnapshot, repo: RepoId, audience: Audience) ->
     """Render the name of the workflow, with a link to the workflow run."""
     words = audience.words(run.name) if run.name else None
     name = TEXTS[audience.language].workflow(
-        name=shortened((words or "").strip(), MAX_WORKFLOW_NAME_LENGTH)
+        name=truncate_line((words or "").strip(), MAX_WORKFLOW_NAME_LENGTH)
     )
     if audience.where is None:
         return name
@@ -212,7 +212,7 @@ def _render_workflow_link(run: RunSnapshot, repo: RepoId, audience: Audience) ->
     return Markdown(f"[{name}]({audience.pages}/{repo_name}/{run.page_path})")
 
 
-def _render_cycles(data: RollupData, audience: Audience, texts: Macros) -> str:
+def _render_cycles(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
     """Render the cycles of dependencies and of parts among the items that the roll-up shows.
 
     Only these items count, since whatever changes them changes the roll-up too.
@@ -250,7 +250,7 @@ def _list_successors_within(
 
 
 def _render_items_with_remarks(
-    title: str, items: Sequence[IssueId], audience: Audience, texts: Macros
+    title: str, items: Sequence[IssueId], audience: Audience, texts: TemplateMacros
 ) -> str:
     rows = (
         f"- {_render_item(item, audience)}{_render_remarks(item, audience, texts)}"
@@ -259,7 +259,7 @@ def _render_items_with_remarks(
     return _render_titled_list(title, rows, len(items), texts)
 
 
-def _render_remarks(item: IssueId, audience: Audience, texts: Macros) -> Markdown:
+def _render_remarks(item: IssueId, audience: Audience, texts: TemplateMacros) -> Markdown:
     """Render the end of an item's row: the progress of an inner plan, and the reasons that the row does not
     show yet.
     """
@@ -287,7 +287,7 @@ def _render_remarks(item: IssueId, audience: Audience, texts: Macros) -> Markdow
     return Markdown("").join(Markdown(" · ") + remark for remark in remarks)
 
 
-def _render_ready_items(data: RollupData, audience: Audience, texts: Macros) -> str:
+def _render_ready_items(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
     def render_rows() -> Iterator[str]:
         for item in data.ready:
             awaited = texts.awaited(count=data.awaited[item])
@@ -296,7 +296,7 @@ def _render_ready_items(data: RollupData, audience: Audience, texts: Macros) -> 
     return _render_titled_list(texts.ready(), render_rows(), len(data.ready), texts)
 
 
-def _render_done_rows(data: RollupData, audience: Audience, texts: Macros) -> Iterator[str]:
+def _render_done_rows(data: RollupData, audience: Audience, texts: TemplateMacros) -> Iterator[str]:
     for items in data.list_ended_pieces(Status.DONE):
         last = max(items, key=audience.get_state_change_time)
         merged = audience.get_item_state(last) is ItemState.MERGED
@@ -311,7 +311,7 @@ def _render_dropped_rows(data: RollupData, audience: Audience) -> Iterator[str]:
         yield f"- {_render_piece(items, audience, TEXTS[audience.language])} · {explanation}"
 
 
-def _render_piece(items: Sequence[IssueId], audience: Audience, texts: Macros) -> str:
+def _render_piece(items: Sequence[IssueId], audience: Audience, texts: TemplateMacros) -> str:
     """Render the items of one piece of work: the first with its title, and a few more by name."""
     names = [
         _render_item(items[0], audience),
@@ -320,29 +320,35 @@ def _render_piece(items: Sequence[IssueId], audience: Audience, texts: Macros) -
     return texts.some(names=Markdown(", ").join(names), more=len(items) - len(names))
 
 
-def _render_open_task_rows(data: RollupData, audience: Audience, texts: Macros) -> Iterator[str]:
+def _render_open_task_rows(
+    data: RollupData, audience: Audience, texts: TemplateMacros
+) -> Iterator[str]:
     for plan, tasks in data.open_tasks.items():
         for task, words in zip(tasks, audience.get_entry_texts(plan, tasks), strict=True):
             render_task = texts.not_found if task.unresolved else texts.task
             inner_plan = "" if plan == data.item else f" · {audience.render_item_link(plan)}"
-            yield f"- {render_task(words=shortened(words, MAX_TITLE_LENGTH))}{inner_plan}"
+            yield f"- {render_task(words=truncate_line(words, MAX_TITLE_LENGTH))}{inner_plan}"
 
 
-def _render_task_rows(tasks: Iterable[str], texts: Macros) -> Iterator[str]:
-    return (f"- {texts.task(words=shortened(words, MAX_TITLE_LENGTH))}" for words in tasks)
+def _render_task_rows(tasks: Iterable[str], texts: TemplateMacros) -> Iterator[str]:
+    return (f"- {texts.task(words=truncate_line(words, MAX_TITLE_LENGTH))}" for words in tasks)
 
 
-def _render_related_rows(data: RollupData, audience: Audience, texts: Macros) -> Iterator[str]:
+def _render_related_rows(
+    data: RollupData, audience: Audience, texts: TemplateMacros
+) -> Iterator[str]:
     for related_item, link in sorted(
         data.related.items(), key=lambda pair: (pair[1].relation, pair[0])
     ):
         item_state = audience.get_item_state(related_item)
         suffix = f" · {CORE[audience.language].state(value=item_state.value)}" if item_state else ""
-        title = shortened((audience.get_title_text(related_item) or "").strip(), MAX_TITLE_LENGTH)
+        title = truncate_line(
+            (audience.get_title_text(related_item) or "").strip(), MAX_TITLE_LENGTH
+        )
         yield f"- {texts.item(name=render_link_phrase(data.item, link, audience), title=title)}{suffix}"
 
 
-def _render_mentions(data: RollupData, audience: Audience, texts: Macros) -> str:
+def _render_mentions(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
     """Render the items of unconfirmed links by name only, so as not to repeat the words of people without the right."""
     if not data.mentions:
         return ""
@@ -353,7 +359,7 @@ def _render_mentions(data: RollupData, audience: Audience, texts: Macros) -> str
     )
 
 
-def _render_dependency_graph(data: RollupData, audience: Audience, texts: Macros) -> str:
+def _render_dependency_graph(data: RollupData, audience: Audience, texts: TemplateMacros) -> str:
     """Render a collapsed Mermaid graph of the blocked items and their blockers, with as many of them as fit."""
     nodes: dict[IssueId, None] = {}
     drawn_count = 0
@@ -385,17 +391,17 @@ def _render_item(
     item: IssueId, audience: Audience, max_title_length: int = MAX_TITLE_LENGTH
 ) -> Markdown:
     """Render the name of ``item`` with its title. The title is missing once it is erased."""
-    title = shortened((audience.get_title_text(item) or "").strip(), max_title_length)
+    title = truncate_line((audience.get_title_text(item) or "").strip(), max_title_length)
     return TEXTS[audience.language].item(name=audience.render_item_link(item), title=title)
 
 
-def _render_titled_list(title: str, rows: Iterator[str], count: int, texts: Macros) -> str:
+def _render_titled_list(title: str, rows: Iterator[str], count: int, texts: TemplateMacros) -> str:
     """Render ``title`` above a list of ``count`` rows, or nothing if there are no rows."""
     return f"{title}\n\n{_render_rows_with_overflow(rows, count, texts)}" if count else ""
 
 
 def _render_rows_with_overflow(
-    rows: Iterator[str], count: int, texts: Macros, table_header: str = ""
+    rows: Iterator[str], count: int, texts: TemplateMacros, table_header: str = ""
 ) -> str:
     """Render the first of the ``count`` rows, and the others in a collapsed section below them."""
     visible_rows = [*islice(rows, MAX_VISIBLE_ROWS)]
@@ -411,7 +417,7 @@ def _render_rows_with_overflow(
 
 
 def _render_collapsed_section(
-    title: str, rows: Iterable[str], count: int, texts: Macros, table_header: str = ""
+    title: str, rows: Iterable[str], count: int, texts: TemplateMacros, table_header: str = ""
 ) -> str:
     """Render as many of the ``count`` rows as fit in a ``<details>`` element, and say how many were left out."""
     if not count:

@@ -2,9 +2,9 @@
 
 from bot.features.rollup.pin import PinEnd, PinEnded
 from bot.orchestrator.say.log_text import LogDescription
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 PIN_RESULT_DESCRIPTIONS = {
     PinEnd.PINNED: "pinned",

@@ -29,7 +29,7 @@ from bot.state.feature_tables.sessions import (
     list_item_sessions,
     load_logged_notes,
 )
-from bot.text.escape import quoted
+from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown
 from bot.vocabulary import FOREVER, IssueId
 
@@ -121,7 +121,9 @@ def _render_session_contents(message: SessionShown, audience: Audience) -> str:
         "" if is_strong else texts.sync(read=bool(prepared), unheard=contents.unheard),
         texts.participants(names=names[:MAX_LIST_ROWS], more=len(names[MAX_LIST_ROWS:])),
         *_render_note_lists(contents.notes, audience),
-        texts.pad(text=Markdown(quoted(contents.pad, MAX_TEXT_LENGTH))) if contents.pad else "",
+        texts.pad(text=Markdown(quote_as_code(contents.pad, MAX_TEXT_LENGTH)))
+        if contents.pad
+        else "",
         texts.erased(count=len(logged) - len(unerased_notes))
         if len(unerased_notes) < len(logged)
         else "",
@@ -153,7 +155,7 @@ def _render_note_lists(notes: Sequence[Note], audience: Audience) -> Iterator[st
 
 
 def _render_note_row(note: Note, audience: Audience) -> str:
-    text = Markdown(quoted(note.text, MAX_TEXT_LENGTH))
+    text = Markdown(quote_as_code(note.text, MAX_TEXT_LENGTH))
     return TEXTS[audience.language].row(
         kind=note.kind.value, text=text, by=note.by, at=format_minute(note.at)
     )

@@ -5,10 +5,10 @@ from bot.features.sessions.inbounds import SessionCalled, SessionDue
 from bot.features.sessions.messages import SessionRefusalReason, SessionRefused
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.state.feature_tables import sessions
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 LIMITS_BY_REASON = {
     SessionRefusalReason.BAD_REPLICAS: sessions.MAX_SESSION_REPLICAS,
     SessionRefusalReason.TOO_LONG: sessions.MAX_NOTE_CHARACTERS,

@@ -11,9 +11,9 @@ from bot.orchestrator.say.audience import MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription
 from bot.record.kind import kind
 from bot.record.message import Message
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 @kind("take-over-announced")

@@ -10,10 +10,10 @@ from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.wording import TEXTS as CORE_TEXTS
 from bot.record.kind import kind
 from bot.record.message import Message, MistakeKind, MistakeNoted
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import IssueId, Permission
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 @dataclass(frozen=True, slots=True)

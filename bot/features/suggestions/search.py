@@ -16,8 +16,8 @@ from bot.orchestrator.say.item_terms import (
     list_item_terms,
 )
 from bot.record.snapshots import ItemSnapshot
-from bot.text.hidden import without_hidden
-from bot.text.tfidf import BODY, Index, Terms, terms
+from bot.text.hidden import strip_hidden_text
+from bot.text.tfidf import MAX_BODY_CHARS, TermCounts, TfidfIndex, count_terms
 from bot.vocabulary import HOUR, IssueId, ItemKind
 from bot.work.graph import find_reachable
 
@@ -71,7 +71,7 @@ class SuggestionSearch:
             for plan in sorted(self._open_masters)
             for line in self._extract_line_terms(state.items[plan])
         )
-        self._index = Index(chain(list_item_terms(audience), lines))
+        self._index = TfidfIndex(chain(list_item_terms(audience), lines))
 
     def find_suggestions(self, item: IssueId) -> Found:
         """Return the items that are most similar to ``item``, and its likely master issue."""
@@ -144,13 +144,13 @@ class SuggestionSearch:
                 return candidate.id if is_recent else None
         return None
 
-    def _extract_line_terms(self, plan: ItemSnapshot) -> Iterator[tuple[IssueId, Terms]]:
+    def _extract_line_terms(self, plan: ItemSnapshot) -> Iterator[tuple[IssueId, TermCounts]]:
         """Return the search terms of a plan's title and of each of its lines, each paired with the plan's id.
 
         The lines are indexed separately, since a plan may be old, and an issue is about a small part of it.
         """
         title, body = (text and self._audience.words(text) for text in (plan.title, plan.body))
-        lines = (title or "", *without_hidden(body or "").splitlines())
-        terms_by_line = (terms(line[:BODY]) for line in lines)
+        lines = (title or "", *strip_hidden_text(body or "").splitlines())
+        terms_by_line = (count_terms(line[:MAX_BODY_CHARS]) for line in lines)
         usable_lines = (line_terms for line_terms in terms_by_line if len(line_terms) > 1)
         return ((plan.id, line_terms) for line_terms in islice(usable_lines, MAX_PLAN_LINES))

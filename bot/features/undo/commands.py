@@ -28,7 +28,7 @@ from bot.record.message import Message, MistakeKind, MistakeNoted
 from bot.state.model import State
 from bot.state.visibility import may_readers_know
 from bot.text.mentions import Mention
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import DAY, IssueId, Permission
 
 
@@ -45,7 +45,7 @@ class NothingUndone(Message):
     """The acts at ``item`` that can be undone instead."""
 
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 def _render_nothing_undone(message: NothingUndone, audience: Audience) -> str:

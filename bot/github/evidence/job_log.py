@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
 
-from bot.text.hidden import without_escapes, without_invisible
-from bot.text.secrets import Secrets
+from bot.text.hidden import strip_invisible_characters, strip_terminal_escapes
+from bot.text.secrets import SecretScanner
 
 ERROR = "##[error]"
 GAP = "[…]"
@@ -25,7 +25,7 @@ _SUSPICIOUS = re.compile(
 
 def clean_output(output: str) -> str:
     """Return what a program printed without terminal escapes, invisible characters and well-known secrets."""
-    return Secrets().mask(without_invisible(without_escapes(output)))
+    return SecretScanner().mask(strip_invisible_characters(strip_terminal_escapes(output)))
 
 
 def find_failed_step(log: str, started_at: datetime | None = None) -> list[str]:

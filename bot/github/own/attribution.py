@@ -18,7 +18,7 @@ from bot.github.own.writer_mark import WRITER_SIGN, read_writer_mark, remove_wri
 from bot.github.thumbs import Reaction
 from bot.github.writes.marker import remove_counted
 from bot.record.observed import OTHER_STAND_IN_USER_ID, STAND_IN_USER_ID
-from bot.text.section import without_sections
+from bot.text.section import strip_sections
 from bot.vocabulary import Instant, IssueRef, UserId
 
 T = TypeVar("T")
@@ -226,7 +226,7 @@ def text_in(shown: object) -> Text | None:
     if shown.get("pull_request") or "head" in shown:
         return None
     comment = bool(read.issue_url)
-    seal = seal_in((read.body if comment else without_sections(read.body)) or "")
+    seal = seal_in((read.body if comment else strip_sections(read.body)) or "")
     return Text(
         by=read.user.id,
         item=item,

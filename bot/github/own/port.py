@@ -14,10 +14,10 @@ from bot.github.port import Answer, Call, GitHub, NoAnswer, Outcome
 from bot.github.reconcile import date_of
 from bot.github.writes.marker import marker_of, marks_kept
 from bot.state.repo_settings import resolve_settings
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import Duration, Instant, RepoName, UserId
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 RESOLUTION = Duration(1_000)
 """GitHub's times are whole seconds."""
 UNANSWERED = Duration(30_000)

@@ -6,7 +6,7 @@ They are known by their wording, which every release has used. Call these functi
 import re
 
 from bot.frozen import dataclass
-from bot.text.escape import without_escapes
+from bot.text.escape import unescape_github_text
 
 _QUOTED = r"\A(?P<head>[^\n]+)\n\n(?P<quote>(?:>[^\n]*\n)+)\n"
 _MARKER = r"<!-- ecos:reply [0-9a-f]+ -->"
@@ -72,4 +72,4 @@ def is_question_or_answer(body: str) -> bool:
 
 def _unquote(quote: str) -> str:
     lines = (line.removeprefix(">").strip() for line in quote.splitlines())
-    return without_escapes("\n".join(lines))
+    return unescape_github_text("\n".join(lines))

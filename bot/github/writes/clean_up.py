@@ -11,7 +11,7 @@ from bot.github.writes.marker import marks_kept
 from bot.github.writes.own_comments import Found, Removed, find, remove
 from bot.github.writes.task import Performed, Result, Settled, Settlement, Task
 from bot.record.action import CleanUp
-from bot.text.section import names_in, section_in, with_section
+from bot.text.section import find_section, list_section_names, set_section
 from bot.vocabulary import Instant
 
 
@@ -52,8 +52,8 @@ async def _remove(task: Task) -> Removed | Denied | Later:
 
 
 def _without_ours(body: str) -> str:
-    for name in names_in(body):
-        stands = section_in(body, name)
+    for name in list_section_names(body):
+        stands = find_section(body, name)
         if stands is not None and stands.intact:
-            body = with_section(body, name, None)
+            body = set_section(body, name, None)
     return body

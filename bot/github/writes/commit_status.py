@@ -13,7 +13,7 @@ from bot.github.port import Call
 from bot.github.writes.classify import Denied, Later, Success, ask, ask_all
 from bot.github.writes.own_comments import repository_path
 from bot.github.writes.task import Task
-from bot.text.plain import shortened
+from bot.text.plain import truncate_line
 
 MOST_DESCRIPTION = 140
 _WIDEST = "\uffff"
@@ -34,7 +34,7 @@ class CommitStatus:
         """There is no neutral state, and a pending one would hold a pull request that requires it."""
         line = "".join(sign if sign <= _WIDEST else "?" for sign in " ".join(words.split()))
         state = "failure" if fails else "success"
-        return cls(context, state, shortened(line, MOST_DESCRIPTION), address)
+        return cls(context, state, truncate_line(line, MOST_DESCRIPTION), address)
 
 
 class _Status(Named):

@@ -11,8 +11,8 @@ from bot.github.writes.repetition import slow_retry, too_soon
 from bot.github.writes.reply import reply, settle_reply
 from bot.github.writes.task import GivenUp, Performed, Postponed, Result, Settlement, Task
 from bot.record.action import Restore
-from bot.text.markdown.blocks import with_plain_ends
-from bot.text.section import with_sections_of, without_sections
+from bot.text.markdown.blocks import normalize_newlines
+from bot.text.section import copy_sections, strip_sections
 from bot.vocabulary import Duration, Instant
 
 DOUBT = Duration(15 * 60_000)
@@ -27,8 +27,8 @@ async def restoration(task: Task) -> Result:
     if not isinstance(seen, Success):
         return failure(task, seen)
     action = _action(task)
-    people = with_plain_ends(without_sections(seen.body))
-    is_back = people == with_plain_ends(task.restored)
+    people = normalize_newlines(strip_sections(seen.body))
+    is_back = people == normalize_newlines(task.restored)
     if action.doubted:
         since = seen.at if task.tries.since is None else task.tries.since
         if seen.at < since + DOUBT:
@@ -37,11 +37,11 @@ async def restoration(task: Task) -> Result:
         return _already(task) if is_back else await _notify(task)
     if is_back:
         return await _notify(task) if action.crossed else _already(task)
-    if people != with_plain_ends(task.over):
+    if people != normalize_newlines(task.over):
         return await _notify(task)
     if (wait := too_soon(task, seen.at)) is not None:
         return wait
-    whole = with_sections_of(seen.body, task.restored)
+    whole = copy_sections(seen.body, task.restored)
     # If both do not fit, keep the person's words: ecos can write its section again.
     body = whole if len(whole) <= BODY_LIMIT else task.restored
     written = await write_body(task, body)

@@ -19,7 +19,7 @@ from bot.record.draft import CrewFault, ModelUsage
 from bot.record.plain import from_plain, to_plain
 from bot.state.model import State
 from bot.state.views import get_issue_ref
-from bot.text.plain import LIMIT, plain
+from bot.text.plain import MAX_QUOTATION_CHARS, to_plain_line
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,7 +118,7 @@ class QueuedCrews:
             run.trouble = "the crew's job was dropped"
             run.fault = CrewFault.BROKEN
         finished = course.finished(run.job.done, job.brief, run.trouble, run.fault)
-        return replace(finished, model=plain(run.model or "", LIMIT))
+        return replace(finished, model=to_plain_line(run.model or "", MAX_QUOTATION_CHARS))
 
     async def close(self) -> None:
         """The workers close their own crews."""

@@ -20,7 +20,7 @@ def list_stated_blockers(
     """List the blockers that a text written in ``where`` states, each with its piece of ``evidence``, if any."""
     text = update.incoming.text
     item = update.incoming.origin.item
-    claims = [claim for claim in update.reading.claims if claim.waits]
+    claims = [claim for claim in update.reading.claims if claim.is_dependency]
     if text is None or not (claims or update.reading.unknown_blockers):
         return ()
     evidence_ends = {piece.words.end for piece in evidence}

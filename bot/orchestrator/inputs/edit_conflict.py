@@ -15,7 +15,7 @@ from bot.record.fact import BodySeen
 from bot.record.inbound import Inbound, ItemChange, ItemWritten
 from bot.state.kept import maintains_part_of_body
 from bot.state.model import State
-from bot.text.markdown.blocks import with_plain_ends
+from bot.text.markdown.blocks import normalize_newlines
 from bot.vocabulary import Instant, TextId, UserId
 
 TextContents = Mapping[TextId, str]
@@ -244,4 +244,4 @@ def _get_normalized_content(text: TextId | None, contents: TextContents) -> str 
     """Return the content of ``text`` with normalized line ends, or None if it was erased. No text counts as empty."""
     if text is None:
         return ""
-    return with_plain_ends(contents[text]) if text in contents else None
+    return normalize_newlines(contents[text]) if text in contents else None

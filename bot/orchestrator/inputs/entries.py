@@ -13,7 +13,7 @@ from bot.record.inbound import (
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.feature_tables.plans import PLAN_ENTRIES, convert_to_plan_entries
 from bot.state.model import State
-from bot.text.entries import Counts, Entry, Node, Ordering, Outline
+from bot.text.entries import CountsAsWork, Entry, Ordering, OrderNode, Outline
 from bot.text.mentions import Mention
 from bot.vocabulary import IssueId, UserId
 
@@ -76,7 +76,7 @@ class _OutlineResolver:
             items=items,
             requires=self._find_items(entry.requires),
             cites=self._find_items(other for other in entry.mentions if other not in entry.stands),
-            loose=entry.counts is Counts.IN_MASTERS,
+            loose=entry.counts is CountsAsWork.IN_MASTERS,
             alternatives=tuple(map(self._find_items, entry.alternatives)),
             in_passing=entry.in_passing and bool(items or is_unresolved),
             citing=entry.citing,
@@ -92,7 +92,7 @@ class _OutlineResolver:
         later = self._resolve_step(ordering.later)
         return PlanOrdering(earlier, later, ordering.start, ordering.end)
 
-    def _resolve_step(self, nodes: tuple[Node, ...]) -> PlanStep:
+    def _resolve_step(self, nodes: tuple[OrderNode, ...]) -> PlanStep:
         return PlanStep(
             entries=tuple(node for node in nodes if isinstance(node, int)),
             items=self._find_items(node for node in nodes if isinstance(node, Mention)),

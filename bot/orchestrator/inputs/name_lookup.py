@@ -19,7 +19,7 @@ from bot.state.repo_settings import resolve_settings
 from bot.state.table import Table
 from bot.state.visibility import may_name_repository
 from bot.text.mentions import Mention
-from bot.text.relations import Grammar, RelationWord, grammar
+from bot.text.relations import Grammar, RelationWord, build_grammar
 from bot.vocabulary import InstallationId, IssueId, IssueRef, RepoId, RepoName
 
 
@@ -212,7 +212,7 @@ def get_thread_grammar(state: State, app: AppSeen, where: RepositorySnapshot | N
         return cached[1]
     rows = reversed(resolve_settings(state, where).words)  # the first one counts
     words = {row.words: RelationWord(row.relation, row.inverse) for row in rows}
-    base_grammar = grammar(words=words, hosts=(app.host,), slug=app.slug)
+    base_grammar = build_grammar(words=words, hosts=(app.host,), slug=app.slug)
     thread_grammar = replace(base_grammar, aliases=build_name_resolver(where, state))
     if len(_GRAMMAR_CACHE) >= MAX_CACHED_GRAMMARS:
         _GRAMMAR_CACHE.clear()

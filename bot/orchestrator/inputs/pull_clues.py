@@ -17,7 +17,7 @@ from bot.state.feature_tables.branches import BRANCHES
 from bot.state.graph import find_inferred_proofs
 from bot.state.model import State
 from bot.text.mentions import Mention
-from bot.text.pull_names import read_title
+from bot.text.pull_names import find_issues_in_title
 from bot.text.relations import Grammar
 from bot.vocabulary import ItemKind, TextId
 
@@ -52,7 +52,7 @@ def read_pull_clues(
     for pull, branches in _list_pulls(inbound, state):
         if _may_change_clues(inbound, state, contents):
             titles = (title for title in _get_new_and_known_title(pull, state) if title in contents)
-            claims = {title: read_title(contents[title], grammar) for title in titles}
+            claims = {title: find_issues_in_title(contents[title], grammar) for title in titles}
             yield PullClues(pull, claims, _find_branch_number(pull, branches, state))
 
 

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from bot.commands.command import Mistake
 from bot.record.message import MistakeNoted
 from bot.record.text import Span, TextLookup
-from bot.text.escape import QUOTE_LIMIT
+from bot.text.escape import MAX_QUOTE_CHARS
 from bot.vocabulary import TextId
 
 TERMINAL_LINE_ID = TextId("typed")
@@ -17,7 +17,7 @@ TERMINAL_LINE_ID = TextId("typed")
 
 def build_mistake_message(mistake: Mistake, text: TextId) -> MistakeNoted:
     """Return the message that reports ``mistake``, quoting the words of ``text`` that are wrong."""
-    words = Span(text, mistake.start, min(mistake.end, mistake.start + QUOTE_LIMIT))
+    words = Span(text, mistake.start, min(mistake.end, mistake.start + MAX_QUOTE_CHARS))
     return MistakeNoted(mistake.kind, words, mistake.command, mistake.suggestion)
 
 

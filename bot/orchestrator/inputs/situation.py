@@ -27,8 +27,8 @@ from bot.state.fold.facts import apply_fact
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
 from bot.text.entries import Outline
-from bot.text.escape import QUOTE_LIMIT
-from bot.text.links import LinkStatement, Unread
+from bot.text.escape import MAX_QUOTE_CHARS
+from bot.text.links import LinkStatement, UnresolvedDependency
 from bot.text.mentions import Mention
 from bot.text.relations import Grammar
 from bot.vocabulary import Index, Instant, ItemKind, Permission, RepoId, TextId, UserId
@@ -51,7 +51,7 @@ class ParsedText:
     """The work that a description lists."""
     unread: bool = False
     """Whether the text states a dependency on something that is not a mention of an item."""
-    unknown_blockers: tuple[Unread, ...] = ()
+    unknown_blockers: tuple[UnresolvedDependency, ...] = ()
     """The stated dependencies that are not mentions of items, and that block the text's item."""
 
     @property
@@ -63,7 +63,7 @@ class ParsedText:
     def dependency_mentions(self) -> list[Mention]:
         """The mentions of the dependencies that the text states, for its own item and for the entries of its plan."""
         entries = self.outline.entries if self.outline and self.claims else ()
-        own_dependencies = (claim.mention for claim in self.claims if claim.waits)
+        own_dependencies = (claim.mention for claim in self.claims if claim.is_dependency)
         return [*own_dependencies, *(mention for entry in entries for mention in entry.requires)]
 
 
@@ -365,7 +365,9 @@ def _find_added_commands(
 
 def _build_not_added_mistake(placed: ParsedLine) -> Mistake:
     """Return the mistake for an old line that became a command only because an edit changed the text around it."""
-    return Mistake(MistakeKind.NOT_ADDED, placed.start, min(placed.end, placed.start + QUOTE_LIMIT))
+    return Mistake(
+        MistakeKind.NOT_ADDED, placed.start, min(placed.end, placed.start + MAX_QUOTE_CHARS)
+    )
 
 
 def is_text_new(incoming: IncomingText, contents: Mapping[TextId, str]) -> bool:

@@ -16,10 +16,10 @@ from bot.orchestrator.inputs.situation import (
 )
 from bot.text.entries import Outline
 from bot.text.links import read_links
-from bot.text.markdown.reader import read as read_text
+from bot.text.markdown.reader import parse_markdown as read_text
 from bot.text.outline import may_list_work, read_outline
 from bot.text.relations import Grammar
-from bot.text.sentences.lookalikes import may_refer
+from bot.text.sentences.lookalikes import may_contain_reference
 from bot.text.unknown_blockers import find_unknown_blockers
 from bot.vocabulary import TextId
 
@@ -70,7 +70,9 @@ def _restrict_bot_reading(reading: ParsedText, *, pull: bool) -> ParsedText:
     """Reduce ``reading`` to what a bot may state: the outline and, in a pull request, dependencies and closed
     issues.
     """
-    claims = (claim for claim in reading.claims if pull and (claim.waits or claim.closes))
+    claims = (
+        claim for claim in reading.claims if pull and (claim.is_dependency or claim.is_closing)
+    )
     return ParsedText(tuple(claims), outline=reading.outline)
 
 
@@ -89,7 +91,7 @@ def _is_plain(content: str, grammar: Grammar) -> bool:
     return (
         is_short
         and not any(map(content.__contains__, _COMMAND_OR_LABEL_CHARS))
-        and not may_refer(content, grammar)
+        and not may_contain_reference(content, grammar)
     )
 
 

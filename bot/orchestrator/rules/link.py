@@ -49,7 +49,7 @@ from bot.record.text import Span
 from bot.state import keys
 from bot.state.events import get_item_state
 from bot.state.model import State
-from bot.text.links import LinkStatement, in_pull_request
+from bot.text.links import LinkStatement, apply_closing_keywords
 from bot.vocabulary import IssueId, ItemKind, ItemState, Permission, Relation
 from bot.work.pulls import has_pull_as_parent
 
@@ -259,7 +259,7 @@ def _list_link_statements(
     item = item or state.items.get(update.incoming.origin.item)
     if item is None or item.kind is not ItemKind.PULL_REQUEST:
         return claims
-    return in_pull_request(claims) if update.incoming.origin == Origin(item.id) else claims
+    return apply_closing_keywords(claims) if update.incoming.origin == Origin(item.id) else claims
 
 
 def _resolve_link_statements(
@@ -277,7 +277,9 @@ def _resolve_link_statements(
         is_required_by_entry = (
             claim.relation is Relation.RELATES and not claim.guess and claim.mention in dependencies
         )
-        is_known_dependency = resolved[1] in state.items and (claim.waits or is_required_by_entry)
+        is_known_dependency = resolved[1] in state.items and (
+            claim.is_dependency or is_required_by_entry
+        )
         if is_known_dependency or name_lookup.find_foreign_ref(claim.mention, where, state) is None:
             yield (
                 _downgrade_if_pull_is_parent(
@@ -333,7 +335,7 @@ def _build_evidence(
             Span(incoming.text, claim.start, claim.end),
             Guess(claim.guess.relation, claim.guess.inverse) if claim.guess else None,
             claim.either,
-            claim.known_to_github if claim.relation is Relation.CLOSES else None,
+            claim.is_closing_on_github if claim.relation is Relation.CLOSES else None,
         )
         old = evidence_by_link.setdefault((new.link, new.either), new)
         if (new.guess and not old.guess) or (new.keyword and not old.keyword):

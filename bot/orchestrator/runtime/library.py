@@ -8,7 +8,7 @@ from urllib.parse import quote
 from bot.config.research import ResearchSettings
 from bot.errors import Outage
 from bot.frozen import dataclass
-from bot.text.relations import unaccented
+from bot.text.relations import strip_accents
 
 ARXIV_ID = re.compile(r"[0-9]{2}(?:0[1-9]|1[0-2])\.[0-9]{4,5}|[a-z-]{2,10}/[0-9]{7}")
 DOI = re.compile(r"(?!\S*/\.\.?(?:/|$))10\.[0-9]{4,9}/[\w.;:()<>/+-]{1,150}", re.ASCII)
@@ -43,7 +43,7 @@ class Paper:
 
 def split_normalized_words(text: str) -> list[str]:
     """Split ``text`` into words in lower case, without accents and punctuation."""
-    return re.findall(r"[^\W_]+", unaccented(text).casefold().translate(_ASCII_REPLACEMENTS))
+    return re.findall(r"[^\W_]+", strip_accents(text).casefold().translate(_ASCII_REPLACEMENTS))
 
 
 def extract_keywords(text: str) -> list[str]:

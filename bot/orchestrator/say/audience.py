@@ -22,8 +22,8 @@ from bot.state.feature_tables.silence import get_silence_end
 from bot.state.model import State
 from bot.state.repo_settings import resolve_settings
 from bot.state.visibility import may_name_repository
-from bot.text.escape import escaped, quoted
-from bot.text.outline import task_words
+from bot.text.escape import escape_markdown, quote_as_code
+from bot.text.outline import read_entry_texts
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId, ItemState, Language, Relation, RepoId, TextId
 from bot.work.status import Work
@@ -88,7 +88,7 @@ class Audience:
     def get_entry_texts(self, plan: IssueId, entries: Sequence[PlanEntry]) -> list[str]:
         """Return the words of each of these ``entries`` of ``plan``, or an ellipsis for each once they are erased."""
         source = self.words(PLAN_ENTRIES.of(self.state)[plan].text) if entries else None
-        words = task_words(source, MAX_TASK_CHARS) if source else {}
+        words = read_entry_texts(source, MAX_TASK_CHARS) if source else {}
         return [words.get(entry.start, "…") for entry in entries]
 
     @property
@@ -168,10 +168,10 @@ class Audience:
         if self.where is None:
             return short_name
         if self.pages not in _REDIRECT_HOSTS and is_upstream(item, self.state):
-            return Markdown(quoted(short_name))
+            return Markdown(quote_as_code(short_name))
         pages = _REDIRECT_HOSTS.get(self.pages, self.pages)
         name = self.state.repositories[item.repo].snapshot.name
-        return Markdown(f"[{escaped(short_name)}]({pages}/{name}/issues/{item.number})")
+        return Markdown(f"[{escape_markdown(short_name)}]({pages}/{name}/issues/{item.number})")
 
     def render_short_name(self, item: IssueId) -> Markdown:
         """Render the name of ``item`` as people in the thread would type it, such as ``REPO#12``.
@@ -199,7 +199,7 @@ class Audience:
         is erased.
         """
         words = self.get_title_text(item)
-        return Markdown(f" {quoted(words)}" if words else "")
+        return Markdown(f" {quote_as_code(words)}" if words else "")
 
     def describe_as_json(self, item: IssueId) -> dict[str, Any]:
         """Return the name, title, state and URL of a visible ``item`` as a JSON object."""

@@ -9,8 +9,8 @@ from collections.abc import Iterator
 
 from bot.orchestrator.say.audience import Audience
 from bot.record.snapshots import ItemSnapshot
-from bot.text.plain import plain
-from bot.text.tfidf import BODY, Terms, terms
+from bot.text.plain import to_plain_line
+from bot.text.tfidf import MAX_BODY_CHARS, TermCounts, count_terms
 from bot.vocabulary import IssueId
 
 MAX_SEARCHED_ITEMS = 10_000
@@ -27,7 +27,7 @@ It never matches the end of an HTML comment.
 """
 
 
-def list_item_terms(audience: Audience) -> Iterator[tuple[IssueId, Terms]]:
+def list_item_terms(audience: Audience) -> Iterator[tuple[IssueId, TermCounts]]:
     """Yield the newest items that ``audience`` may see, each with its search terms, the newest first."""
     repos = {*filter(audience.can_name_repo, audience.state.repositories)}
     visible_items = (
@@ -37,17 +37,18 @@ def list_item_terms(audience: Audience) -> Iterator[tuple[IssueId, Terms]]:
         yield item.id, extract_item_terms(item, audience)
 
 
-def extract_item_terms(item: ItemSnapshot, audience: Audience) -> Terms:
+def extract_item_terms(item: ItemSnapshot, audience: Audience) -> TermCounts:
     """Return the search terms of the title and the body of ``item``."""
     title = audience.words(item.title) if item.title else None
     body = audience.words(item.body) if item.body else None
     return extract_text_terms(title or "", body or "")
 
 
-def extract_text_terms(title: str, body: str) -> Terms:
+def extract_text_terms(title: str, body: str) -> TermCounts:
     """Return the search terms of ``title`` and of the start of ``body``, without the boilerplate of templates."""
-    return terms(
-        plain(title, BODY), plain(_TEMPLATE_BOILERPLATE.sub("", body[:_BODY_PREFIX_CHARS]), BODY)
+    return count_terms(
+        to_plain_line(title, MAX_BODY_CHARS),
+        to_plain_line(_TEMPLATE_BOILERPLATE.sub("", body[:_BODY_PREFIX_CHARS]), MAX_BODY_CHARS),
     )
 
 

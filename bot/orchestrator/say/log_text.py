@@ -16,7 +16,7 @@ from bot.record.inbound import FeatureInbound
 from bot.record.link import Link, Origin, Provenance
 from bot.record.text import Span
 from bot.registry import Registry
-from bot.text.escape import quoted
+from bot.text.escape import quote_as_code
 from bot.vocabulary import Instant, IssueId, Permission, RepoId, TextId
 
 
@@ -51,11 +51,11 @@ class LogFormatter:
 
     def quote_text(self, text: TextId | None) -> str:
         words = self.audience.words(text) if text else None
-        return quoted(words) if words is not None else "(no text, or erased)"
+        return quote_as_code(words) if words is not None else "(no text, or erased)"
 
     def quote_span(self, span: Span) -> str:
         words = self.audience.words(span.text)
-        return quoted(words[span.start : span.end]) if words is not None else "(erased)"
+        return quote_as_code(words[span.start : span.end]) if words is not None else "(erased)"
 
 
 AnyLogged = TypeVar("AnyLogged", bound=Fact | WriteDetail | FeatureInbound)

@@ -11,7 +11,7 @@ from itertools import islice
 from bot.orchestrator.say.audience import Audience, get_other_end
 from bot.orchestrator.say.wording import TEXTS
 from bot.record.link import Link
-from bot.text.plain import shortened
+from bot.text.plain import truncate_line
 from bot.vocabulary import IssueId, Relation
 from bot.work.reasons import Status
 
@@ -103,7 +103,7 @@ def render_label_flowchart(labels: Mapping[str, str], arrows: Sequence[tuple[str
     """Render a Mermaid block whose nodes are ``labels`` and need not be items. ``arrows`` join keys of ``labels``."""
     names = {key: f"n{position}" for position, key in enumerate(islice(labels, MAX_NODES))}
     lines = [
-        f'  {name}["{_escape_label(shortened(labels[key], 2 * MAX_TITLE_CHARS))}"]'
+        f'  {name}["{_escape_label(truncate_line(labels[key], 2 * MAX_TITLE_CHARS))}"]'
         for key, name in names.items()
     ]
     inner_arrows = (
@@ -130,7 +130,7 @@ def _render_node_label(item: IssueId, audience: Audience) -> str:
     """
     title = (audience.get_title_text(item) or "").strip()
     return _escape_label(
-        f"{audience.render_short_name(item)} {shortened(title, MAX_TITLE_CHARS)}".strip()
+        f"{audience.render_short_name(item)} {truncate_line(title, MAX_TITLE_CHARS)}".strip()
     )
 
 

@@ -54,8 +54,8 @@ from bot.registry import Registry, cache_until_registries_change
 from bot.state import repo_settings
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.state.model import Proof
-from bot.text.escape import quoted
-from bot.text.relations import canonical_words
+from bot.text.escape import quote_as_code
+from bot.text.relations import list_canonical_words
 from bot.text.templates import Markdown
 from bot.vocabulary import DAY, IssueId, Language, Relation, Visibility
 from bot.work.endings import get_end_reason
@@ -307,7 +307,7 @@ def _render_unresolved_entries(plan: IssueId, audience: Audience) -> str:
     rows = [
         texts.unfound_entry(
             line=source.count("\n", 0, entry.start) + 1,
-            words=Markdown(quoted(words)) if _may_quote_references(audience) else "",
+            words=Markdown(quote_as_code(words)) if _may_quote_references(audience) else "",
         )
         for entry, words in zip(entries, audience.get_entry_texts(plan, entries), strict=True)
     ]
@@ -455,7 +455,7 @@ def _render_link_reasons(item: IssueId, link: Link, audience: Audience) -> Itera
         )
     if audience.where is None and record.native.mirror_failure:
         # the reason may be hidden from the readers of a thread
-        quote = record.native.refusal and quoted(record.native.refusal, REASON_LENGTH)
+        quote = record.native.refusal and quote_as_code(record.native.refusal, REASON_LENGTH)
         reasons.append(
             texts.unmirrored(end=record.native.mirror_failure.value, said=Markdown(quote))
         )
@@ -474,7 +474,7 @@ def _render_proof(proof: Proof, audience: Audience) -> Markdown:
     texts = TEXTS[audience.language]
     comment = proof.origin.comment
     words = audience.words(proof.words.text)
-    quote = quoted(words[proof.words.start : proof.words.end]) if words is not None else ""
+    quote = quote_as_code(words[proof.words.start : proof.words.end]) if words is not None else ""
     if proof.clue:
         place = texts.inferred_place(clue=proof.clue.value)
     else:
@@ -501,12 +501,14 @@ def _render_mistake(mistake: MistakeNoted, audience: Audience) -> str:
         suggestion = suggestion or suggest_reference(wrong_words, audience)
     return texts.mistake(
         kind=mistake.kind.value,
-        said=Markdown(quoted(wrong_words)) if wrong_words is not None else "",
+        said=Markdown(quote_as_code(wrong_words)) if wrong_words is not None else "",
         hint=texts.did_you_mean(meant=suggestion) if suggestion else "",
         form=texts.form(usage=usage if audience.where else usage.removeprefix("/")),
         command=mistake.command or "",
         suggestion=mistake.suggestion or "",
-        relations=Markdown(", ").join(Markdown("`{}`").format(word) for word in canonical_words()),
+        relations=Markdown(", ").join(
+            Markdown("`{}`").format(word) for word in list_canonical_words()
+        ),
     )
 
 

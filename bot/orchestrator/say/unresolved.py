@@ -16,7 +16,7 @@ from bot.record.link import Link, Origin
 from bot.state.feature_tables.agents import is_unregistered_bot
 from bot.state.model import State
 from bot.text.links import read_links
-from bot.text.markdown.reader import read
+from bot.text.markdown.reader import parse_markdown
 from bot.text.mentions import Mention
 from bot.text.relations import Grammar
 from bot.vocabulary import IssueId, Permission, Relation, TextId
@@ -123,7 +123,7 @@ def _find_unresolved_in_text(
     source: str, origin: Origin, grammar: Grammar, audience: Audience
 ) -> Iterator[UnresolvedDependency]:
     """Parse the text ``source``, and yield its dependencies that lead to no link, in the order of the text."""
-    document = read(source)
+    document = parse_markdown(source)
     statements = read_links(document, grammar, description=not origin.comment)
 
     def build_unresolved(
@@ -151,7 +151,7 @@ def _find_unresolved_in_text(
         mention = claim.mention
         if claim.relation is Relation.DEPENDS_ON and not (claim.inverse and origin.comment):
             cause = _find_unresolved_cause(mention, origin, audience)
-            if cause is not None and (claim.waits or cause is UnresolvedCause.UNKNOWN):
+            if cause is not None and (claim.is_dependency or cause is UnresolvedCause.UNKNOWN):
                 by_start[mention.start] = build_unresolved(
                     mention.start, mention.end, cause, None, inverse=claim.inverse
                 )
@@ -173,12 +173,12 @@ def _may_state_dependency_after(source: str, read_to: int, grammar: Grammar) -> 
     )
     if not rest:
         return False
-    document = read(rest)
+    document = parse_markdown(rest)
     statements = read_links(document, grammar)
     return (
         document.read_to < len(rest)
         or bool(statements.unread)
-        or any(claim.waits for claim in statements.claims)
+        or any(claim.is_dependency for claim in statements.claims)
     )
 
 

@@ -36,9 +36,9 @@ from bot.state.feature_tables.holds import find_open_question
 from bot.state.imports import SCANS
 from bot.state.kept import find_maintained_comment
 from bot.state.model import State
-from bot.text.mentions import most_mentions
-from bot.text.outline import most_boxes
-from bot.text.sentences.lookalikes import may_refer
+from bot.text.mentions import count_possible_mentions
+from bot.text.outline import count_possible_checkboxes
+from bot.text.sentences.lookalikes import may_contain_reference
 from bot.vocabulary import Index, IssueId, ItemKind, ItemState, Permission
 
 MAX_TEXTS_PER_ENTRY = 100
@@ -114,7 +114,11 @@ class ImportEntryWriter:
             if item is not None and item.body is not None and self._may_read_text(Origin(item.id)):
                 text = ListedText(Origin(item.id), item.body, item.author, item.updated_at)
                 body = repo_import.context.words(item.body) or ""
-                pending.append(_PendingText(text, most_mentions(body) + most_boxes(body)))
+                pending.append(
+                    _PendingText(
+                        text, count_possible_mentions(body) + count_possible_checkboxes(body)
+                    )
+                )
         await self._log_texts("bodies", pending, step)
 
     async def log_comments(
@@ -145,7 +149,7 @@ class ImportEntryWriter:
                 ):  # somebody may have edited it
                     await repo_import.log_inbounds(ImportedInbound(cause_suffix, SweepDue((item,))))
             elif statement is None:
-                mentions = most_mentions(comment.body)
+                mentions = count_possible_mentions(comment.body)
                 if mentions or self.has_unknown_blocker(comment.body, state.items[item]):
                     texts = repo_import.create_text_collector(
                         Place(repo_import.repo, comment.number, comment.id)
@@ -159,7 +163,7 @@ class ImportEntryWriter:
             ):
                 if self._may_read_text(origin):
                     listed_text = ListedText(origin, statement.text, comment.author, statement.at)
-                    pending.append(_PendingText(listed_text, most_mentions(comment.body)))
+                    pending.append(_PendingText(listed_text, count_possible_mentions(comment.body)))
             elif statement.at <= comment.updated_at:
                 await self._log_single_comment(cause_suffix, comment, comment.body)
         await self._log_texts("comments", pending, step)
@@ -228,7 +232,9 @@ class ImportEntryWriter:
         if texts and (await self.fetch_rights(texts[0].by)).others is not Permission.UNKNOWN:
             texts.sort(key=lambda text: text.origin)
             pending = (
-                _PendingText(text, most_mentions(repo_import.context.words(text.text) or ""))
+                _PendingText(
+                    text, count_possible_mentions(repo_import.context.words(text.text) or "")
+                )
                 for text in texts
             )
             await self._log_texts("rights", [*pending], None)
@@ -301,7 +307,7 @@ class ImportEntryWriter:
     async def _log_single_item(self, listed_item: ItemRead) -> None:
         """Log one item with its body in an entry of its own, if it has information that the state lacks."""
         repo_import = self.work
-        if listed_item.body and most_mentions(listed_item.body):
+        if listed_item.body and count_possible_mentions(listed_item.body):
             await self.prefetch_for_texts(listed_item.author, [listed_item.body])
         texts = repo_import.create_text_collector(Place(repo_import.repo, listed_item.number))
         item = texts.build_item_snapshot(listed_item)
@@ -342,7 +348,7 @@ class ImportEntryWriter:
             return False
         grammar = get_thread_grammar(state, state.app, self.work.repository.snapshot)
         has_check = item.kind is ItemKind.PULL_REQUEST and not self.work.is_scan
-        if not has_check and not may_refer(text, grammar):
+        if not has_check and not may_contain_reference(text, grammar):
             return False
         reading = parse_content(text, grammar, plan=False)
         return reading.unread if has_check else bool(reading.unknown_blockers)

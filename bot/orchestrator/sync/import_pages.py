@@ -34,7 +34,7 @@ from bot.record.inbound import ImportEnded
 from bot.record.listed import ImportStep, Query
 from bot.state import imports
 from bot.state.imports import ITEM_LIST_NAME
-from bot.text.mentions import most_mentions
+from bot.text.mentions import count_possible_mentions
 from bot.text.outline import may_list_work
 from bot.vocabulary import IssueId, ItemKind, Permission, RepoId
 
@@ -367,4 +367,6 @@ _PAGE_PARSERS: dict[str, Callable[[Outcome], Sequence[Any]]] = {
 
 def _may_name_items_or_list_work(item: ItemRead, body: str) -> bool:
     """Return whether the ``body`` of ``item`` may name other items, or is that of an issue and may list work."""
-    return bool(most_mentions(body) or (item.kind is ItemKind.ISSUE and may_list_work(body)))
+    return bool(
+        count_possible_mentions(body) or (item.kind is ItemKind.ISSUE and may_list_work(body))
+    )

@@ -11,8 +11,8 @@ from bot.record.payload import Received
 from bot.record.text import TextLookup
 from bot.state.feature_tables.plans import MATCHED_PARTS, PLAN_ENTRIES, PartMatches
 from bot.state.model import State
-from bot.text.outline import task_words
-from bot.text.same_work import measure_likeness, read_wording
+from bot.text.outline import read_entry_texts
+from bot.text.same_work import measure_similarity, prepare_title
 from bot.vocabulary import IssueId, Relation, TextId
 
 MAX_COMPARED_ENTRIES = 200
@@ -56,22 +56,22 @@ def match_parts_to_entries(plan: IssueId, state: State, words: TextLookup) -> Pa
     if not titles:
         return ()
     plan_entries = PLAN_ENTRIES.of(state)[plan]
-    lines = task_words(words(plan_entries.text) or "", MAX_TASK_CHARS)
+    lines = read_entry_texts(words(plan_entries.text) or "", MAX_TASK_CHARS)
     entries = [
         (position, entry)
         for position, entry in enumerate(plan_entries.entries)
         if _is_entry_without_reference(entry)
     ]
     wordings = {
-        position: read_wording(lines.get(entry.start, ""))
+        position: prepare_title(lines.get(entry.start, ""))
         for position, entry in entries[:MAX_COMPARED_ENTRIES]
     }
     ranked: list[tuple[float, int, IssueId]] = []
     for part, title in titles.items():
-        wording = read_wording(words(title) or "")
+        wording = prepare_title(words(title) or "")
         positions = defaultdict[float, list[int]](list)
         for position, line in wordings.items():
-            positions[measure_likeness(line, wording)].append(position)
+            positions[measure_similarity(line, wording)].append(position)
         best_likeness = max(positions)
         if best_likeness and len(positions[best_likeness]) == 1:
             ranked.append((-best_likeness, positions[best_likeness][0], part))

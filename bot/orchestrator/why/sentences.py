@@ -40,7 +40,7 @@ from bot.record.link import Origin
 from bot.record.listed import PageListed
 from bot.record.observed import Observed
 from bot.state.keys import parse_item_key
-from bot.text.escape import quoted
+from bot.text.escape import quote_as_code
 from bot.vocabulary import UserId
 
 
@@ -104,7 +104,7 @@ class LogDescriber(LogFormatter):
             case ReviewDismissed() | CheckAsked() | MergeGroupChanged() | Pushed() | WorkflowRan():
                 return self._describe_code_event(inbound)
             case OperatorSpoke(operator, words):
-                return f"{operator} typed on the terminal: {quoted(' '.join(words))}"
+                return f"{operator} typed on the terminal: {quote_as_code(' '.join(words))}"
             case TextDue(_, origin):
                 return f"{self.format_origin(origin)} may name an item that is known by now"
             case ImportEnded(repo):
@@ -126,7 +126,7 @@ class LogDescriber(LogFormatter):
             case ReviewDismissed(source, item, review):
                 return f"{_get_sender_name(source)} dismissed {self.format_origin(Origin(item, review))}"
             case CheckAsked(source, commit, button=button):
-                verb_phrase = f"pressed {quoted(button)} in" if button else "asked again for"
+                verb_phrase = f"pressed {quote_as_code(button)} in" if button else "asked again for"
                 return f"{_get_sender_name(source)} {verb_phrase} a check of {commit[:7]}"
             case MergeGroupChanged(_, pull, commit, present=present):
                 verb = "tries out" if present else "no longer tries out"

@@ -20,7 +20,7 @@ from bot.runner.agents.profiles import (
     is_relative_program,
 )
 from bot.system.places import find_command, find_unsafe_batch_argument
-from bot.text.secrets import Secrets, read_secrets
+from bot.text.secrets import SecretScanner, extract_secrets
 
 _SANDBOX_SYSTEM_PATHS = (
     *("/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/etc", "/opt", "/nix"),
@@ -39,7 +39,7 @@ class ProgramNotInWorkspace(CannotStart):
 
 def gather_secrets(
     profile: Profile, runner_environment: Mapping[str, str], tokens: Iterable[str]
-) -> Secrets:
+) -> SecretScanner:
     """Collect the secret values that must not leave this machine.
 
     They come from ``tokens``, from the runner's environment, and from the profile's variables and command
@@ -49,12 +49,12 @@ def gather_secrets(
         name: runner_environment[name] for name in profile.variables if name in runner_environment
     }
     secret_values = [*tokens, *environment.read_credentials(runner_environment)]
-    secret_values += read_secrets(profile_variables)
-    secret_values += read_secrets(profile.environment)
+    secret_values += extract_secrets(profile_variables)
+    secret_values += extract_secrets(profile.environment)
     for previous_word, word in pairwise((*profile.wrapper, *profile.command, *profile.arguments)):
         is_option_value = re.fullmatch(r"--[\w-]+", previous_word) and not word.startswith("-")
-        secret_values += read_secrets({previous_word if is_option_value else "": word})
-    return Secrets(secret_values)
+        secret_values += extract_secrets({previous_word if is_option_value else "": word})
+    return SecretScanner(secret_values)
 
 
 @dataclass(frozen=True)
@@ -83,9 +83,9 @@ class LaunchJob:
     """The copies of other repositories that lie beside the workspace."""
 
     @property
-    def secrets(self) -> Secrets:
+    def secrets(self) -> SecretScanner:
         """The secret values that must be masked in the output of this job."""
-        tokens = (*self.tokens, *read_secrets(self.variables))
+        tokens = (*self.tokens, *extract_secrets(self.variables))
         return gather_secrets(self.profile, self.environment, tokens)
 
     @property

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from bot.system.files import replace_file
 from bot.system.private_files import ensure_private_file, make_private_folder
-from bot.text.hidden import without_escapes
-from bot.text.secrets import Secrets
+from bot.text.hidden import strip_terminal_escapes
+from bot.text.secrets import SecretScanner
 
 ROTATE_AFTER_BYTES = 5_000_000
 """The size above which the log is renamed to ``NAME.1``, which replaces the previous file of that name."""
@@ -24,7 +24,7 @@ _CONTROL_CHARACTERS = re.compile(
 def strip_control_characters(text: str) -> str:
     """Return ``text`` with Unix line ends, and without the escapes and control characters that a terminal obeys."""
     return _CONTROL_CHARACTERS.sub(
-        "", without_escapes(text).replace("\r\n", "\n").replace("\r", "\n")
+        "", strip_terminal_escapes(text).replace("\r\n", "\n").replace("\r", "\n")
     )
 
 
@@ -52,11 +52,11 @@ def read_log_tail(path: Path, size_bytes: int) -> str:
 class ProgramLog:
     """Appends the output of programs to a rotating log file, with secrets masked. Each method may raise OSError."""
 
-    def __init__(self, path: Path, secrets: Secrets | None = None) -> None:
+    def __init__(self, path: Path, secrets: SecretScanner | None = None) -> None:
         make_private_folder(path.parent)
         ensure_private_file(path)
         self._path = path
-        self._secrets = secrets or Secrets()
+        self._secrets = secrets or SecretScanner()
         self._file = path.open("ab")
         self._recent_lines = deque[str](maxlen=200)
 

@@ -9,8 +9,8 @@ from fnmatch import fnmatchcase
 
 from bot.runner.git.diff import FileChange, read_blob_contents, read_blob_sizes
 from bot.runner.git.program import Git, sanitize_message
-from bot.text.credential_files import is_example_name, is_key_file, is_private_name
-from bot.text.secrets import Secrets
+from bot.text.credential_files import is_credential_file_name, is_example_file_name, is_key_file
+from bot.text.secrets import SecretScanner
 
 MEBIBYTE = 2**20
 MAX_FILE_BYTES = 50 * MEBIBYTE
@@ -45,7 +45,7 @@ Findings = Mapping[str, PathProblem]
 class PublishRules:
     """The settings of the check before publishing: the secrets to look for, and the paths that are exempt."""
 
-    secrets: Secrets = field(default_factory=Secrets)
+    secrets: SecretScanner = field(default_factory=SecretScanner)
     allowed: Sequence[str] = ()
     """Patterns of the paths that are published as they are, unless they hold a secret whose value is known."""
 
@@ -90,7 +90,7 @@ async def check_changes(
     return findings
 
 
-def describe_findings(findings: Findings, secrets: Secrets) -> str:
+def describe_findings(findings: Findings, secrets: SecretScanner) -> str:
     """Format ``findings`` as one line for the agent, with secrets masked in the paths."""
     lines = [
         f"{sanitize_message(secrets.mask(path))} {problem.value}"
@@ -140,12 +140,12 @@ def _check_name_and_size(
         return None
     if rules.secrets.find(path):
         return PathProblem.SECRET
-    is_private = is_private_name(path) and not _is_example_or_allowed(path, rules)
+    is_private = is_credential_file_name(path) and not _is_example_or_allowed(path, rules)
     return PathProblem.PRIVATE_FILE if is_private else None
 
 
 def _is_example_or_allowed(path: str, rules: PublishRules) -> bool:
-    return is_example_name(path) or rules.is_allowed(path)
+    return is_example_file_name(path) or rules.is_allowed(path)
 
 
 def _check_contents(
@@ -157,7 +157,9 @@ def _check_contents(
         path = versions[0].path
         text = _decode_content(contents[versions[0].new_id])
         earlier_texts = [_decode_content(contents.get(change.old_id, b"")) for change in versions]
-        find_secrets = rules.secrets.find_known if rules.is_allowed(path) else rules.secrets.find
+        find_secrets = (
+            rules.secrets.find_given_values if rules.is_allowed(path) else rules.secrets.find
+        )
         secrets = find_secrets(text)
         marker_count = 0 if rules.is_allowed(path) else len(_CONFLICT_MARKER_PATTERN.findall(text))
         if secrets and secrets.difference(*map(find_secrets, earlier_texts)):

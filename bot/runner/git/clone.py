@@ -18,7 +18,7 @@ from bot.runner.git.record import WorkspaceRecord
 from bot.runner.pulls import RemoteRepository
 from bot.system.files import remove_file, remove_tree, replace_file
 from bot.system.private_files import make_private_folder
-from bot.text.secrets import Secrets
+from bot.text.secrets import SecretScanner
 
 BRANCH_PREFIX = "ecos/"
 """The prefix of the branches that the runner names."""
@@ -68,7 +68,7 @@ class PushRejected(GitFailed):
         words = set(re.findall(r"[\w./-]*[./][\w./-]*\w", self.errors))
         return bool(_CONTENT_REJECTION_PATTERN.search(self.errors)) or not words.isdisjoint(paths)
 
-    def describe_reason(self, secrets: Secrets) -> str:
+    def describe_reason(self, secrets: SecretScanner) -> str:
         """Return GitHub's own explanation of the rejection as one line, with ``secrets`` masked."""
         lines = (
             line for line in secrets.mask(self.errors).splitlines() if line.startswith("remote:")

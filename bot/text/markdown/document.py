@@ -1,8 +1,8 @@
-"""A text as the lines that a reader on GitHub sees, each with exact offsets into the source.
+"""Represents a text as the lines that a reader on GitHub sees, each with exact offsets into the source.
 
-Code blocks, block quotes, comments, images, struck words, escapes and entities are left out. Inline code is kept as
-CODE, since some people write `ALIAS` #12. GitHub shows a line break in a comment as a new line, so a paragraph of three
-lines gives three lines.
+Code blocks, block quotes, comments, images, struck-through words, escapes and entities are left out. Inline
+code is kept as a piece of the kind ``CODE``, since some people write `ALIAS` #12. GitHub shows a line break
+in a comment as a new line, so a paragraph of three lines gives three lines.
 """
 
 import re
@@ -10,38 +10,52 @@ from bisect import bisect_right
 from enum import Enum
 
 from bot.frozen import dataclass
-from bot.text.markdown.inline import Kind
+from bot.text.markdown.inline import InlineKind
 
-SIGNS = {Kind.BREAK: "\x00", Kind.CODE: "\x01", Kind.TAG: "\x02", Kind.SPACE: " "}
-"""What a line's ``text`` contains for a piece that is not words; words never contain the first three."""
+PIECE_PLACEHOLDERS = {
+    InlineKind.BREAK: "\x00",
+    InlineKind.CODE: "\x01",
+    InlineKind.TAG: "\x02",
+    InlineKind.SPACE: " ",
+}
+"""The character that stands in a line's ``text`` for each kind of piece that is not words. Words never
+contain the first three.
+"""
 
 
-_NEW_LINE = re.compile(
+_LINE_BREAKING_TAG = re.compile(
     r"</?(?:br|li|p|div|tr|h[1-6]|summary|ul|ol|details|table|dt|dd)\b", re.IGNORECASE
 )
 
 
 class Block(Enum):
+    """The kind of Markdown block that a line belongs to."""
+
     PARAGRAPH = "paragraph"
     HEADING = "heading"
     CELL = "cell"
     HTML = "html"
-    """Words between the tags of an HTML block. They can name items, but are no command and no part of a plan."""
+    """Words between the tags of an HTML block. They can mention items, but are never a command or part of a plan."""
 
 
 @dataclass(frozen=True, slots=True)
-class Piece:
-    """A run of one kind. For TEXT, ``text == source[start:end]`` except for control characters, shown as U+FFFD."""
+class LinePiece:
+    """A stretch of a line that is all of one kind, such as plain text, inline code or a tag."""
 
-    kind: Kind
+    kind: InlineKind
     start: int
     end: int
     text: str
+    """For plain text, this equals ``source[start:end]``, except that control characters are shown as U+FFFD."""
 
 
 @dataclass(frozen=True, slots=True)
-class Anchor:
-    """A Markdown link ``source[start:end]``; its label is ``line.text[first:last]``, up to the end of the line."""
+class LineLink:
+    """A Markdown link in a line, written at ``source[start:end]``.
+
+    Its label is ``line.text[first:last]``. A label that goes on in the next line is cut at the end of this
+    one.
+    """
 
     start: int
     end: int
@@ -56,72 +70,72 @@ class Line:
 
     block: Block
     depth: int
-    """0 in a top-level paragraph; more in lists, footnotes and folded sections."""
+    """The nesting depth: 0 in a top-level paragraph, and more in lists, footnotes and collapsed sections."""
     start: int
     end: int
-    """``source[start:end]``: the line as written, without the blanks around it."""
+    """The end of ``source[start:end]``, which is the line as it was written, without the white space around it."""
     inside_link: bool
     """Whether the line begins inside a link that began on an earlier line."""
-    pieces: tuple[Piece, ...]
-    anchors: tuple[Anchor, ...]
+    pieces: tuple[LinePiece, ...]
+    anchors: tuple[LineLink, ...]
     begins: tuple[int, ...]
-    """Where each piece begins in ``text``; strictly increasing."""
+    """The position in ``text`` at which each piece begins. The positions are strictly increasing."""
     text: str
-    """The pieces' texts, joined."""
+    """The texts of all pieces, joined."""
     folded: bool = False
-    """Whether it is inside ``<details>``."""
+    """Whether the line is inside a ``<details>`` element."""
     repository: str = ""
-    """For a cell with an issue's number: the name in the column "Repository" of its row."""
+    """For a table cell with an issue's number, the name in the column "Repository" of the same row."""
 
-    def span(self, begin: int, end: int) -> tuple[int, int]:
-        """Offsets into the source of ``text[begin:end]``, which must not be empty."""
-        if len(self.pieces) == 1 and self.pieces[0].kind is Kind.TEXT:
+    def to_source_span(self, begin: int, end: int) -> tuple[int, int]:
+        """Convert the range ``text[begin:end]``, which must not be empty, to offsets into the source."""
+        if len(self.pieces) == 1 and self.pieces[0].kind is InlineKind.TEXT:
             return self.pieces[0].start + begin, self.pieces[0].start + end
-        first = self._piece_at(begin)
-        last = self._piece_at(end - 1)
+        first = self._find_piece_index(begin)
+        last = self._find_piece_index(end - 1)
         start = self.pieces[first].start
         stop = self.pieces[last].end
-        if self.pieces[first].kind is Kind.TEXT:
+        if self.pieces[first].kind is InlineKind.TEXT:
             start += begin - self.begins[first]
-        if self.pieces[last].kind is Kind.TEXT:
+        if self.pieces[last].kind is InlineKind.TEXT:
             stop = self.pieces[last].start + end - self.begins[last]
         return start, stop
 
-    def code_at(self, position: int, source: str) -> str:
-        """The content of the code span that ``text[position]`` stands for."""
-        piece = self.pieces[self._piece_at(position)]
+    def read_inline_code(self, position: int, source: str) -> str:
+        """Return the content of the code span whose placeholder is ``text[position]``."""
+        piece = self.pieces[self._find_piece_index(position)]
         return source[piece.start : piece.end].strip("`").strip(" ")
 
-    def breaks(self, source: str) -> frozenset[int]:
-        """The positions in ``text`` of the tags that begin a new line."""
-        if SIGNS[Kind.TAG] not in self.text:
+    def find_line_break_tags(self, source: str) -> frozenset[int]:
+        """Return the positions in ``text`` of the HTML tags that begin a new line."""
+        if PIECE_PLACEHOLDERS[InlineKind.TAG] not in self.text:
             return frozenset()
         return frozenset(
             begin
             for piece, begin in zip(self.pieces, self.begins, strict=True)
-            if piece.kind is Kind.TAG and _NEW_LINE.match(source, piece.start)
+            if piece.kind is InlineKind.TAG and _LINE_BREAKING_TAG.match(source, piece.start)
         )
 
-    def opens_paragraph_line(self) -> bool:
-        """Whether this is a whole line of a top-level paragraph that begins with words."""
+    def is_top_level_text_line(self) -> bool:
+        """Return whether this is a whole line of a top-level paragraph, and begins with plain words."""
         return (
             self.block is Block.PARAGRAPH
             and self.depth == 0
             and not self.inside_link
-            and self.pieces[0].kind is Kind.TEXT
+            and self.pieces[0].kind is InlineKind.TEXT
         )
 
-    def _piece_at(self, position: int) -> int:
+    def _find_piece_index(self, position: int) -> int:
         return bisect_right(self.begins, position) - 1
 
 
 @dataclass(frozen=True, slots=True)
 class Document:
-    """A text that was parsed."""
+    """A parsed Markdown text: its source and its visible lines."""
 
     source: str
     lines: tuple[Line, ...]
     read_to: int
-    """Code points that were read; less than ``len(source)`` if a limit cut off the rest."""
+    """The number of code points that were parsed. It is less than ``len(source)`` if a limit cut off the rest."""
     notes: tuple[Line, ...] = ()
-    """The lines of alerts, and of a quote that begins the text. In a description they are the author's own words."""
+    """The lines of alerts, and of a quote that begins the text. In a description, these are the author's own words."""

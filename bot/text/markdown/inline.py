@@ -1,7 +1,7 @@
 """Splits the inline content of one block into what a reader sees and what GitHub does not read as words.
 
-markdown-it decides what is code, a link, HTML or emphasis, but gives no offsets within a line. So this file wraps its
-rules and notes where each construct is. It never decides about Markdown itself.
+markdown-it decides what is code, a link, HTML or emphasis, but gives no offsets within a line. So this module
+wraps its rules and records where each construct is. It never decides about Markdown itself.
 """
 
 import re
@@ -26,33 +26,41 @@ from markdown_it.rules_inline import (
 from markdown_it.rules_inline.emphasis import tokenize as emphasis
 from markdown_it.rules_inline.strikethrough import tokenize as strikethrough
 
-Rule = Callable[[StateInline, bool], bool]
+InlineRule = Callable[[StateInline, bool], bool]
 
-ENTITY = re.compile(r"&#?\w{1,32};")
-"""The entities that are safe for ``html.unescape``, which raises for a number of thousands of digits."""
+HTML_ENTITY = re.compile(r"&#?\w{1,32};")
+"""Matches the entities that are safe for ``html.unescape``, which raises an error for a number with thousands
+of digits.
+"""
 
 
-class Kind(Enum):
+class InlineKind(Enum):
+    """The kind of a stretch of inline Markdown."""
+
     TEXT = "text"
-    """Words as written."""
+    """Plain words, as they were written."""
     CODE = "code"
     """An inline code span, or its part on this line."""
     TAG = "tag"
-    """An HTML tag: invisible, but nothing is joined across it."""
+    """An HTML tag. It is invisible, but the words on its two sides are not joined."""
     BREAK = "break"
-    """Not to be read: comment, image, escape, entity, struck or HTML-quoted words."""
+    """Content that must not be read as words: a comment, an image, an escape, an entity, or words that are
+    struck through or quoted in HTML.
+    """
     SPACE = "space"
     """An entity that stands for white space."""
     MARK = "mark"
-    """Emphasis signs and link syntax: invisible, and the text around them is joined."""
+    """The signs of emphasis and the syntax of links. They are invisible, and the words on their two sides are
+    joined.
+    """
 
 
-class Mark(NamedTuple):
-    """``content[start:end]`` is ``kind``; what no mark covers is TEXT."""
+class InlineSpan(NamedTuple):
+    """The stretch ``content[start:end]`` of a block, with its kind. Whatever no span covers is plain text."""
 
     start: int
     end: int
-    kind: Kind
+    kind: InlineKind
 
 
 class Link(NamedTuple):
@@ -66,218 +74,248 @@ class Link(NamedTuple):
 
 
 @dataclass(slots=True)
-class Notes:
-    """What the wrapped rules found in one block."""
+class InlineFindings:
+    """Collects the spans, links and delimiters that the wrapped rules of markdown-it find in one block."""
 
-    marks: list[Mark] = field(default_factory=list)
+    marks: list[InlineSpan] = field(default_factory=list)
     links: list[Link] = field(default_factory=list)
     delimiters: list[tuple[int, int, int]] = field(default_factory=list)
-    """(start, end, index of the token), resolved once emphasis is balanced."""
+    """The start, end and token index of each emphasis or strikethrough sign. They are resolved once emphasis
+    is balanced.
+    """
     quiet: bool = False
-    """True inside an image, whose description is parsed as a text of its own."""
+    """Whether recording is paused. That is so inside an image, whose description is parsed as a text of its own."""
 
-    def mark(self, start: int, end: int, kind: Kind) -> None:
-        self.marks.append(Mark(start, end, kind))
+    def add_span(self, start: int, end: int, kind: InlineKind) -> None:
+        self.marks.append(InlineSpan(start, end, kind))
 
 
-def scan(content: str, references: dict[str, object]) -> tuple[list[Mark], list[Link]]:
-    """Cover ``content`` with marks, in order and without gaps, and list its links.
+def scan_inline_content(
+    content: str, references: dict[str, object]
+) -> tuple[list[InlineSpan], list[Link]]:
+    """Split ``content`` into spans, in order and without gaps, and return them together with its links.
 
     ``references`` is markdown-it's environment of the document, which contains the link definitions.
     """
-    if not _MARKUP.search(content):
-        return [Mark(0, len(content), Kind.TEXT)], []
-    notes = Notes()
-    env = {**references, "notes": notes}
-    parser = _parser()
+    if not _MARKUP_CHARACTER.search(content):
+        return [InlineSpan(0, len(content), InlineKind.TEXT)], []
+    findings = InlineFindings()
+    env = {**references, "notes": findings}
+    parser = _get_parser()
     tokens = parser.inline.parse(content, parser, env, [])
-    unread: list[tuple[int, int]] = []
-    struck = 0
-    for start, end, index in notes.delimiters:
+    ignored_ranges: list[tuple[int, int]] = []
+    strikethrough_start = 0
+    for start, end, index in findings.delimiters:
         token = tokens[index]  # a sign that became markup has lost its content
-        notes.mark(start, end, Kind.TEXT if token.content else Kind.MARK)
+        findings.add_span(start, end, InlineKind.TEXT if token.content else InlineKind.MARK)
         if token.type == "s_open":
-            struck = start
+            strikethrough_start = start
         elif token.type == "s_close":
-            unread.append((struck, end))
-    marks = sorted(notes.marks)
-    unread += _quoted(content, marks)
-    covered = _silenced(_covered(marks, len(content)), unread)
-    silent = {mark.start for mark in covered if mark.kind is Kind.BREAK}
-    links = [*notes.links, *_anchors(content, marks)]
-    return covered, sorted(link_ for link_ in links if link_.start not in silent)
+            ignored_ranges.append((strikethrough_start, end))
+    spans = sorted(findings.marks)
+    ignored_ranges += _find_ignored_element_ranges(content, spans)
+    all_spans = _mask_ignored_ranges(_fill_gaps_with_text(spans, len(content)), ignored_ranges)
+    ignored_starts = {span.start for span in all_spans if span.kind is InlineKind.BREAK}
+    links = [*findings.links, *_find_html_links(content, spans)]
+    return all_spans, sorted(
+        inline_link for inline_link in links if inline_link.start not in ignored_starts
+    )
 
 
-def _anchors(content: str, marks: list[Mark]) -> Iterator[Link]:
-    """Links that are written as HTML."""
-    opened: tuple[Mark, str] | None = None
-    for mark in marks:
-        tag = _ANCHOR.match(content, mark.start) if mark.kind is Kind.TAG else None
+def _find_html_links(content: str, spans: list[InlineSpan]) -> Iterator[Link]:
+    """Yield the links that are written as HTML ``<a>`` elements."""
+    opening_tag: tuple[InlineSpan, str] | None = None
+    for span in spans:
+        tag = _ANCHOR_TAG.match(content, span.start) if span.kind is InlineKind.TAG else None
         if tag is None:
             continue
         if not tag["end"]:
-            opened = (mark, ENTITY.sub(lambda one: unescape(one[0]), tag["href"] or ""))
-        elif opened is not None:
-            yield Link(opened[0].start, mark.end, opened[0].end, mark.start, opened[1])
-            opened = None
+            opening_tag = (
+                span,
+                HTML_ENTITY.sub(lambda entity_match: unescape(entity_match[0]), tag["href"] or ""),
+            )
+        elif opening_tag is not None:
+            yield Link(
+                opening_tag[0].start, span.end, opening_tag[0].end, span.start, opening_tag[1]
+            )
+            opening_tag = None
 
 
 @cache
-def _parser() -> MarkdownIt:
+def _get_parser() -> MarkdownIt:
     parser = MarkdownIt("commonmark", {"strikethrough_single_tilde": True})
     parser.inline.ruler.enable(["strikethrough"])
     parser.inline.ruler2.enable(["strikethrough"])
     # Joining fragments would shift the token indices that the notes hold.
     parser.inline.ruler2.disable(["fragments_join"])
-    for name, rule, note in _WATCHED:
-        parser.inline.ruler.at(name, _watched(rule, note))
-    parser.inline.ruler.at("image", _image)
+    for name, rule, record in _RECORDED_RULES:
+        parser.inline.ruler.at(name, _wrap_rule(rule, record))
+    parser.inline.ruler.at("image", _parse_image)
     return parser
 
 
-def _watched(rule: Rule, note: Callable[[StateInline, Notes, int], None]) -> Rule:
-    def run(state: StateInline, silent: bool) -> bool:
-        notes: Notes = state.env["notes"]
-        if silent or notes.quiet:
+def _wrap_rule(
+    rule: InlineRule, record: Callable[[StateInline, InlineFindings, int], None]
+) -> InlineRule:
+    """Wrap an inline rule of markdown-it so that ``record`` is called with the start of each match."""
+
+    def run_and_record(state: StateInline, silent: bool) -> bool:
+        findings: InlineFindings = state.env["notes"]
+        if silent or findings.quiet:
             return rule(state, silent)
         start = state.pos
         if not rule(state, silent):
             return False
-        note(state, notes, start)
+        record(state, findings, start)
         return True
 
-    return run
+    return run_and_record
 
 
-def _image(state: StateInline, silent: bool) -> bool:
-    notes: Notes = state.env["notes"]
-    if silent or notes.quiet:
+def _parse_image(state: StateInline, silent: bool) -> bool:
+    """Run markdown-it's rule for images, and record the whole image, including its description, as one ignored span."""
+    findings: InlineFindings = state.env["notes"]
+    if silent or findings.quiet:
         return image(state, silent)
     start = state.pos
-    notes.quiet = True
-    found = image(state, silent)
-    notes.quiet = False
-    if found:
-        notes.mark(start, state.pos, Kind.BREAK)
-    return found
+    findings.quiet = True
+    matched = image(state, silent)
+    findings.quiet = False
+    if matched:
+        findings.add_span(start, state.pos, InlineKind.BREAK)
+    return matched
 
 
-def _note_escape(state: StateInline, notes: Notes, start: int) -> None:
+def _record_escape(state: StateInline, findings: InlineFindings, start: int) -> None:
     if state.tokens[-1].type == "hardbreak":
-        notes.mark(start, start + 1, Kind.MARK)
+        findings.add_span(start, start + 1, InlineKind.MARK)
     elif state.tokens[-1].content != state.tokens[-1].markup:
-        notes.mark(start, state.pos, Kind.BREAK)
+        findings.add_span(start, state.pos, InlineKind.BREAK)
 
 
-def _note_entity(state: StateInline, notes: Notes, start: int) -> None:
-    blank = not state.tokens[-1].content.strip()
-    notes.mark(start, state.pos, Kind.SPACE if blank else Kind.BREAK)
+def _record_entity(state: StateInline, findings: InlineFindings, start: int) -> None:
+    is_blank = not state.tokens[-1].content.strip()
+    findings.add_span(start, state.pos, InlineKind.SPACE if is_blank else InlineKind.BREAK)
 
 
-def _note_code(state: StateInline, notes: Notes, start: int) -> None:
+def _record_code_span(state: StateInline, findings: InlineFindings, start: int) -> None:
     if state.src[start : state.pos].strip("`"):
-        notes.mark(start, state.pos, Kind.CODE)
+        findings.add_span(start, state.pos, InlineKind.CODE)
 
 
-def _note_html(state: StateInline, notes: Notes, start: int) -> None:
-    tag = state.src[start + 1] not in "!?"
-    notes.mark(start, state.pos, Kind.TAG if tag else Kind.BREAK)
+def _record_inline_html(state: StateInline, findings: InlineFindings, start: int) -> None:
+    is_tag = state.src[start + 1] not in "!?"
+    findings.add_span(start, state.pos, InlineKind.TAG if is_tag else InlineKind.BREAK)
 
 
-def _note_autolink(state: StateInline, notes: Notes, start: int) -> None:
-    notes.mark(start, start + 1, Kind.MARK)
-    notes.mark(state.pos - 1, state.pos, Kind.MARK)
+def _record_autolink(state: StateInline, findings: InlineFindings, start: int) -> None:
+    findings.add_span(start, start + 1, InlineKind.MARK)
+    findings.add_span(state.pos - 1, state.pos, InlineKind.MARK)
 
 
-def _note_link(state: StateInline, notes: Notes, start: int) -> None:
+def _record_link(state: StateInline, findings: InlineFindings, start: int) -> None:
     label_end = state.md.helpers.parseLinkLabel(state, start, True)
-    opened = len(state.tokens) - 1
+    opening_index = len(state.tokens) - 1
     depth = 1
     while depth:
-        opened -= 1
-        depth -= state.tokens[opened].nesting
-    href = str(state.tokens[opened].attrs["href"])
-    notes.mark(start, start + 1, Kind.MARK)
-    notes.mark(label_end, state.pos, Kind.MARK)
-    notes.links.append(Link(start, state.pos, start + 1, label_end, href))
+        opening_index -= 1
+        depth -= state.tokens[opening_index].nesting
+    href = str(state.tokens[opening_index].attrs["href"])
+    findings.add_span(start, start + 1, InlineKind.MARK)
+    findings.add_span(label_end, state.pos, InlineKind.MARK)
+    findings.links.append(Link(start, state.pos, start + 1, label_end, href))
 
 
-def _note_stars(state: StateInline, notes: Notes, start: int) -> None:
-    for nth in range(state.pos - start):
-        index = len(state.tokens) - (state.pos - start) + nth
-        notes.delimiters.append((start + nth, start + nth + 1, index))
+def _record_emphasis_delimiters(state: StateInline, findings: InlineFindings, start: int) -> None:
+    for offset in range(state.pos - start):
+        index = len(state.tokens) - (state.pos - start) + offset
+        findings.delimiters.append((start + offset, start + offset + 1, index))
 
 
-def _note_tildes(state: StateInline, notes: Notes, start: int) -> None:
+def _record_strikethrough_delimiter(
+    state: StateInline, findings: InlineFindings, start: int
+) -> None:
     if state.pos - start <= 2:  # three and more are plain text on GitHub
-        notes.delimiters.append((start, state.pos, len(state.tokens) - 1))
+        findings.delimiters.append((start, state.pos, len(state.tokens) - 1))
 
 
-_WATCHED: tuple[tuple[str, Rule, Callable[[StateInline, Notes, int], None]], ...] = (
-    ("escape", escape, _note_escape),
-    ("entity", entity, _note_entity),
-    ("backticks", backtick, _note_code),
-    ("html_inline", html_inline, _note_html),
-    ("autolink", autolink, _note_autolink),
-    ("link", link, _note_link),
-    ("emphasis", emphasis, _note_stars),
-    ("strikethrough", strikethrough, _note_tildes),
+_RECORDED_RULES: tuple[
+    tuple[str, InlineRule, Callable[[StateInline, InlineFindings, int], None]], ...
+] = (
+    ("escape", escape, _record_escape),
+    ("entity", entity, _record_entity),
+    ("backticks", backtick, _record_code_span),
+    ("html_inline", html_inline, _record_inline_html),
+    ("autolink", autolink, _record_autolink),
+    ("link", link, _record_link),
+    ("emphasis", emphasis, _record_emphasis_delimiters),
+    ("strikethrough", strikethrough, _record_strikethrough_delimiter),
 )
+"""The name of each wrapped rule, the rule itself, and the function that records its matches."""
 
-_MARKUP = re.compile(r"[\[\]!&*<\\_`~]")
-"""A text without these characters is plain, as most lines of lists are."""
-_UNREAD_TAG = re.compile(
+_MARKUP_CHARACTER = re.compile(r"[\[\]!&*<\\_`~]")
+"""Matches a character that may begin markup. A text without any is plain, as most lines of lists are."""
+_IGNORED_ELEMENT_TAG = re.compile(
     r"<(/?)(code|pre|tt|samp|kbd|blockquote|del|s|strike|script|style|textarea)(?![\w-])",
     re.IGNORECASE,
 )
-"""Elements in which GitHub links no reference, or whose words are quoted or struck."""
-_ANCHOR = re.compile(
+"""Matches the tags of elements in which GitHub links no reference, or whose words are quoted or struck through."""
+_ANCHOR_TAG = re.compile(
     r"<(?:(?P<end>/)a\s*>|a(?![\w-])(?:[^>]*?\shref\s*=\s*[\"']?(?P<href>[^\"'\s>]+))?)",
     re.IGNORECASE,
 )
 
 
-def _quoted(content: str, marks: list[Mark]) -> list[tuple[int, int]]:
-    """Ranges from an HTML tag that quotes to its end tag, or to the end of the block if it is not closed."""
+def _find_ignored_element_ranges(content: str, spans: list[InlineSpan]) -> list[tuple[int, int]]:
+    """Return the ranges of the HTML elements whose words are ignored, such as ``<code>`` and ``<blockquote>``.
+
+    A range extends from the opening tag to its closing tag, or to the end of the block if the element is not
+    closed.
+    """
     ranges: list[tuple[int, int]] = []
-    opened: tuple[str, int] | None = None
-    for mark in marks:
-        tag = _UNREAD_TAG.match(content, mark.start) if mark.kind is Kind.TAG else None
+    opening_tag: tuple[str, int] | None = None
+    for span in spans:
+        tag = (
+            _IGNORED_ELEMENT_TAG.match(content, span.start) if span.kind is InlineKind.TAG else None
+        )
         if tag is None:
             continue
         name = tag[2].lower()
-        if opened is None and not tag[1]:
-            opened = (name, mark.start)
-        elif opened is not None and tag[1] and name == opened[0]:
-            ranges.append((opened[1], mark.end))
-            opened = None
-    return ranges if opened is None else [*ranges, (opened[1], len(content))]
+        if opening_tag is None and not tag[1]:
+            opening_tag = (name, span.start)
+        elif opening_tag is not None and tag[1] and name == opening_tag[0]:
+            ranges.append((opening_tag[1], span.end))
+            opening_tag = None
+    return ranges if opening_tag is None else [*ranges, (opening_tag[1], len(content))]
 
 
-def _covered(marks: list[Mark], length: int) -> list[Mark]:
-    covered: list[Mark] = []
-    at = 0
-    for mark in marks:
-        if at < mark.start:
-            covered.append(Mark(at, mark.start, Kind.TEXT))
-        covered.append(mark)
-        at = mark.end
-    if at < length:
-        covered.append(Mark(at, length, Kind.TEXT))
-    return covered
+def _fill_gaps_with_text(spans: list[InlineSpan], length: int) -> list[InlineSpan]:
+    """Return ``spans`` with a span of plain text in each gap, so that they cover the whole content."""
+    all_spans: list[InlineSpan] = []
+    position = 0
+    for span in spans:
+        if position < span.start:
+            all_spans.append(InlineSpan(position, span.start, InlineKind.TEXT))
+        all_spans.append(span)
+        position = span.end
+    if position < length:
+        all_spans.append(InlineSpan(position, length, InlineKind.TEXT))
+    return all_spans
 
 
-def _silenced(marks: list[Mark], unread: list[tuple[int, int]]) -> list[Mark]:
-    """Turn the marks inside the ranges into BREAK; ranges begin and end where marks do."""
-    if not unread:
-        return marks
-    change: dict[int, int] = {}
-    for start, end in unread:
-        change[start] = change.get(start, 0) + 1
-        change[end] = change.get(end, 0) - 1
+def _mask_ignored_ranges(
+    spans: list[InlineSpan], ignored_ranges: list[tuple[int, int]]
+) -> list[InlineSpan]:
+    """Give the spans inside ``ignored_ranges`` the kind ``BREAK``. The ranges begin and end where spans do."""
+    if not ignored_ranges:
+        return spans
+    depth_changes: dict[int, int] = {}
+    for start, end in ignored_ranges:
+        depth_changes[start] = depth_changes.get(start, 0) + 1
+        depth_changes[end] = depth_changes.get(end, 0) - 1
     depth = 0
-    silenced = []
-    for mark in marks:
-        depth += change.get(mark.start, 0)
-        silenced.append(mark._replace(kind=Kind.BREAK) if depth else mark)
-    return silenced
+    masked_spans = []
+    for span in spans:
+        depth += depth_changes.get(span.start, 0)
+        masked_spans.append(span._replace(kind=InlineKind.BREAK) if depth else span)
+    return masked_spans

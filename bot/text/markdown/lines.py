@@ -1,83 +1,125 @@
-"""Cuts a block into lines, and turns offsets in its content into offsets in the source."""
+"""Splits a block into lines, and converts offsets in its content to offsets in the source."""
 
 from collections.abc import Iterator, Sequence
 from itertools import accumulate
 from typing import TypeVar
 
-from bot.text.markdown.document import SIGNS, Anchor, Block, Line, Piece
-from bot.text.markdown.inline import Kind, Link, Mark
+from bot.text.markdown.document import PIECE_PLACEHOLDERS, Block, Line, LineLink, LinePiece
+from bot.text.markdown.inline import InlineKind, InlineSpan, Link
 
-_CONTROLS = dict.fromkeys(
-    map(ord, SIGNS[Kind.BREAK] + SIGNS[Kind.CODE] + SIGNS[Kind.TAG]), "\ufffd"
+_PLACEHOLDER_REPLACEMENTS = dict.fromkeys(
+    map(
+        ord,
+        PIECE_PLACEHOLDERS[InlineKind.BREAK]
+        + PIECE_PLACEHOLDERS[InlineKind.CODE]
+        + PIECE_PLACEHOLDERS[InlineKind.TAG],
+    ),
+    "\ufffd",
 )
 
-Placed = TypeVar("Placed", Mark, Link)
+SpanOrLink = TypeVar("SpanOrLink", InlineSpan, Link)
 
 
-def cut(
+def split_block_into_lines(
     content: str,
     starts: list[int],
-    place: tuple[Block, int],
-    marks: Sequence[Mark],
+    kind_and_depth: tuple[Block, int],
+    spans: Sequence[InlineSpan],
     links: Sequence[Link],
 ) -> list[Line]:
-    """Cut a block into lines. ``starts``: the offset in the source of each line's first code point."""
+    """Split the content of a block into its visible lines.
+
+    ``starts`` has, for each line, the offset of its first code point in the source.
+    """
     lines: list[Line] = []
     begin = 0
-    at = 0
-    link = 0
+    span_index = 0
+    link_index = 0
     for row, start in zip(content.split("\n"), starts, strict=True):
         first = begin + len(row) - len(row.lstrip())
         last = begin + len(row.rstrip())
-        shift = start - begin
-        at = _past(marks, at, first)
-        link = _past(links, link, first)
+        source_shift = start - begin
+        span_index = _skip_items_ending_by(spans, span_index, first)
+        link_index = _skip_items_ending_by(links, link_index, first)
         pieces = [
-            _piece(content, mark, (first, last), shift)
-            for mark in _until(marks, at, last)
-            if mark.kind is not Kind.MARK
+            _build_piece(content, inline_span, (first, last), source_shift)
+            for inline_span in _take_items_starting_before(spans, span_index, last)
+            if inline_span.kind is not InlineKind.MARK
         ]
-        inside = link < len(links) and links[link].start < first
-        here = [each for each in _until(links, link, last) if each.start >= first]
+        starts_inside_link = link_index < len(links) and links[link_index].start < first
+        line_links = [
+            inline_link
+            for inline_link in _take_items_starting_before(links, link_index, last)
+            if inline_link.start >= first
+        ]
         if pieces and first < last:
             texts = [piece.text for piece in pieces]
             begins = (0, *accumulate(map(len, texts[:-1])))
             text = "".join(texts)
-            anchors = tuple(_anchor(each, shift, pieces, begins) for each in here) if here else ()
-            span = (first + shift, last + shift)
-            lines.append(Line(*place, *span, inside, tuple(pieces), anchors, begins, text))
+            anchors = (
+                tuple(
+                    _build_line_link(inline_link, source_shift, pieces, begins)
+                    for inline_link in line_links
+                )
+                if line_links
+                else ()
+            )
+            span = (first + source_shift, last + source_shift)
+            lines.append(
+                Line(
+                    *kind_and_depth, *span, starts_inside_link, tuple(pieces), anchors, begins, text
+                )
+            )
         begin += len(row) + 1
     return lines
 
 
-def _past(items: Sequence[Placed], at: int, first: int) -> int:
-    """The index of the first item from ``at`` that does not end before ``first``."""
-    while at < len(items) and items[at].end <= first:
-        at += 1
-    return at
+def _skip_items_ending_by(items: Sequence[SpanOrLink], index: int, offset: int) -> int:
+    """Return the index of the first item, from ``index`` on, that ends after ``offset``."""
+    while index < len(items) and items[index].end <= offset:
+        index += 1
+    return index
 
 
-def _until(items: Sequence[Placed], at: int, last: int) -> Iterator[Placed]:
-    """The items from ``at`` that start before ``last``."""
-    while at < len(items) and items[at].start < last:
-        yield items[at]
-        at += 1
+def _take_items_starting_before(
+    items: Sequence[SpanOrLink], index: int, offset: int
+) -> Iterator[SpanOrLink]:
+    """Yield the items, from ``index`` on, that start before ``offset``."""
+    while index < len(items) and items[index].start < offset:
+        yield items[index]
+        index += 1
 
 
-def _piece(content: str, mark: Mark, within: tuple[int, int], shift: int) -> Piece:
-    start = max(mark.start, within[0])
-    end = min(mark.end, within[1])
-    text = SIGNS.get(mark.kind) or content[start:end].translate(_CONTROLS)
-    return Piece(mark.kind, start + shift, end + shift, text)
+def _build_piece(
+    content: str, span: InlineSpan, line_bounds: tuple[int, int], source_shift: int
+) -> LinePiece:
+    """Build the piece for the part of ``span`` that lies within ``line_bounds``."""
+    start = max(span.start, line_bounds[0])
+    end = min(span.end, line_bounds[1])
+    text = PIECE_PLACEHOLDERS.get(span.kind) or content[start:end].translate(
+        _PLACEHOLDER_REPLACEMENTS
+    )
+    return LinePiece(span.kind, start + source_shift, end + source_shift, text)
 
 
-def _anchor(link: Link, shift: int, pieces: list[Piece], begins: tuple[int, ...]) -> Anchor:
-    """Labels begin and end where pieces do, so that counting pieces is enough."""
+def _build_line_link(
+    link: Link, source_shift: int, pieces: list[LinePiece], begins: tuple[int, ...]
+) -> LineLink:
+    """Convert ``link`` to offsets in the source, and locate its label in the text of the line.
+
+    A label begins and ends where pieces do, so counting pieces is enough.
+    """
     first = last = len(pieces)
-    for nth, piece in enumerate(pieces):
-        if piece.start >= link.label + shift:
-            first = min(first, nth)
-        if piece.start >= link.label_end + shift:
-            last = min(last, nth)
-    ends = (*begins, begins[-1] + len(pieces[-1].text))
-    return Anchor(link.start + shift, link.end + shift, ends[first], ends[last], link.href)
+    for index, piece in enumerate(pieces):
+        if piece.start >= link.label + source_shift:
+            first = min(first, index)
+        if piece.start >= link.label_end + source_shift:
+            last = min(last, index)
+    boundaries = (*begins, begins[-1] + len(pieces[-1].text))
+    return LineLink(
+        link.start + source_shift,
+        link.end + source_shift,
+        boundaries[first],
+        boundaries[last],
+        link.href,
+    )

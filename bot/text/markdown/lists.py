@@ -1,47 +1,49 @@
-"""What the source says about a line besides its text: its list mark, its level as a heading, and its code."""
+"""Reads what the source says about a line besides its text: its list marker, its heading level, and its inline code."""
 
 import re
 from collections.abc import Iterator, Sequence
 from html import unescape
 
-from bot.text.address import whole_row
-from bot.text.headings import LONGEST
-from bot.text.markdown.document import Block, Line, Piece
-from bot.text.markdown.inline import ENTITY, Kind
+from bot.text.address import find_line_bounds
+from bot.text.headings import MAX_LABEL_CHARS
+from bot.text.markdown.document import Block, Line, LinePiece
+from bot.text.markdown.inline import HTML_ENTITY, InlineKind
 
-_ENTRY = re.compile(
+_LIST_MARKER = re.compile(
     r"(?:[-+*]|(?P<number>[0-9]{1,9})[.)])[ \t]+(?:\[(?P<box>[ \u00a0xX])\][ \t]+)?\Z"
 )
-"""The end of what precedes the words of a list entry, with its checkbox if it has one."""
-_HASHES = re.compile(r"(#{1,6})[ \t]+\Z")
+"""Matches the list marker right before the words of a list entry, including its checkbox if it has one."""
+_HEADING_HASHES = re.compile(r"(#{1,6})[ \t]+\Z")
 
 
-def find_marker(line: Line, source: str) -> re.Match[str] | None:
-    """Find the list mark before ``line``. It has the groups ``number`` and ``box``."""
-    return _ENTRY.search(source[whole_row(source, line.start)[0] : line.start])
+def find_list_marker(line: Line, source: str) -> re.Match[str] | None:
+    """Return the match of the list marker before ``line``, with the groups ``number`` and ``box``, or None."""
+    return _LIST_MARKER.search(source[find_line_bounds(source, line.start)[0] : line.start])
 
 
-def is_introduction(line: Line, source: str) -> bool:
-    """Whether ``line`` introduces a list: it is short, and ends with a colon or is bold."""
-    written = source[line.start : line.end]
-    bold = written.startswith(("**", "__")) and written.endswith(("**", "__"))
-    return len(line.text) <= LONGEST and (bold or line.text.rstrip().endswith(":"))
+def is_list_introduction(line: Line, source: str) -> bool:
+    """Return whether ``line`` introduces a list: it is short, and either ends with a colon or is bold."""
+    raw_text = source[line.start : line.end]
+    is_bold = raw_text.startswith(("**", "__")) and raw_text.endswith(("**", "__"))
+    return len(line.text) <= MAX_LABEL_CHARS and (is_bold or line.text.rstrip().endswith(":"))
 
 
 def find_checklist_lines(lines: Sequence[Line], source: str) -> set[int]:
-    """The starts of the lines of all lists in which any entry has a checkbox."""
-    found = set[int]()
-    for lines_of_list in _lists(lines, source):
-        if any(box for _, box in lines_of_list):
-            found.update(line.start for line, _ in lines_of_list)
-    return found
+    """Return the start offsets of the entries of all lists in which at least one entry has a checkbox."""
+    starts = set[int]()
+    for lines_of_list in _group_lines_into_lists(lines, source):
+        if any(has_checkbox for _, has_checkbox in lines_of_list):
+            starts.update(line.start for line, _ in lines_of_list)
+    return starts
 
 
-def _lists(lines: Sequence[Line], source: str) -> Iterator[list[tuple[Line, bool]]]:
-    """The entries of each list with those nested in it, and whether they have a box."""
+def _group_lines_into_lists(
+    lines: Sequence[Line], source: str
+) -> Iterator[list[tuple[Line, bool]]]:
+    """Yield the entries of each list, including the nested ones, each with whether it has a checkbox."""
     entries: list[tuple[Line, bool]] = []
     for line in lines:
-        marker = find_marker(line, source)
+        marker = find_list_marker(line, source)
         if marker and line.block is Block.PARAGRAPH:
             entries.append((line, bool(marker["box"])))
         elif entries and line.depth < entries[0][0].depth:
@@ -51,32 +53,32 @@ def _lists(lines: Sequence[Line], source: str) -> Iterator[list[tuple[Line, bool
 
 
 def find_heading_level(line: Line, source: str) -> int:
-    """A heading's level, from its signs or from the line that underlines it."""
-    start, end = whole_row(source, line.start)
-    hashes = _HASHES.search(source[start : line.start])
+    """Return the level of a heading, from its ``#`` signs or from the line that underlines it."""
+    start, end = find_line_bounds(source, line.start)
+    hashes = _HEADING_HASHES.search(source[start : line.start])
     if hashes:
         return len(hashes[1])
     return 1 if source[end : end + 400].lstrip("\r\n \t").startswith("=") else 2
 
 
-def show_line(line: Line, source: str) -> str:
-    """What a reader sees of a line."""
-    return "".join(show_piece(piece, source) for piece in line.pieces)
+def render_visible_line(line: Line, source: str) -> str:
+    """Return the text that a reader sees of ``line``, including its inline code."""
+    return "".join(render_visible_piece(piece, source) for piece in line.pieces)
 
 
-def show_piece(piece: Piece, source: str) -> str:
-    """What a reader sees of a piece; nothing for images, comments and struck words."""
-    written = source[piece.start : piece.end]
+def render_visible_piece(piece: LinePiece, source: str) -> str:
+    """Return the text that a reader sees of ``piece``. Images, comments and struck-through words give only a space."""
+    raw_text = source[piece.start : piece.end]
     match piece.kind:
-        case Kind.TEXT | Kind.SPACE:
+        case InlineKind.TEXT | InlineKind.SPACE:
             return piece.text
-        case Kind.CODE:
-            return written.strip("`").strip(" ")
-        case Kind.BREAK if len(written) == 2 and written.startswith("\\"):
-            return written[1]
-        case Kind.BREAK if ENTITY.fullmatch(written):
-            return unescape(written)
-        case Kind.BREAK:
+        case InlineKind.CODE:
+            return raw_text.strip("`").strip(" ")
+        case InlineKind.BREAK if len(raw_text) == 2 and raw_text.startswith("\\"):
+            return raw_text[1]
+        case InlineKind.BREAK if HTML_ENTITY.fullmatch(raw_text):
+            return unescape(raw_text)
+        case InlineKind.BREAK:
             return " "
-        case Kind.TAG | Kind.MARK:
-            return " " if written.lower().startswith("<br") else ""
+        case InlineKind.TAG | InlineKind.MARK:
+            return " " if raw_text.lower().startswith("<br") else ""

@@ -17,39 +17,49 @@ from markdown_it.common.utils import mdTrim
 from markdown_it.rules_block import StateBlock, html_block, list_block, reference, table
 from markdown_it.token import Token
 
-from bot.text.markdown.document import SIGNS, Block, Document, Line
-from bot.text.markdown.inline import Kind, scan
-from bot.text.markdown.lines import cut
-from bot.text.markdown.repository_column import add_repositories
+from bot.text.markdown.document import PIECE_PLACEHOLDERS, Block, Document, Line
+from bot.text.markdown.inline import InlineKind, scan_inline_content
+from bot.text.markdown.lines import split_block_into_lines
+from bot.text.markdown.repository_column import attach_repositories_to_cells
 
-LENGTH_LIMIT = 65_536
-"""Code points: GitHub's own limit for bodies and comments."""
-LINE_LIMIT = 2_000
-"""The most lines. Blank ones and fenced code count ⅛; each further list or quote mark adds 1, each bar ¼."""
-EFFORT_LIMIT = 10_000
-"""The most characters that may be markup; the slower ones count several times."""
-CELL_LIMIT = 4_096
-"""Columns times rows of a table; a larger one is read as plain lines."""
+MAX_SOURCE_CHARS = 65_536
+"""The maximum number of code points that are parsed. It is GitHub's own limit for bodies and comments."""
+MAX_WEIGHTED_LINES = 2_000
+"""The maximum number of lines that are parsed, weighted by their cost.
+
+Blank lines and fenced code count ⅛. Each further list or quote marker in a line adds 1, and each ``|`` adds
+¼.
+"""
+MAX_MARKUP_COST = 10_000
+"""The maximum number of possible markup characters that are parsed. Those that are slower to parse count
+several times.
+"""
+MAX_TABLE_CELLS = 4_096
+"""The maximum size of a table, as columns times rows. A larger table is read as plain lines."""
 
 _EOL = re.compile(r"\r\n|\n|\r")
-_FOLD = re.compile(r"<(/?)(details|blockquote)(?![\w-])", re.IGNORECASE)
-_LIST = re.compile(r"<[uo]l\b", re.IGNORECASE)
-_LIST_END = re.compile(r"</[uo]l\b", re.IGNORECASE)
+_DETAILS_OR_QUOTE_TAG = re.compile(r"<(/?)(details|blockquote)(?![\w-])", re.IGNORECASE)
+_HTML_LIST_START = re.compile(r"<[uo]l\b", re.IGNORECASE)
+_HTML_LIST_END = re.compile(r"</[uo]l\b", re.IGNORECASE)
 _FENCE = re.compile(r" {0,3}(`{3,}(?=[^`]*\Z)|~{3,})")
-_NESTING = re.compile(r"(?:[ \t]*(?:[-+*>]|[0-9]{1,9}[.)])(?=[ \t>]))*")
-_OTHER_BLOCK = re.compile(r"(?:[-+*]|[0-9]{1,9}[.)]|#{1,6})[ \t]|>")
-_SIGNS = "!#$%&*+-:<=>@[\\]^_`{}~"
-"""Characters at which markdown-it stops reading plain words."""
-_BOX_BEFORE = re.compile(r"\[[ xX]\][ \t]+\Z")
+_NESTING_MARKERS = re.compile(r"(?:[ \t]*(?:[-+*>]|[0-9]{1,9}[.)])(?=[ \t>]))*")
+_NON_TABLE_BLOCK_START = re.compile(r"(?:[-+*]|[0-9]{1,9}[.)]|#{1,6})[ \t]|>")
+_MARKUP_CHARACTERS = "!#$%&*+-:<=>@[\\]^_`{}~"
+"""The characters at which markdown-it stops reading plain words."""
+_PRECEDING_CHECKBOX = re.compile(r"\[[ xX]\][ \t]+\Z")
 _FOOTNOTE = re.compile(r"\[\^[^\]\s]+\]:")
-_ALERT = re.compile(r" {0,3}> ?\[!(?:NOTE|TIP|IMPORTANT|WARNING|CAUTION)\]\s*", re.IGNORECASE)
-_CREDITED = re.compile(
+_ALERT_HEADER = re.compile(
+    r" {0,3}> ?\[!(?:NOTE|TIP|IMPORTANT|WARNING|CAUTION)\]\s*", re.IGNORECASE
+)
+_QUOTE_ATTRIBUTION = re.compile(
     r"Originally posted by|(?:wrote|a écrit) ?:|^[> ]{0,4}(?:—|--) ?@", re.MULTILINE
 )
-"""Credits for a quote. The first is what GitHub adds when it makes an issue of a comment."""
-_LONG = 4_096
-"""From this length on, a parser with fewer rules saves more time than it takes to build."""
-_NEEDED_SIGNS = {
+"""Matches words that attribute a quote to somebody. The first form is what GitHub adds when it turns a
+comment into an issue.
+"""
+_MIN_CHARS_FOR_REDUCED_PARSER = 4_096
+"""The length of text from which a parser with fewer rules saves more time than it takes to build."""
+_PATTERN_BY_BLOCK_RULE = {
     "table": re.compile(r"\|"),
     "fence": re.compile(r"```|~~~"),
     "blockquote": re.compile(r">"),
@@ -60,245 +70,289 @@ _NEEDED_SIGNS = {
     "lheading": re.compile(r"[-=][ \t]*$", re.MULTILINE),
 }
 """For each rule of markdown-it, a pattern that every block of that kind contains."""
-_BLOCK_OF = {"heading_open": Block.HEADING, "th_open": Block.CELL, "td_open": Block.CELL}
+_BLOCK_KIND_BY_TOKEN = {"heading_open": Block.HEADING, "th_open": Block.CELL, "td_open": Block.CELL}
 
 
-def read(source: str) -> Document:
-    """Parse a text. Never raises, and takes bounded time for any text."""
-    reader = _Reader(source)
+def parse_markdown(source: str) -> Document:
+    """Parse a Markdown text into its visible lines. It never raises, and takes bounded time for any text."""
+    reader = _DocumentParser(source)
     reader.run()
-    lines = tuple(add_repositories(reader.lines, source))
+    lines = tuple(attach_repositories_to_cells(reader.lines, source))
     return Document(source, lines, reader.read_to, tuple(reader.notes))
 
 
-class _Reader:
-    """One pass over the blocks of one text."""
+class _DocumentParser:
+    """Collects the visible lines of one text in a single pass over its blocks."""
 
     def __init__(self, source: str) -> None:
         self.source = source
         self.lines: list[Line] = []
         self.notes: list[Line] = []
-        self.quoted = False
+        self.has_seen_quote = False
         """Whether the text has had a top-level quote, other than an alert, so far."""
-        self.noting = False
+        self.is_in_note = False
         """Whether the quote that is open is a note."""
-        self.starts, self.rows, self.read_to = _rows(source)
-        self.flat = [0, *accumulate(len(row) + 1 for row in self.rows)]
-        """Where each row begins in the text that markdown-it gets, which has one character for each line end."""
-        self.effort = 0
-        self.items = 0
-        self.quotes = 0
-        self.folds = {"details": 0, "blockquote": 0}
+        self.row_starts, self.rows, self.read_to = _split_rows(source)
+        self.parser_row_starts = [0, *accumulate(len(row) + 1 for row in self.rows)]
+        """The offset of each row in the text that markdown-it gets, which has one character for each line end."""
+        self.markup_cost = 0
+        self.list_depth = 0
+        self.quote_depth = 0
+        self.html_depths = {"details": 0, "blockquote": 0}
+        """The number of ``<details>`` and of ``<blockquote>`` elements that are open."""
         self.env: dict[str, object] = {}
-        self.row = 0
+        self.last_cell_row = 0
         """The row of the last table cell."""
-        self.column = 0
+        self.last_cell_end = 0
         """The column at which the last table cell ended."""
 
     def run(self) -> None:
+        """Parse the text into ``lines`` and ``notes``, until it ends or a limit is reached."""
         text = "\n".join(self.rows)
-        begins: dict[int, int] = {}
-        self.env |= {"blank": _next_blank(self.rows), "begins": begins}
-        parser = _parser(_unused(text))
+        table_row_starts: dict[int, int] = {}
+        self.env |= {"blank": _index_next_blank_rows(self.rows), "begins": table_row_starts}
+        parser = _get_parser(_find_unused_rules(text))
         tokens = parser.block.parse(text, parser, self.env, []) or []
         previous = Token("", "", 0)
         for token in tokens:
-            if token.type == "inline" and token.map and not self._take(token, previous, begins):
-                self.read_to = self.starts[token.map[0]]
+            if (
+                token.type == "inline"
+                and token.map
+                and not self._read_inline_block(token, previous, table_row_starts)
+            ):
+                self.read_to = self.row_starts[token.map[0]]
                 return
-            self._descend(token)
+            self._track_nesting(token)
             previous = token
 
-    def _descend(self, token: Token) -> None:
+    def _track_nesting(self, token: Token) -> None:
+        """Update the depths of lists, quotes and HTML elements for ``token``. If it is an HTML block, also
+        read its words.
+        """
         if token.type in ("list_item_open", "list_item_close"):
-            self.items += token.nesting
+            self.list_depth += token.nesting
         elif token.type in ("blockquote_open", "blockquote_close"):
-            if not self.quotes and token.map:
-                self.noting = self._is_note(token.map[0])
-            self.quotes += token.nesting
+            if not self.quote_depth and token.map:
+                self.is_in_note = self._is_note(token.map[0])
+            self.quote_depth += token.nesting
         elif token.type == "html_block" and not token.content.lstrip().startswith("<!"):
-            self._take_html(token)
-            self._fold(token.content)
+            self._read_html_words(token)
+            self._track_html_depths(token.content)
 
     def _is_note(self, row: int) -> bool:
-        """Whether the quote at ``row`` is an alert, or begins the text and is not credited to somebody else."""
-        if self.items or _ALERT.fullmatch(self.rows[row]):
-            return not self.items
-        first = not self.lines and not self.quoted
-        self.quoted = True
-        return first and not _CREDITED.search(self.source, 0, LENGTH_LIMIT)
+        """Return whether the quote at ``row`` is a note: an alert, or a quote that begins the text and is not
+        attributed to anybody.
+        """
+        if self.list_depth or _ALERT_HEADER.fullmatch(self.rows[row]):
+            return not self.list_depth
+        begins_text = not self.lines and not self.has_seen_quote
+        self.has_seen_quote = True
+        return begins_text and not _QUOTE_ATTRIBUTION.search(self.source, 0, MAX_SOURCE_CHARS)
 
-    def _fold(self, html: str) -> None:
-        for tag in _FOLD.finditer(html):
+    def _track_html_depths(self, html: str) -> None:
+        """Count the ``<details>`` and ``<blockquote>`` elements that ``html`` opens and closes."""
+        for tag in _DETAILS_OR_QUOTE_TAG.finditer(html):
             name = tag[2].lower()
-            self.folds[name] = max(0, self.folds[name] + (-1 if tag[1] else 1))
+            self.html_depths[name] = max(0, self.html_depths[name] + (-1 if tag[1] else 1))
 
-    def _take(self, token: Token, opener: Token, begins: dict[int, int]) -> bool:
-        """Read one block; False if that would exceed the effort limit."""
+    def _read_inline_block(
+        self, token: Token, opening_token: Token, table_row_starts: dict[int, int]
+    ) -> bool:
+        """Add the lines of one paragraph, heading or cell. Return False if that would exceed ``MAX_MARKUP_COST``."""
         content = token.content
-        self.effort += _effort(content)
-        if self.effort > EFFORT_LIMIT:
+        self.markup_cost += _estimate_markup_cost(content)
+        if self.markup_cost > MAX_MARKUP_COST:
             return False
-        if self.quotes > self.noting or not content or token.map is None:
+        if self.quote_depth > self.is_in_note or not content or token.map is None:
             return True
-        block = _BLOCK_OF.get(opener.type, Block.PARAGRAPH)
+        block = _BLOCK_KIND_BY_TOKEN.get(opening_token.type, Block.PARAGRAPH)
         row, end = token.map
         if block is Block.CELL:
             content = content.replace("|", "\\|")
-            starts = [self._cell(content, row, begins)]
+            starts = [self._locate_cell(content, row, table_row_starts)]
         else:
-            tails = content.split("\n")
+            content_rows = content.split("\n")
             # markdown-it strips rows of blanks such as U+00A0 from both ends, so count from the last words
             while not mdTrim(self.rows[end - 1]):
                 end -= 1
-            row = end - len(tails)
+            row = end - len(content_rows)
             starts = [
-                self.starts[row + nth] + _column(self.rows[row + nth], tail, block)
-                for nth, tail in enumerate(tails)
+                self.row_starts[row + index]
+                + _find_content_column(self.rows[row + index], content_row, block)
+                for index, content_row in enumerate(content_rows)
             ]
-        marks, anchors = scan(content, self.env)
-        tags = [content[mark.start : mark.end] for mark in marks if mark.kind is Kind.TAG]
-        if not self.folds["blockquote"]:
-            depth = self.items + self.folds["details"] + bool(_FOOTNOTE.match(content))
-            lines = self.notes if self.quotes else self.lines
-            found = cut(content, starts, (block, depth), marks, anchors)
-            if self.folds["details"]:
-                found = [replace(line, folded=True) for line in found]
-            lines += found
-        if not self.quotes:
+        spans, anchors = scan_inline_content(content, self.env)
+        tags = [content[span.start : span.end] for span in spans if span.kind is InlineKind.TAG]
+        if not self.html_depths["blockquote"]:
+            depth = self.list_depth + self.html_depths["details"] + bool(_FOOTNOTE.match(content))
+            lines = self.notes if self.quote_depth else self.lines
+            block_lines = split_block_into_lines(content, starts, (block, depth), spans, anchors)
+            if self.html_depths["details"]:
+                block_lines = [replace(line, folded=True) for line in block_lines]
+            lines += block_lines
+        if not self.quote_depth:
             for tag in tags:
-                self._fold(tag)
+                self._track_html_depths(tag)
         return True
 
-    def _take_html(self, token: Token) -> None:
-        """Read the words between the tags of an HTML block. HTML lists make lines deeper, as Markdown lists do."""
+    def _read_html_words(self, token: Token) -> None:
+        """Add the words between the tags of an HTML block as lines. HTML lists make lines deeper, as Markdown
+        lists do.
+        """
         content = token.content.rstrip("\n")
-        self.effort += _effort(content)
+        self.markup_cost += _estimate_markup_cost(content)
         if (
-            self.effort > EFFORT_LIMIT
-            or self.quotes
-            or self.folds["blockquote"]
+            self.markup_cost > MAX_MARKUP_COST
+            or self.quote_depth
+            or self.html_depths["blockquote"]
             or token.map is None
         ):
             return
         rows = content.split("\n")
         starts = [
-            self.starts[token.map[0] + nth]
-            + _column(self.rows[token.map[0] + nth], row, Block.HTML)
-            for nth, row in enumerate(rows)
+            self.row_starts[token.map[0] + index]
+            + _find_content_column(self.rows[token.map[0] + index], row, Block.HTML)
+            for index, row in enumerate(rows)
         ]
-        marks, anchors = scan(content, self.env)
-        depth = self.items + self.folds["details"]
-        opened = self.folds["details"]
-        for line in cut(content, starts, (Block.HTML, depth), marks, anchors):
-            written = self.source[line.start : line.end].lower()
-            opened += written.count("<details")
-            folded = opened > 0
-            opened = opened - written.count("</details")
-            if not line.text.strip(SIGNS[Kind.TAG] + " "):
+        spans, anchors = scan_inline_content(content, self.env)
+        depth = self.list_depth + self.html_depths["details"]
+        details_depth = self.html_depths["details"]
+        for line in split_block_into_lines(content, starts, (Block.HTML, depth), spans, anchors):
+            raw_text = self.source[line.start : line.end].lower()
+            details_depth += raw_text.count("<details")
+            is_in_details = details_depth > 0
+            details_depth = details_depth - raw_text.count("</details")
+            if not line.text.strip(PIECE_PLACEHOLDERS[InlineKind.TAG] + " "):
                 continue
-            above = self.source[starts[0] : line.start]
-            lists = len(_LIST.findall(above)) - len(_LIST_END.findall(above))
-            self.lines.append(replace(line, depth=depth + max(0, lists), folded=folded))
+            preceding_html = self.source[starts[0] : line.start]
+            open_lists = len(_HTML_LIST_START.findall(preceding_html)) - len(
+                _HTML_LIST_END.findall(preceding_html)
+            )
+            self.lines.append(replace(line, depth=depth + max(0, open_lists), folded=is_in_details))
 
-    def _cell(self, content: str, row: int, begins: dict[int, int]) -> int:
-        """The offset of a cell: only blanks and bars are between it and the cell before."""
-        if row != self.row:
-            self.row = row
-            self.column = begins[row] - self.flat[row]
-        at = self.rows[row].index(content, self.column)
-        self.column = at + len(content)
-        return self.starts[row] + at
+    def _locate_cell(self, content: str, row: int, table_row_starts: dict[int, int]) -> int:
+        """Return the offset in the source of the next cell of ``row``. Only spaces and bars separate it from
+        the previous cell.
+        """
+        if row != self.last_cell_row:
+            self.last_cell_row = row
+            self.last_cell_end = table_row_starts[row] - self.parser_row_starts[row]
+        column = self.rows[row].index(content, self.last_cell_end)
+        self.last_cell_end = column + len(content)
+        return self.row_starts[row] + column
 
 
-def _rows(source: str) -> tuple[list[int], list[str], int]:
-    """(start, text) of each line within the bounds, and the offset where reading stops."""
+def _split_rows(source: str) -> tuple[list[int], list[str], int]:
+    """Split ``source`` into lines within the limits. Return their starts, their texts, and the offset at
+    which reading stops.
+    """
     starts: list[int] = []
     rows: list[str] = []
-    at = 0
-    filled = 0.0
-    whole = len(source) <= LENGTH_LIMIT
-    fence = ""
-    while at < len(source):
-        end = _EOL.search(source, at, LENGTH_LIMIT + 2)
-        stop, following = end.span() if end else (len(source), len(source))
-        row = source[at:stop].replace("\x00", "\ufffd")
-        filled += 1 / 8 if fence else _cost(row)
-        mark = _FENCE.match(row)
-        if mark and not fence:
-            fence = mark[1]
-        elif mark and mark[1].startswith(fence) and not row[mark.end() :].strip():
-            fence = ""
-        if filled > LINE_LIMIT or (not whole and following > LENGTH_LIMIT):
-            return starts, rows, at
-        starts.append(at)
+    position = 0
+    total_cost = 0.0
+    fits_length_limit = len(source) <= MAX_SOURCE_CHARS
+    open_fence = ""
+    while position < len(source):
+        line_end = _EOL.search(source, position, MAX_SOURCE_CHARS + 2)
+        stop, next_start = line_end.span() if line_end else (len(source), len(source))
+        row = source[position:stop].replace("\x00", "\ufffd")
+        total_cost += 1 / 8 if open_fence else _estimate_row_cost(row)
+        fence_match = _FENCE.match(row)
+        if fence_match and not open_fence:
+            open_fence = fence_match[1]
+        elif (
+            fence_match
+            and fence_match[1].startswith(open_fence)
+            and not row[fence_match.end() :].strip()
+        ):
+            open_fence = ""
+        if total_cost > MAX_WEIGHTED_LINES or (
+            not fits_length_limit and next_start > MAX_SOURCE_CHARS
+        ):
+            return starts, rows, position
+        starts.append(position)
         rows.append(row)
-        at = following
+        position = next_start
     return starts, rows, len(source)
 
 
-def _next_blank(rows: list[str]) -> list[int]:
-    """For each row, the index of the next blank row."""
-    following = [len(rows)] * (len(rows) + 1)
+def _index_next_blank_rows(rows: list[str]) -> list[int]:
+    """Return, for each row, the index of the first blank row at or after it."""
+    next_blank = [len(rows)] * (len(rows) + 1)
     for row in range(len(rows) - 1, -1, -1):
-        following[row] = following[row + 1] if rows[row].strip() else row
-    return following
+        next_blank[row] = next_blank[row + 1] if rows[row].strip() else row
+    return next_blank
 
 
-def _column(row: str, tail: str, block: Block) -> int:
-    """Column of the first character of ``tail``, which ends ``row`` except for blanks and a heading's closing signs."""
+def _find_content_column(row: str, tail: str, block: Block) -> int:
+    """Return the column of ``row`` at which ``tail`` begins.
+
+    ``tail`` is the end of the row, apart from white space and the closing ``#`` signs of a heading.
+    """
     body = tail.strip()
     row = row.rstrip()
-    closed = row.rstrip("#")
-    if block is Block.HEADING and closed != closed.rstrip() and closed.rstrip().endswith(body):
-        row = closed.rstrip()
+    without_hashes = row.rstrip("#")
+    if (
+        block is Block.HEADING
+        and without_hashes != without_hashes.rstrip()
+        and without_hashes.rstrip().endswith(body)
+    ):
+        row = without_hashes.rstrip()
     return len(row) - len(body) - (len(tail) - len(tail.lstrip()))
 
 
-def _cost(row: str) -> float:
-    """The cost of ``row`` against :data:`LINE_LIMIT`."""
+def _estimate_row_cost(row: str) -> float:
+    """Return how much ``row`` counts towards :data:`MAX_WEIGHTED_LINES`."""
     if not row or row.isspace():
         return 1 / 8
-    nesting = _NESTING.match(row)
+    nesting = _NESTING_MARKERS.match(row)
     return max(1, len(nesting[0].split()) if nesting else 0) + row.count("|") / 4
 
 
-def _effort(content: str) -> int:
-    dear = sum(map(content.count, ("[", "<", "![")))
-    return sum(map(content.count, _SIGNS)) + content.count("#") + 4 * dear
+def _estimate_markup_cost(content: str) -> int:
+    """Return how much ``content`` counts towards :data:`MAX_MARKUP_COST`."""
+    slow_character_count = sum(map(content.count, ("[", "<", "![")))
+    return (
+        sum(map(content.count, _MARKUP_CHARACTERS)) + content.count("#") + 4 * slow_character_count
+    )
 
 
-def _unused(text: str) -> tuple[str, ...]:
-    """The rules that match nowhere in a long text. markdown-it would try each of them several times a line."""
-    if len(text) < _LONG:
+def _find_unused_rules(text: str) -> tuple[str, ...]:
+    """Return the block rules that can match nowhere in a long text. markdown-it would try each of them
+    several times per line.
+    """
+    if len(text) < _MIN_CHARS_FOR_REDUCED_PARSER:
         return ()
-    return tuple(rule for rule, sign in _NEEDED_SIGNS.items() if not sign.search(text))
+    return tuple(
+        rule for rule, pattern in _PATTERN_BY_BLOCK_RULE.items() if not pattern.search(text)
+    )
 
 
 @lru_cache(maxsize=8)
-def _parser(unused: tuple[str, ...]) -> MarkdownIt:
+def _get_parser(disabled_rules: tuple[str, ...]) -> MarkdownIt:
     parser = MarkdownIt("commonmark", {"tasklists": True})
     parser.block.ruler.enable(["table"])
-    parser.block.ruler.at("table", _table, {"alt": ["paragraph", "reference"]})
-    parser.block.ruler.at("reference", _reference)
+    parser.block.ruler.at("table", _parse_table, {"alt": ["paragraph", "reference"]})
+    parser.block.ruler.at("reference", _parse_link_definition)
     parser.block.ruler.at(
-        "html_block", _read_html_block, {"alt": ["paragraph", "reference", "blockquote"]}
+        "html_block", _parse_html_block, {"alt": ["paragraph", "reference", "blockquote"]}
     )
-    parser.block.ruler.at("list", _read_list, {"alt": ["paragraph", "reference", "blockquote"]})
-    parser.block.ruler.disable(unused)
+    parser.block.ruler.at("list", _parse_list, {"alt": ["paragraph", "reference", "blockquote"]})
+    parser.block.ruler.disable(disabled_rules)
     return parser
 
 
-def _table(state: StateBlock, start: int, end: int, silent: bool) -> bool:
-    """markdown-it's rule for tables, except for too large ones; it also notes where each row begins.
+def _parse_table(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Run markdown-it's rule for tables, unless the table is too large, and record where each of its rows begins.
 
-    Unlike GitHub, markdown-it checks for tables before lists and quotes: ``- a | b`` would be a row, not an item.
+    Unlike GitHub, markdown-it checks for tables before lists and quotes, so it would take ``- a | b`` for a
+    row and not for a list item. This function rejects such lines.
     """
-    at = state.bMarks[start] + state.tShift[start]
-    if _OTHER_BLOCK.match(state.src, at) or not table(state, start, end, True):
+    position = state.bMarks[start] + state.tShift[start]
+    if _NON_TABLE_BLOCK_START.match(state.src, position) or not table(state, start, end, True):
         return False
     columns = state.src.count("|", state.bMarks[start + 1], state.eMarks[start + 1]) + 1
-    if columns * (state.env["blank"][start] - start) > CELL_LIMIT:
+    if columns * (state.env["blank"][start] - start) > MAX_TABLE_CELLS:
         return False
     if silent or not table(state, start, end, False):
         return silent
@@ -307,24 +361,31 @@ def _table(state: StateBlock, start: int, end: int, silent: bool) -> bool:
     return True
 
 
-def _reference(state: StateBlock, start: int, end: int, silent: bool) -> bool:
-    """``[^1]: words`` is a footnote on GitHub, not the definition of a link."""
-    at = state.bMarks[start] + state.tShift[start]
-    return not state.src.startswith("[^", at) and reference(state, start, end, silent)
+def _parse_link_definition(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Run markdown-it's rule for link definitions, except on ``[^1]: words``, which is a footnote on GitHub."""
+    position = state.bMarks[start] + state.tShift[start]
+    return not state.src.startswith("[^", position) and reference(state, start, end, silent)
 
 
-def _read_list(state: StateBlock, start: int, end: int, silent: bool) -> bool:
-    """markdown-it's rule for lists, except in ``- [ ] 1. words``, where the number belongs to the task."""
-    at = state.bMarks[start] + state.tShift[start]
-    if state.src[at : at + 1].isdecimal() and _BOX_BEFORE.search(state.src, max(0, at - 9), at):
+def _parse_list(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Run markdown-it's rule for lists, except inside ``- [ ] 1. words``, where the number belongs to the task."""
+    position = state.bMarks[start] + state.tShift[start]
+    if state.src[position : position + 1].isdecimal() and _PRECEDING_CHECKBOX.search(
+        state.src, max(0, position - 9), position
+    ):
         return False
     return list_block(state, start, end, silent)
 
 
-def _read_html_block(state: StateBlock, start: int, end: int, silent: bool) -> bool:
-    """markdown-it's rule for HTML, except in ``- [ ] <!-- id -->words``, whose box and words GitHub shows."""
-    at = state.bMarks[start] + state.tShift[start]
-    has_comment = state.src.startswith("<!--", at) and "-->" in state.src[at : state.eMarks[start]]
-    if has_comment and _BOX_BEFORE.search(state.src, max(0, at - 9), at):
+def _parse_html_block(state: StateBlock, start: int, end: int, silent: bool) -> bool:
+    """Run markdown-it's rule for HTML blocks, except inside ``- [ ] <!-- id -->words``, whose checkbox and
+    words GitHub shows.
+    """
+    position = state.bMarks[start] + state.tShift[start]
+    has_comment = (
+        state.src.startswith("<!--", position)
+        and "-->" in state.src[position : state.eMarks[start]]
+    )
+    if has_comment and _PRECEDING_CHECKBOX.search(state.src, max(0, position - 9), position):
         return False
     return html_block(state, start, end, silent)

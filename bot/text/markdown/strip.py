@@ -5,16 +5,16 @@ from collections.abc import Iterator
 from markdown_it import MarkdownIt
 
 
-def without_markup(markdown: str) -> str:
-    """Links keep their words and lose their address. Each paragraph becomes a line."""
-    return "".join(_words(markdown)).strip()
+def strip_markdown(markdown: str) -> str:
+    """Convert Markdown to plain text. Links keep their words and lose their URL, and each paragraph becomes a line."""
+    return "".join(_list_text_fragments(markdown)).strip()
 
 
-def _words(markdown: str) -> Iterator[str]:
+def _list_text_fragments(markdown: str) -> Iterator[str]:
     for block in MarkdownIt().parse(markdown):
         yield {"list_item_open": "• ", "fence": block.content}.get(block.type, "")
-        for one in block.children or ():
-            if one.type != "html_inline":
-                yield "\n" if one.tag == "br" else one.content
+        for token in block.children or ():
+            if token.type != "html_inline":
+                yield "\n" if token.tag == "br" else token.content
         if block.children:
             yield "\n"

@@ -1,61 +1,68 @@
-"""Reads a column of dependencies that names other rows by a file, by their words or by their phase."""
+"""Reads a table's column of dependencies, whose cells name other rows by a file, by their title or by their phase."""
 
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from bot.text.order.names import Names, Nodes, Pair
+from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
 from bot.text.order.sections import Passage
 
 _FILE = re.compile(r"(?<![\w.-])[\w-][\w.-]{0,100}\.[A-Za-z]\w{0,7}\b")
 _PATH = re.compile(rf"(?:[\w.-]{{1,100}}/){{0,12}}{_FILE.pattern}")
 _SEPARATOR = re.compile(r"[,;+&]| (?:and|et) ")
-_REMARK = re.compile(r"\([^()]*\)")
-CHOICE = re.compile(r" (?:or|ou) ")
+_PARENTHESIZED_REMARK = re.compile(r"\([^()]*\)")
+OR_SEPARATOR = re.compile(r" (?:or|ou) ")
 
 
-def split_cell(words: str) -> list[str]:
+def split_dependency_cell(words: str) -> list[str]:
     """Split the words of a cell into the things that it lists, without remarks in parentheses."""
-    return [part.strip() for part in _SEPARATOR.split(_REMARK.sub("", words))]
+    return [part.strip() for part in _SEPARATOR.split(_PARENTHESIZED_REMARK.sub("", words))]
 
 
-class DependencyCells:
-    def __init__(self, names: Names, passages: Sequence[Passage]) -> None:
+class DependencyCellReader:
+    """Resolves the words in a table's column of dependencies to the work that they name."""
+
+    def __init__(self, names: WorkNameIndex, passages: Sequence[Passage]) -> None:
         self._names = names
-        self._paths = defaultdict[str, list[tuple[str, int]]](list)
-        """For the name of a file, its paths, each with the position of the entry that has it."""
+        self._paths_by_file_name = defaultdict[str, list[tuple[str, int]]](list)
+        """For each file name, the paths that end in it, each with the index of the entry whose title has that path."""
         for passage in passages:
             position = passage.section.entry
             if position is not None and passage.is_title and not passage.awaited:
                 for path in _PATH.findall(passage.text):
-                    self._paths[path.rpartition("/")[2]].append((path, position))
+                    self._paths_by_file_name[path.rpartition("/")[2]].append((path, position))
 
-    def read(self, passage: Passage) -> Iterator[Pair]:
+    def read_order_pairs(self, passage: Passage) -> Iterator[OrderPair]:
+        """Yield a pair of earlier and later work for each dependency that the cell ``passage`` lists.
+
+        A cell that offers a choice with "or" gives none.
+        """
         position = passage.section.entry
-        if position is None or CHOICE.search(passage.awaited):
+        if position is None or OR_SEPARATOR.search(passage.awaited):
             return
-        for part in split_cell(passage.awaited):
-            nodes = self._look_up(part, passage)
+        for part in split_dependency_cell(passage.awaited):
+            nodes = self._resolve_dependency(part, passage)
             if nodes and position not in nodes:
                 yield nodes, (position,)
 
-    def _look_up(self, words: str, passage: Passage) -> Nodes:
+    def _resolve_dependency(self, words: str, passage: Passage) -> OrderNodes:
+        """Return the work that ``words`` name, by a leading name such as ``A1``, or else by a file or a title."""
         if "#" not in words and not _PATH.fullmatch(words):
-            groups = self._names.find_groups(words, passage.section)
+            groups = self._names.find_name_groups(words, passage.section)
             if groups and groups[0].begin == 0 and not groups[0].is_bare:
                 return groups[0].nodes
-        return self.find_by_words(words, passage)
+        return self.find_by_file_or_title(words, passage)
 
-    def find_by_words(self, words: str, passage: Passage) -> Nodes:
-        """Find the rows that have the file or the title ``words``."""
+    def find_by_file_or_title(self, words: str, passage: Passage) -> OrderNodes:
+        """Return the rows that ``words`` name, either as the path of a file in their title or as their whole title."""
         position = passage.section.entry
         if position is None or not words or "#" in words:
             return ()
         if _PATH.fullmatch(words):
             rows = [
                 row
-                for path, row in self._paths.get(words.rpartition("/")[2], ())
+                for path, row in self._paths_by_file_name.get(words.rpartition("/")[2], ())
                 if row != position and (f"/{path}".endswith(f"/{words}") or "/" not in path)
             ]
             return tuple([row for row in rows if row < position] or rows[:1])
-        return self._names.find_title(words)
+        return self._names.find_work_by_title(words)

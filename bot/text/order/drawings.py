@@ -1,102 +1,115 @@
-"""Follows the lines of a drawing in a code block from row to row. Work flows to the right and down.
+"""Reads the order of work from a drawing in a code block, by following its lines from row to row.
 
-A1 ─► A2 ─┐
- └──► A3 ─┴─► A4
+Work flows to the right and down:
+
+    A1 ─► A2 ─┐
+     └──► A3 ─┴─► A4
 """
 
 import re
 from collections.abc import Iterator, Sequence
 
-from bot.text.entries import Node
-from bot.text.order.names import Names, Nodes, Pair
+from bot.text.entries import OrderNode
+from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
 
-Cell = tuple[int, int]
-"""A row and a column, or a step from one cell to the next."""
+GridPoint = tuple[int, int]
+"""A row and a column of the drawing, or a step from one cell to the next."""
 _UP = (-1, 0)
 _DOWN = (1, 0)
 _LEFT = (0, -1)
 _RIGHT = (0, 1)
-_SIGNS = {
+_STROKES_BY_DIRECTION = {
     _UP: "│|└╰┘╯├┤┴┼+▼↓",
     _DOWN: "│|┌╭┐╮├┤┬┼+▼↓",
     _LEFT: "─-┐╮┘╯┤┬┴┼+►▶→>",
     _RIGHT: "─-┌╭└╰├┬┴┼+►▶→>",
 }
-"""For each direction, the signs whose line leaves their cell that way."""
-_HEAD = re.compile(r"[►▶→▼↓]|[-─]>")
-_BACKWARDS = re.compile(r"[◄◀←▲↑^]|<[-─]")
-_REMARK = re.compile(r"(?: ?\([^()]*\)|:?(?: [^\W\d]+)*)")
-"""The words after a name, which belong to the same node."""
+"""For each direction, the characters whose line leaves their cell in that direction."""
+_ARROWHEAD = re.compile(r"[►▶→▼↓]|[-─]>")
+_BACKWARD_ARROWHEAD = re.compile(r"[◄◀←▲↑^]|<[-─]")
+_REMARK_AFTER_NAME = re.compile(r"(?: ?\([^()]*\)|:?(?: [^\W\d]+)*)")
+"""Matches the words after a name, which belong to the same node."""
 
 
-def read_drawing(rows: Sequence[str], names: Names) -> Iterator[tuple[int, Pair]]:
-    """Read each line that spans rows, with the index of its last row. A tree without arrows states no order."""
+def read_drawing(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[int, OrderPair]]:
+    """Yield the earlier and later work that each drawn line across several rows connects, with the index of
+    its last row.
+
+    A tree without arrows states no order.
+    """
     rows = [re.sub(r"(?<!\S)v(?!\S)", "▼", row) for row in rows]
-    if not any(map(_HEAD.search, rows)) or any(map(_BACKWARDS.search, rows)):
+    if not any(map(_ARROWHEAD.search, rows)) or any(map(_BACKWARD_ARROWHEAD.search, rows)):
         return
-    work = _locate_work(rows, names)
+    work_by_cell = _locate_work(rows, names)
     strokes = {
         (index, column): sign
         for index, row in enumerate(rows)
         for column, sign in enumerate(row)
-        if (index, column) not in work and any(sign in signs for signs in _SIGNS.values())
+        if (index, column) not in work_by_cell
+        and any(sign in signs for signs in _STROKES_BY_DIRECTION.values())
     }
-    followed = set[Cell]()
+    visited = set[GridPoint]()
     for start in strokes:
-        if start in followed:
+        if start in visited:
             continue
-        earlier: list[Node] = []
-        later: list[Node] = []
-        reached = set[int]()
-        for cell, step in _find_loose_ends(start, strokes, followed):
-            if nodes := _find_touched(cell, step, work):
+        earlier: list[OrderNode] = []
+        later: list[OrderNode] = []
+        reached_rows = set[int]()
+        for cell, step in _trace_line_ends(start, strokes, visited):
+            if nodes := _find_work_at_line_end(cell, step, work_by_cell):
                 if step in (_UP, _LEFT):
                     earlier.extend(nodes)
                 else:
                     later.extend(nodes)
-                reached.add(cell[0])
-        if earlier and later and len(reached) > 1:
-            yield max(reached), (tuple(earlier), tuple(later))
+                reached_rows.add(cell[0])
+        if earlier and later and len(reached_rows) > 1:
+            yield max(reached_rows), (tuple(earlier), tuple(later))
 
 
-def _locate_work(rows: Sequence[str], names: Names) -> dict[Cell, Nodes]:
-    """Map each cell of a name to its work."""
-    work: dict[Cell, Nodes] = {}
+def _locate_work(rows: Sequence[str], names: WorkNameIndex) -> dict[GridPoint, OrderNodes]:
+    """Map each cell of the drawing that a name occupies to the work that the name means."""
+    work_by_cell: dict[GridPoint, OrderNodes] = {}
     for index, row in enumerate(rows):
         for words in re.finditer(r"\S+(?: \S+)*", row):  # Two blanks separate columns.
-            for group in names.find_groups(words[0]):
-                remark = _REMARK.match(words[0], group.end)
+            for group in names.find_name_groups(words[0]):
+                remark = _REMARK_AFTER_NAME.match(words[0], group.end)
                 columns = range(group.begin, remark.end() if remark else group.end)
                 if not group.is_bare:
-                    work.update(
+                    work_by_cell.update(
                         {(index, words.start() + column): group.nodes for column in columns}
                     )
-    return work
+    return work_by_cell
 
 
-def _find_loose_ends(
-    start: Cell, strokes: dict[Cell, str], followed: set[Cell]
-) -> Iterator[tuple[Cell, Cell]]:
-    """Follow the line through ``start``. Yield the cell behind each of its ends, and the step to it."""
-    ahead = [start]
-    followed.add(start)
-    while ahead:
-        row, column = ahead.pop()
-        for step, signs in _SIGNS.items():
+def _trace_line_ends(
+    start: GridPoint, strokes: dict[GridPoint, str], visited: set[GridPoint]
+) -> Iterator[tuple[GridPoint, GridPoint]]:
+    """Follow the drawn line through ``start``, and yield the cell just beyond each of its ends with the step
+    that leads there.
+    """
+    pending = [start]
+    visited.add(start)
+    while pending:
+        row, column = pending.pop()
+        for step, signs in _STROKES_BY_DIRECTION.items():
             if strokes[row, column] not in signs:
                 continue
             cell = (row + step[0], column + step[1])
-            if strokes.get(cell, " ") not in _SIGNS[-step[0], -step[1]]:
+            if strokes.get(cell, " ") not in _STROKES_BY_DIRECTION[-step[0], -step[1]]:
                 # Without a head, a line that ends above a name may only be misaligned.
                 if step != _DOWN or strokes[row, column] in "▼↓":
                     yield cell, step
-            elif cell not in followed:
-                followed.add(cell)
-                ahead.append(cell)
+            elif cell not in visited:
+                visited.add(cell)
+                pending.append(cell)
 
 
-def _find_touched(cell: Cell, step: Cell, work: dict[Cell, Nodes]) -> Nodes:
-    """Find the work at the end of a line. Drawings are often off by a column."""
+def _find_work_at_line_end(
+    cell: GridPoint, step: GridPoint, work_by_cell: dict[GridPoint, OrderNodes]
+) -> OrderNodes:
+    """Return the work at the end of a drawn line. Neighbouring cells count too, since drawings are often off
+    by a column.
+    """
     row, column = cell
     shifts = (0, step[1], 2 * step[1]) if step[1] else (0, -1, 1)
-    return next(filter(None, (work.get((row, column + shift)) for shift in shifts)), ())
+    return next(filter(None, (work_by_cell.get((row, column + shift)) for shift in shifts)), ())

@@ -6,54 +6,60 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from itertools import chain, islice, product
 
-from bot.text.order.names import Names, Nodes, Pair
-from bot.text.order.wording import AFTER
+from bot.text.order.names import OrderNodes, OrderPair, WorkNameIndex
+from bot.text.order.wording import AFTER_PHRASE
 
-MOST_EDGES = 500
-"""Mermaid's own default limit."""
-MOST_MEMBERS = 100
-"""The most nodes of one subgraph that are looked up."""
+MAX_EDGES = 500
+"""The maximum number of edges that are read. It is Mermaid's own default limit."""
+MAX_SUBGRAPH_NODES = 100
+"""The maximum number of nodes of one subgraph that are looked up."""
 _FLOWCHART = re.compile(r"\s*(?:graph|flowchart)\b")
 _NODE = re.compile(r"""\b(\w+) ?[\[({]{1,3}("[^"]*"|[^\[\]{}()]*)[\])}]{1,3}(?::::\w+)?""")
 _EDGE = re.compile(
     r"(?<![-=<.])(?:(?:--|==|-\.) ([^>]{1,60}?) )?[-=.]{2,9}> ?(?:\|([^|]{0,60})\|)?"
 )
 _SUBGRAPH = re.compile(r"\s*subgraph +(\w+)")
-_NO_ORDER = re.compile(r"relat|option|parall|part of|contains|\bsee\b|\bliee?\b", re.IGNORECASE)
-_NUMBERED = re.compile(r"(?i:i|issue|n)?_?([0-9]+)")
+_NON_ORDERING_LABEL = re.compile(
+    r"relat|option|parall|part of|contains|\bsee\b|\bliee?\b", re.IGNORECASE
+)
+_ISSUE_NUMBER_KEY = re.compile(r"(?i:i|issue|n)?_?([0-9]+)")
 
 
-def read_flowchart(rows: Sequence[str], names: Names) -> Iterator[tuple[int, Pair]]:
-    """Read each edge, with the index of its row. Other kinds of diagrams state no order."""
+def read_flowchart(rows: Sequence[str], names: WorkNameIndex) -> Iterator[tuple[int, OrderPair]]:
+    """Yield the earlier and later work of each edge, with the index of the edge's row. Other kinds of
+    diagrams state no order.
+    """
     if not any(map(_FLOWCHART.match, rows)):
         return
     labels = {node[1]: node[2] for row in rows for node in _NODE.finditer(row)}
     members = _read_subgraphs(rows)
 
     @cache
-    def find_work(key: str) -> Nodes:
-        inner = (_look_up(member, labels.get(member, ""), names) for member in members.get(key, ()))
-        return tuple(chain(*inner)) or _look_up(key, labels.get(key, ""), names)
+    def find_work(key: str) -> OrderNodes:
+        inner = (
+            _resolve_node(member, labels.get(member, ""), names) for member in members.get(key, ())
+        )
+        return tuple(chain(*inner)) or _resolve_node(key, labels.get(key, ""), names)
 
     earlier_keys = defaultdict[str, dict[str, int]](dict)
-    for index, earlier, later in islice(_read_edges(rows), MOST_EDGES):
+    for index, earlier, later in islice(_read_edges(rows), MAX_EDGES):
         earlier_keys[later].setdefault(earlier, index)
     for later in filter(find_work, earlier_keys):
-        ahead = [*earlier_keys[later].items()]
-        seen = {later}
-        for key, index in ahead:
-            if key not in seen and find_work(key):
+        pending = [*earlier_keys[later].items()]
+        visited = {later}
+        for key, index in pending:
+            if key not in visited and find_work(key):
                 yield index, (find_work(key), find_work(later))
-            elif key not in seen:  # The order passes through a node that names no work.
-                ahead += ((earlier, index) for earlier in earlier_keys.get(key, ()))
-            seen.add(key)
+            elif key not in visited:  # The order passes through a node that names no work.
+                pending += ((earlier, index) for earlier in earlier_keys.get(key, ()))
+            visited.add(key)
 
 
 def _read_subgraphs(rows: Sequence[str]) -> dict[str, list[str]]:
-    """Read the keys of the nodes in each subgraph. An edge at a subgraph is about all of them."""
+    """Return the keys of the nodes in each subgraph. An edge to or from a subgraph applies to all of its nodes."""
     members: dict[str, dict[str, None]] = {}
     enclosing: list[str] = []
-    for row in rows[:MOST_EDGES]:
+    for row in rows[:MAX_EDGES]:
         if subgraph := _SUBGRAPH.match(row):
             enclosing.append(subgraph[1])
         elif row.strip(" \t;") == "end":
@@ -62,34 +68,36 @@ def _read_subgraphs(rows: Sequence[str]) -> dict[str, list[str]]:
             without_labels = _EDGE.sub(" ", _NODE.sub(r"\1", row).partition("%%")[0])
             keys = dict.fromkeys(re.findall(r"\w+", without_labels))
             members.setdefault(enclosing[-1], {}).update(keys)
-    return {subgraph: [*keys][:MOST_MEMBERS] for subgraph, keys in members.items()}
+    return {subgraph: [*keys][:MAX_SUBGRAPH_NODES] for subgraph, keys in members.items()}
 
 
 def _read_edges(rows: Sequence[str]) -> Iterator[tuple[int, str, str]]:
-    """Read the index of each edge's row, and the keys of its earlier and its later node."""
+    """Yield, for each edge, the index of its row and the keys of its earlier and its later node."""
     for index, row in enumerate(rows):
         for statement in _NODE.sub(r"\1", row).partition("%%")[0].split(";"):
             # The split gives three parts for each edge: its label in either notation, and the nodes to its right.
             parts = _EDGE.split(statement)
-            for place in range(0, len(parts) - 1, 3):
-                label = parts[place + 1] or parts[place + 2] or ""
-                if _NO_ORDER.search(label):
+            for part_index in range(0, len(parts) - 1, 3):
+                label = parts[part_index + 1] or parts[part_index + 2] or ""
+                if _NON_ORDERING_LABEL.search(label):
                     continue
-                ends = [parts[place].split("&"), parts[place + 3].split("&")]
-                if AFTER.search(label):
+                ends = [parts[part_index].split("&"), parts[part_index + 3].split("&")]
+                if AFTER_PHRASE.search(label):
                     ends.reverse()
                 for earlier, later in product(*ends):
                     yield index, earlier.strip(), later.strip()
 
 
-def _look_up(key: str, label: str, names: Names) -> Nodes:
-    """Look up a node by a name in its label, by the label's words, or by its key."""
-    for group in names.find_groups(label.replace("#35;", "#")):
+def _resolve_node(key: str, label: str, names: WorkNameIndex) -> OrderNodes:
+    """Return the work that a node means, trying a name in its label, then the label as a title, and then the
+    node's key.
+    """
+    for group in names.find_name_groups(label.replace("#35;", "#")):
         if not group.is_bare:
             return group.nodes
-    if nodes := names.find_title(label or key):
+    if nodes := names.find_work_by_title(label or key):
         return nodes
-    groups = names.find_groups(key)
-    if not groups and (number := _NUMBERED.fullmatch(key)):
-        groups = names.find_groups(f"#{number[1]}")
+    groups = names.find_name_groups(key)
+    if not groups and (number := _ISSUE_NUMBER_KEY.fullmatch(key)):
+        groups = names.find_name_groups(f"#{number[1]}")
     return groups[0].nodes if groups else ()

@@ -1,4 +1,4 @@
-"""The tree of a plan's headings, groups, list entries and table rows, each with the work in it."""
+"""Builds the tree of a plan's headings, groups, list entries and table rows, each with the work that it contains."""
 
 import re
 from collections.abc import Sequence
@@ -7,45 +7,50 @@ from itertools import groupby
 
 from bot.text.entries import Outline
 from bot.text.markdown.document import Block, Document, Line
-from bot.text.markdown.inline import Kind
-from bot.text.markdown.lists import find_heading_level, find_marker, is_introduction, show_piece
-from bot.text.mentions import sightings
-from bot.text.order.ids import spell_out_ids
+from bot.text.markdown.inline import InlineKind
+from bot.text.markdown.lists import (
+    find_heading_level,
+    find_list_marker,
+    is_list_introduction,
+    render_visible_piece,
+)
+from bot.text.mentions import find_line_mentions
+from bot.text.order.ids import expand_id_lists
 from bot.text.plan.table import is_dependency_column
-from bot.text.relations import Grammar, unaccented
-from bot.text.sentences.tables import column_of, tables_of
+from bot.text.relations import Grammar, strip_accents
+from bot.text.sentences.tables import find_column_index, group_cells_into_tables
 
-LONGEST = 1_000
-"""The most code points of a line that are read for an order."""
-_INTRODUCTION = 7
+MAX_PASSAGE_CHARS = 1_000
+"""The maximum number of code points of a line that are searched for an order."""
+_LABEL_LEVEL = 7
 """The level of a line that introduces a list. Headings have lower levels, and entries higher ones."""
-_ROW = 1_000
+_TABLE_ROW_LEVEL = 1_000
 """The level of a table's row."""
 _BOLD_WITH_REMARK = re.compile(r"\*\*[^*]{1,120}\*\* (?:\(|[—–-] )")
-"""The start of "**Wave 2** (after wave 1)"."""
-_OWN_ISSUE = re.compile(r"\b(?:l['’])?(?:issue|ticket) (?=row [0-9])", re.IGNORECASE)
-"""The word before a number that means a section of the plan."""
+"""Matches the start of a line such as "**Wave 2** (after wave 1)"."""
+_ISSUE_WORD_BEFORE_ROW = re.compile(r"\b(?:l['’])?(?:issue|ticket) (?=row [0-9])", re.IGNORECASE)
+"""Matches the word "issue" or "ticket" before a number that means a section of the plan."""
 
 
 @dataclass(slots=True, eq=False)
-class Section:
-    """A line with all that is below it."""
+class PlanSection:
+    """A heading, label, list entry or table row of a plan, together with everything that is nested under it."""
 
     level: int
     title: str = ""
     number: str = ""
-    """Its number in a numbered list."""
-    parent: "Section | None" = None
-    children: list["Section"] = field(default_factory=list)
+    """The section's number, if it is an entry of a numbered list."""
+    parent: "PlanSection | None" = None
+    children: list["PlanSection"] = field(default_factory=list)
     entry: int | None = None
-    """The position of its own entry, if the line is work."""
+    """The index of the section's own entry in the outline, if its line is work."""
     work: list[int] = field(default_factory=list)
-    """The positions of all entries in it."""
+    """The indices of all entries in the section, including its own."""
 
     @property
-    def is_listed(self) -> bool:
-        """Whether it is an entry of a list or a row of a table."""
-        return self.level > _INTRODUCTION
+    def is_list_entry_or_row(self) -> bool:
+        """Whether the section is an entry of a list or a row of a table."""
+        return self.level > _LABEL_LEVEL
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,97 +60,115 @@ class Passage:
     text: str
     start: int
     end: int
-    section: Section
+    section: PlanSection
     is_title: bool
+    """Whether the passage is the section's own line, or a cell of its row, and not further text below it."""
     awaited: str = ""
-    """The words of a cell in a column of dependencies."""
+    """The words of the cell if it is in a column of dependencies, and otherwise an empty string."""
 
 
-class Sections:
-    """The sections and passages of one text, each in the order of the text."""
+class SectionTree:
+    """The sections and the passages of one text, both in the order of the text."""
 
     def __init__(self, document: Document, grammar: Grammar, outline: Outline) -> None:
         self._source = document.source
         self._grammar = grammar
-        self._positions = {entry.start: place for place, entry in enumerate(outline.entries)}
-        self._row_numbers = {mention.start for mention in outline.numbers}
-        self._open = [Section(0)]
-        self.all = [*self._open]
+        self._entry_index_by_start = {
+            entry.start: index for index, entry in enumerate(outline.entries)
+        }
+        self._row_number_starts = {mention.start for mention in outline.numbers}
+        self._open_sections = [PlanSection(0)]
+        self.all = [*self._open_sections]
         self.passages: list[Passage] = []
         for block, lines in groupby(document.lines, lambda line: line.block):
             if block is Block.CELL:
-                for table in tables_of([*lines], self._source):
+                for table in group_cells_into_tables([*lines], self._source):
                     self._add_table(table)
             elif block is not Block.HTML:
                 for line in lines:
                     self._add_line(line)
 
     def _add_line(self, line: Line) -> None:
-        marker = find_marker(line, self._source)
+        marker = find_list_marker(line, self._source)
         is_title = True
         if line.block is Block.HEADING:
-            self._begin(find_heading_level(line, self._source), line)
+            self._open_section(find_heading_level(line, self._source), line)
         elif marker:
-            self._begin(_INTRODUCTION + line.depth, line)
-            self._open[-1].number = marker["number"] or ""
+            self._open_section(_LABEL_LEVEL + line.depth, line)
+            self._open_sections[-1].number = marker["number"] or ""
         elif not line.depth and self._introduces_list(line):
-            self._begin(_INTRODUCTION, line)
+            self._open_section(_LABEL_LEVEL, line)
         else:
             is_title = False
-            ends_list = not line.depth and self._open[-1].is_listed
-            self._close(_INTRODUCTION if ends_list else _INTRODUCTION + line.depth + 1)
-        section = self._open[-1]
-        text = section.title if is_title else self._read_text(line)
+            ends_list = not line.depth and self._open_sections[-1].is_list_entry_or_row
+            self._close_sections(_LABEL_LEVEL if ends_list else _LABEL_LEVEL + line.depth + 1)
+        section = self._open_sections[-1]
+        text = section.title if is_title else self._read_normalized_text(line)
         self.passages.append(Passage(text, line.start, line.end, section, is_title))
 
     def _introduces_list(self, line: Line) -> bool:
         has_remark = _BOLD_WITH_REMARK.match(self._source, line.start, line.end)
-        return bool(has_remark) or is_introduction(line, self._source)
+        return bool(has_remark) or is_list_introduction(line, self._source)
 
     def _add_table(self, table: Sequence[Sequence[Line]]) -> None:
-        self._close(_INTRODUCTION + 1)
-        columns = {column_of(cell, self._source) for cell in table[0] if is_dependency_column(cell)}
+        self._close_sections(_LABEL_LEVEL + 1)
+        dependency_columns = {
+            find_column_index(cell, self._source) for cell in table[0] if is_dependency_column(cell)
+        }
         for row in table[1:]:
-            self._begin(_ROW, row[0])
+            self._open_section(_TABLE_ROW_LEVEL, row[0])
             for cell in row:
-                text = self._read_text(cell)
+                text = self._read_normalized_text(cell)
                 start = cell.start
-                awaited = ""
-                if column_of(cell, self._source) in columns:
+                dependency_words = ""
+                if find_column_index(cell, self._source) in dependency_columns:
                     start = row[0].start
-                    awaited = text
-                    subject = "" if self._open[-1].work else self._open[-1].title
+                    dependency_words = text
+                    subject = "" if self._open_sections[-1].work else self._open_sections[-1].title
                     text = f"{subject} depends on {text}"
                 self.passages.append(
-                    Passage(text, start, cell.end, self._open[-1], is_title=True, awaited=awaited)
+                    Passage(
+                        text,
+                        start,
+                        cell.end,
+                        self._open_sections[-1],
+                        is_title=True,
+                        awaited=dependency_words,
+                    )
                 )
 
-    def _begin(self, level: int, line: Line) -> None:
-        self._close(level)
-        position = self._positions.get(line.start)
-        section = Section(level, self._read_text(line), parent=self._open[-1], entry=position)
-        self._open[-1].children.append(section)
-        self._open.append(section)
+    def _open_section(self, level: int, line: Line) -> None:
+        self._close_sections(level)
+        position = self._entry_index_by_start.get(line.start)
+        section = PlanSection(
+            level, self._read_normalized_text(line), parent=self._open_sections[-1], entry=position
+        )
+        self._open_sections[-1].children.append(section)
+        self._open_sections.append(section)
         self.all.append(section)
         if position is not None:
-            for outer in self._open:
+            for outer in self._open_sections:
                 outer.work.append(position)
 
-    def _close(self, level: int) -> None:
-        while self._open[-1].level >= level:
-            self._open.pop()
+    def _close_sections(self, level: int) -> None:
+        """Close the open sections that have this ``level`` or a deeper one."""
+        while self._open_sections[-1].level >= level:
+            self._open_sections.pop()
 
-    def _read_text(self, line: Line) -> str:
+    def _read_normalized_text(self, line: Line) -> str:
         """Return the words of ``line`` with its code, without accents, and with each item as ``owner/repo#1``."""
-        letters = ["row " if letter == "№" else letter for letter in line.text[:LONGEST]]
-        for piece, place in zip(line.pieces, line.begins, strict=True):
-            if piece.kind in (Kind.CODE, Kind.BREAK, Kind.TAG) and place < LONGEST:
-                letters[place] = show_piece(piece, self._source)
-        for seen in reversed(sightings(line, self._source, self._grammar)):
-            mention = seen.mention
+        letters = ["row " if letter == "№" else letter for letter in line.text[:MAX_PASSAGE_CHARS]]
+        for piece, position in zip(line.pieces, line.begins, strict=True):
+            if (
+                piece.kind in (InlineKind.CODE, InlineKind.BREAK, InlineKind.TAG)
+                and position < MAX_PASSAGE_CHARS
+            ):
+                letters[position] = render_visible_piece(piece, self._source)
+        for line_mention in reversed(find_line_mentions(line, self._source, self._grammar)):
+            mention = line_mention.mention
             repository = "/".join(filter(None, (mention.owner, mention.repo)))
-            prefix = "row " if mention.start in self._row_numbers else f"{repository}#"
-            if seen.end <= LONGEST:
-                letters[seen.begin : seen.end] = [f"{prefix}{mention.number}"]
-        words = " ".join(unaccented("".join(letters)).split())
-        return spell_out_ids(_OWN_ISSUE.sub("", words))[:LONGEST]
+            prefix = "row " if mention.start in self._row_number_starts else f"{repository}#"
+            if line_mention.end <= MAX_PASSAGE_CHARS:
+                letters[line_mention.begin : line_mention.end] = [f"{prefix}{mention.number}"]
+        words = " ".join(strip_accents("".join(letters)).split())
+        return expand_id_lists(_ISSUE_WORD_BEFORE_ROW.sub("", words))[:MAX_PASSAGE_CHARS]

@@ -4,72 +4,85 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
-from bot.text.order.arrows import ARROW, STEP
-from bot.text.order.names import PHASES, Names, Nodes, Pair, read_label
-from bot.text.order.sections import Passage, Section
-from bot.text.order.wording import SENTENCE_END, compile_words
+from bot.text.order.arrows import ARROW, ARROW_OR_THEN
+from bot.text.order.names import (
+    PHASE_WORDS,
+    OrderNodes,
+    OrderPair,
+    WorkNameIndex,
+    read_section_label,
+)
+from bot.text.order.sections import Passage, PlanSection
+from bot.text.order.wording import SENTENCE_END, compile_wrapped_pattern
 
-_IN_ORDER = compile_words(
+_IN_ORDER = compile_wrapped_pattern(
     rf"""\b(?:in (?:(?:this|that|the|following|given|listed|strict|dependency|execution|merge) ){{0,2}}
     (?:order|sequence)(?: of (?:exec|depend)\w+)?|sequential(?:ly)?|ordered(?: by dep\w+)?
     |one after (?:the other|another)|dans (?:cet |l['’])ordre|sequentiel\w*|l['’]une? apres l['’]autre)
-    (?=$| ?[^\w ]| (?:below|listed|shown|suivant|and|et|tasks|steps|(?:{PHASES})s)\b)
-    |\b(?:each|every|chaque) (?:{PHASES}|one|step|task|issue|etape|tache)\b.{{0,60}}
+    (?=$| ?[^\w ]| (?:below|listed|shown|suivant|and|et|tasks|steps|(?:{PHASE_WORDS})s)\b)
+    |\b(?:each|every|chaque) (?:{PHASE_WORDS}|one|step|task|issue|etape|tache)\b.{{0,60}}
     \b(?:previous|next|one before|precedente?|suivante?)\b"""
 )
-_AFTER_PREVIOUS = compile_words(
-    rf"""\b(?:after|on|for|requires|apres|de|attend) (?:the |la |le )?(?:(?:{PHASES}) )?(?:previous|precedente?)
-    (?=$| ?[^\w ]| (?:one|{PHASES}))"""
+_AFTER_PREVIOUS = compile_wrapped_pattern(
+    rf"""\b(?:after|on|for|requires|apres|de|attend) (?:the |la |le )?(?:(?:{PHASE_WORDS}) )?(?:previous|precedente?)
+    (?=$| ?[^\w ]| (?:one|{PHASE_WORDS}))"""
 )
-_ENTRY_AFTER_PREVIOUS = compile_words(
+_ENTRY_AFTER_PREVIOUS = compile_wrapped_pattern(
     r"""\((?:after|depends on|blocked by|requires|apres|depend de) (?:the |la |le )?
     (?:previous(?: one| task| step| issue)?|(?:tache |etape )?precedente?)\)"""
 )
-_NEXT_TITLE = compile_words(r"\W*(?:then|after that|afterwards|finally|puis|ensuite|enfin)\W*")
-_ORDER_TITLE = compile_words(
+_THEN_TITLE = compile_wrapped_pattern(
+    r"\W*(?:then|after that|afterwards|finally|puis|ensuite|enfin)\W*"
+)
+_ORDER_TITLE = compile_wrapped_pattern(
     r"""(?:[\W\d]*|[\w -]{1,40}\()
     (?:(?:suggested|recommended|execution|implementation|merge|work|build|rollout|dependency) )*
     (?:order|ordering|sequence|sequencing|ordre)
     (?: (?:of |de |d['’])(?!prio)\w+| recommande| suggere| conseille| propose)?\W*"""
 )
-_DENIAL = compile_words(r"\b(?:not|no|any|ne|pas|non)\b|n['’]t\b")
-_WITHIN = compile_words(r"\b(?:within|inside|in each|dans chaque)\b")
-_PARALLEL = compile_words(r"parallel|independ|any ?time")
-_ABOUT_WORK = compile_words(
+_NEGATION = compile_wrapped_pattern(r"\b(?:not|no|any|ne|pas|non)\b|n['’]t\b")
+_WITHIN = compile_wrapped_pattern(r"\b(?:within|inside|in each|dans chaque)\b")
+_PARALLEL = compile_wrapped_pattern(r"parallel|independ|any ?time")
+_WORK_WORDS = compile_wrapped_pattern(
     r"""\b(?:these|them|they|tasks?|issues?|steps?|items|do|done|work|merged?|land|taches?|etapes?|faire)\b
     |^\W*(?:in|dans|strictly|each one|sequential\W*$)\b"""
 )
-_PHASE = compile_words(rf"\b({PHASES})s?\b(?! ?(?-i:[0-9]|[A-Z]\b))")
+_UNNUMBERED_PHASE_WORD = compile_wrapped_pattern(rf"\b({PHASE_WORDS})s?\b(?! ?(?-i:[0-9]|[A-Z]\b))")
 
 
-class Sequences:
-    """Reads the sequences of one text. Each counts once, however often the text states it."""
+class SequenceReader:
+    """Reads the statements of one text that work is done in sequence. Each sequence counts once, however
+    often it is stated.
+    """
 
-    def __init__(self, names: Names, sections: Sequence[Section]) -> None:
+    def __init__(self, names: WorkNameIndex, sections: Sequence[PlanSection]) -> None:
         self._names = names
-        self._phases = defaultdict[str, list[Section]](list)
-        self._read = set[Section | str]()
+        self._phases_by_kind = defaultdict[str, list[PlanSection]](list)
+        self._used_keys = set[PlanSection | str]()
         for section in sections:
-            label = read_label(section)
+            label = read_section_label(section)
             if label and label[0] and section.work:
-                self._phases[label[0]].append(section)
-        self._previous = {
+                self._phases_by_kind[label[0]].append(section)
+        self._previous_phase = {
             later: earlier
-            for phases in self._phases.values()
+            for phases in self._phases_by_kind.values()
             for earlier, later in pairwise(phases)
         }
-        self._sibling_before = {
+        self._previous_sibling = {
             later: earlier
             for section in sections
             for earlier, later in pairwise(child for child in section.children if child.work)
         }
 
-    def read(self, passage: Passage) -> Iterator[Pair]:
+    def read_order_pairs(self, passage: Passage) -> Iterator[OrderPair]:
+        """Return each two consecutive steps of the sequence that ``passage`` states, as a pair of earlier and
+        later work.
+        """
         steps = self._read_enumeration(passage)
         if len(steps) > 1:
             return pairwise(steps)
         steps = []
-        for section in self._find_sections(passage):
+        for section in self._find_ordered_sections(passage):
             nodes = self._find_work(section)
             if steps and len(nodes) == 1 and _PARALLEL.search(section.title):
                 steps[-1] += nodes
@@ -77,70 +90,84 @@ class Sequences:
                 steps.append(nodes)
         return pairwise(steps)
 
-    def _read_enumeration(self, passage: Passage) -> list[Nodes]:
+    def _read_enumeration(self, passage: Passage) -> list[OrderNodes]:
         """Read the steps of a line such as "Order: #3, #2". They need not follow the order of the list."""
-        label, _, listed = passage.text.partition(":")
+        label, _, enumeration = passage.text.partition(":")
         is_order = _ORDER_TITLE.fullmatch(label) or _IN_ORDER.search(label)
-        if not is_order or _DENIAL.search(passage.text) or passage.section.entry is not None:
+        if not is_order or _NEGATION.search(passage.text) or passage.section.entry is not None:
             return []
-        if STEP.search(listed) or _PARALLEL.search(listed):
+        if ARROW_OR_THEN.search(enumeration) or _PARALLEL.search(enumeration):
             return []
         steps = []
-        for words in SENTENCE_END.split(listed)[0].split(">" if ">" in listed else ","):
-            groups = self._names.find_groups(words, passage.section)
+        for words in SENTENCE_END.split(enumeration)[0].split(">" if ">" in enumeration else ","):
+            groups = self._names.find_name_groups(words, passage.section)
             if groups and not groups[0].is_bare:
                 steps.append(groups[0].nodes)
         return steps
 
-    def _find_work(self, section: Section) -> Nodes:
-        """Find the entries in ``section``, or else the work that it names first."""
+    def _find_work(self, section: PlanSection) -> OrderNodes:
+        """Return the entries in ``section``, or else the first work that its title names."""
         if section.work:
             return tuple(section.work)
-        groups = self._names.find_groups(section.title)
+        groups = self._names.find_name_groups(section.title)
         return next((group.nodes for group in groups if not group.is_bare), ())
 
-    def _find_sections(self, passage: Passage) -> Sequence[Section]:
-        """Find the sections that ``passage`` says are in order."""
+    def _find_ordered_sections(self, passage: Passage) -> Sequence[PlanSection]:
+        """Return the sections that ``passage`` says are done one after the other."""
         section = passage.section
-        if passage.is_title and section in self._sibling_before and _follows_sibling(passage):
-            return self._sibling_before[section], section
+        if passage.is_title and section in self._previous_sibling and _follows_sibling(passage):
+            return self._previous_sibling[section], section
         if section.entry is not None or ARROW.search(passage.text):
             return ()
-        if STEP.search(passage.text) and len(self._names.find_groups(passage.text)) > 1:
+        if (
+            ARROW_OR_THEN.search(passage.text)
+            and len(self._names.find_name_groups(passage.text)) > 1
+        ):
             return ()  # "In this order: #3, then #2" is not about the order of the list.
         if passage.is_title and _ORDER_TITLE.fullmatch(passage.text):
             return [child for child in section.children if child.number or _is_phase(child)]
         for sentence in SENTENCE_END.split(passage.text):
-            words = _IN_ORDER.search(sentence) or _AFTER_PREVIOUS.search(sentence)
+            order_phrase = _IN_ORDER.search(sentence) or _AFTER_PREVIOUS.search(sentence)
             if (
-                words is None
-                or _DENIAL.search(sentence, 0, words.start())
-                or _WITHIN.search(sentence, 0, words.end())
+                order_phrase is None
+                or _NEGATION.search(sentence, 0, order_phrase.start())
+                or _WITHIN.search(sentence, 0, order_phrase.end())
             ):
                 continue
-            if words.re is _AFTER_PREVIOUS:
-                return (self._previous[section], section) if section in self._previous else ()
-            if phase := _PHASE.search(sentence):
+            if order_phrase.re is _AFTER_PREVIOUS:
+                return (
+                    (self._previous_phase[section], section)
+                    if section in self._previous_phase
+                    else ()
+                )
+            if phase := _UNNUMBERED_PHASE_WORD.search(sentence):
                 kind = phase[1].lower()
-                return self._take_once(kind, self._phases[kind] or section.children)
-            if _ABOUT_WORK.search(sentence) or sentence.endswith(("(", ", "), 0, words.start()):
+                return self._take_once(kind, self._phases_by_kind[kind] or section.children)
+            if _WORK_WORDS.search(sentence) or sentence.endswith(
+                ("(", ", "), 0, order_phrase.start()
+            ):
                 return self._take_once(section, section.children)
         return ()
 
-    def _take_once(self, key: Section | str, sections: Sequence[Section]) -> Sequence[Section]:
-        if key in self._read:
+    def _take_once(
+        self, key: PlanSection | str, sections: Sequence[PlanSection]
+    ) -> Sequence[PlanSection]:
+        """Return ``sections`` the first time that ``key`` is used, and nothing after that."""
+        if key in self._used_keys:
             return ()
-        self._read.add(key)
+        self._used_keys.add(key)
         return sections
 
 
 def _follows_sibling(title: Passage) -> bool:
-    """Whether ``title`` is like "Then:", or is an entry with "(after the previous one)"."""
+    """Return whether ``title`` puts its section after the previous one, as "Then:" or an entry with "(after
+    the previous one)" does.
+    """
     if title.section.entry is None:
-        return bool(_NEXT_TITLE.fullmatch(title.text))
+        return bool(_THEN_TITLE.fullmatch(title.text))
     return bool(_ENTRY_AFTER_PREVIOUS.search(title.text))
 
 
-def _is_phase(section: Section) -> bool:
-    label = read_label(section)
+def _is_phase(section: PlanSection) -> bool:
+    label = read_section_label(section)
     return label is not None and bool(label[0])

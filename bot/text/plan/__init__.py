@@ -1,1 +1,1 @@
-"""The parts of the reader of outlines. ``bot.text.outline`` is the way in."""
+"""Contains the parts of the parser for a plan's outline. ``bot.text.outline`` is the entry point."""

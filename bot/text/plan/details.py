@@ -1,4 +1,6 @@
-"""What a plan says about one of its tasks: its title, details and criteria, and where it is to be done."""
+"""Reads what a plan says about one of its tasks: its title, details and criteria, and the repository that it
+belongs in.
+"""
 
 import re
 from collections import defaultdict
@@ -6,19 +8,19 @@ from collections.abc import Sequence
 
 from bot.frozen import dataclass
 from bot.text.entries import Entry, EntryKind
-from bot.text.headings import Topic
+from bot.text.headings import HeadingTopic
 from bot.text.markdown.document import Line
-from bot.text.markdown.lists import show_line
-from bot.text.plain import plain
+from bot.text.markdown.lists import render_visible_line
+from bot.text.plain import to_plain_line
 from bot.text.plan import columns
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.plan.numbering import PHASE, TAG, TASK_ID
-from bot.text.plan.places import Cell, Place
-from bot.text.plan.steps import MARK
+from bot.text.plan.numbering import PHASE_NAME, TASK_ID, TASK_TAG
+from bot.text.plan.places import PlacedLine, RowCell
+from bot.text.plan.steps import STATUS_MARK
 from bot.text.plan.topics import introduces_criteria
 
-LONGEST = 1_000
-"""The most code points of one line of details."""
+MAX_DETAIL_CHARS = 1_000
+"""The maximum length of one line of details, in code points."""
 _CRITERION_NUMBER = re.compile(r"^#[0-9]{1,3} ")
 _ROW_NUMBER = re.compile(r"[#№]?[0-9]+\.?")
 _REPOSITORY_PREFIX = re.compile(
@@ -31,8 +33,8 @@ _REPOSITORY_TITLE = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class Words:
-    """What a reader sees of ``source[start:end]``, or of a part of it."""
+class Excerpt:
+    """The text that a reader sees of ``source[start:end]``, or of a part of that range."""
 
     words: str
     start: int
@@ -40,136 +42,177 @@ class Words:
 
 
 @dataclass(frozen=True, slots=True)
-class Home:
-    """A word that may name the repository of a task, and the task's title if it does."""
+class RepositoryHint:
+    """A word that may name the repository of a task, and the title that the task has if the word does."""
 
     name: str
-    title: Words
+    title: Excerpt
 
 
-class Details:
+class TaskDetails:
     """Looks up what one plan says about its tasks."""
 
-    def __init__(self, entries: Sequence[Entry], places: Sequence[Place], source: str) -> None:
+    def __init__(self, entries: Sequence[Entry], places: Sequence[PlacedLine], source: str) -> None:
         self._entries = entries
         self._source = source
-        self._all = places
-        self._places = {place.line.start: place for place in places}
+        self._all_places = places
+        self._place_by_start = {place.line.start: place for place in places}
         self._front_matter = read_front_matter(source)
         groups = {entry.under for entry in entries if entry.is_work}
-        self._tasks = {
+        self._task_starts = {
             entry.start
             for position, entry in enumerate(entries)
             if entry.is_work or (position in groups and entry.kind is EntryKind.TASK)
         }
-        self._holders = {
+        self._tasks_and_ancestors = {
             outer
             for place in places
-            if place.line.start in self._tasks
+            if place.line.start in self._task_starts
             for outer in (*place.above, place)
         }
-        self._owned = defaultdict[Place | None, list[Place]](list)
-        """The other lines, by the nearest task, or section with tasks, that they are under."""
+        self._lines_by_owner = defaultdict[PlacedLine | None, list[PlacedLine]](list)
+        """The lines that neither are nor contain tasks, keyed by the nearest task, or section with tasks,
+        that they are under.
+        """
         for place in places:
-            if place not in self._holders:
+            if place not in self._tasks_and_ancestors:
                 owner = next(
-                    (outer for outer in reversed(place.above) if outer in self._holders), None
+                    (
+                        outer
+                        for outer in reversed(place.above)
+                        if outer in self._tasks_and_ancestors
+                    ),
+                    None,
                 )
-                self._owned[owner].append(place)
+                self._lines_by_owner[owner].append(place)
 
-    def read_title(self, task: Entry) -> Words:
-        """Read the words of ``task`` without its marks and tags. Of a row, they are those of its main cells."""
-        place = self._places.get(task.start)
+    def read_title(self, task: Entry) -> Excerpt:
+        """Return the words of ``task`` without its status marks and tags. For a table's row, these are the
+        words of its title cells.
+        """
+        place = self._place_by_start.get(task.start)
         words = task.words
         if place and place.cells:
             cells = columns.choose_title_cells(place.cells)
-            words = " ".join(self._show(cell.line) for cell in cells)
-        return Words(TAG.sub("", MARK.sub("", words)).strip() or task.words, task.start, task.end)
+            words = " ".join(self._render_plain_line(cell.line) for cell in cells)
+        return Excerpt(
+            TASK_TAG.sub("", STATUS_MARK.sub("", words)).strip() or task.words, task.start, task.end
+        )
 
-    def list_homes(self, task: Entry) -> list[Home]:
+    def list_repository_hints(self, task: Entry) -> list[RepositoryHint]:
         """List the words that may name the repository of ``task``, the most specific first."""
         title = self.read_title(task)
         task_id = TASK_ID.match(title.words)
         begin = task_id.end() if task_id else 0
-        homes: list[Home] = []
+        hints: list[RepositoryHint] = []
         if prefix := _REPOSITORY_PREFIX.match(title.words, begin):
-            rest = Words(title.words[:begin] + title.words[prefix.end() :], title.start, title.end)
-            homes.append(Home(prefix["bracketed"] or prefix["named"], rest))
-        place = self._places.get(task.start)
-        if place and (cell := columns.find_cell(place.cells, columns.REPOSITORY)):
-            homes.append(Home(self._show(cell.line), title))
-        homes += (Home(name, title) for name in _REPOSITORY_IN_WORDS.findall(title.words))
+            title_without_prefix = Excerpt(
+                title.words[:begin] + title.words[prefix.end() :], title.start, title.end
+            )
+            hints.append(
+                RepositoryHint(prefix["bracketed"] or prefix["named"], title_without_prefix)
+            )
+        place = self._place_by_start.get(task.start)
+        if place and (cell := columns.find_cell_by_header(place.cells, columns.REPOSITORY_HEADER)):
+            hints.append(RepositoryHint(self._render_plain_line(cell.line), title))
+        hints += (RepositoryHint(name, title) for name in _REPOSITORY_IN_WORDS.findall(title.words))
         for outer in reversed(place.above if place else ()):
-            words = self._show(outer.line)
+            words = self._render_plain_line(outer.line)
             if prefix := _REPOSITORY_PREFIX.match(words):
-                homes.append(Home(prefix["bracketed"] or prefix["named"], title))
+                hints.append(RepositoryHint(prefix["bracketed"] or prefix["named"], title))
             if outer.level > 1 and (name := _REPOSITORY_TITLE.search(words)):
-                homes.append(Home(name[1], title))
+                hints.append(RepositoryHint(name[1], title))
         names = filter(None, map(self._front_matter.get, ("repo", "repository")))
-        return homes + [Home(name, title) for name in names]
+        return hints + [RepositoryHint(name, title) for name in names]
 
-    def list_details(self, task: Entry) -> list[Words]:
-        """List the other cells of its row, and the lines that are nested in it."""
-        place = self._places.get(task.start)
+    def list_details(self, task: Entry) -> list[Excerpt]:
+        """Return the details of ``task``: the cells of its row other than the title, and the lines that are
+        nested in it.
+        """
+        place = self._place_by_start.get(task.start)
         if place is None:  # The whole text is about this task.
             return self._read_lines(
-                [line for line in self._all if line.topic is not Topic.CRITERIA]
+                [line for line in self._all_places if line.topic is not HeadingTopic.CRITERIA]
             )
-        named = columns.choose_title_cells(place.cells) if place.cells else []
-        cells = [self._read_cell(cell) for cell in place.cells if cell not in named]
-        nested = [line for line in self._owned[place] if not _is_criterion(line, place)]
+        title_cells = columns.choose_title_cells(place.cells) if place.cells else []
+        cells = [self._read_cell(cell) for cell in place.cells if cell not in title_cells]
+        nested = [line for line in self._lines_by_owner[place] if not _is_criterion(line, place)]
         return [cell for cell in cells if cell.words] + self._read_lines(nested)
 
-    def list_context(self, task: Entry) -> list[Words]:
-        """List what the group and the phase of ``task`` say for all their tasks."""
-        place = self._places.get(task.start)
-        group = None if task.under is None else self._places.get(self._entries[task.under].start)
-        phases = [outer for outer in (place.above if place else ()) if PHASE.match(outer.line.text)]
-        owners = dict.fromkeys([*phases, *([group] if group and group.is_listed else [])])
-        lines = [line for owner in owners for line in self._owned[owner]]
+    def list_context(self, task: Entry) -> list[Excerpt]:
+        """Return the lines that the group and the phase of ``task`` state for all of their tasks."""
+        place = self._place_by_start.get(task.start)
+        group = (
+            None
+            if task.under is None
+            else self._place_by_start.get(self._entries[task.under].start)
+        )
+        phases = [
+            outer for outer in (place.above if place else ()) if PHASE_NAME.match(outer.line.text)
+        ]
+        owners = dict.fromkeys([*phases, *([group] if group and group.is_list_entry else [])])
+        lines = [line for owner in owners for line in self._lines_by_owner[owner]]
         return self._read_lines(
-            [line for line in lines if line.topic not in (Topic.CRITERIA, Topic.DIARY)]
+            [
+                line
+                for line in lines
+                if line.topic not in (HeadingTopic.CRITERIA, HeadingTopic.DIARY)
+            ]
         )
 
-    def list_criteria(self, task: Entry) -> tuple[list[Words], list[Words]]:
-        """List the criteria of ``task`` alone, and those that it shares with other tasks."""
-        place = self._places.get(task.start)
+    def list_criteria(self, task: Entry) -> tuple[list[Excerpt], list[Excerpt]]:
+        """Return the acceptance criteria that belong to ``task`` alone, and those that it shares with other tasks."""
+        place = self._place_by_start.get(task.start)
         if place is None:
-            return self._read_lines([line for line in self._all if _is_criterion(line, None)]), []
-        own = [line for line in self._owned[place] if _is_criterion(line, place)]
+            return self._read_lines(
+                [line for line in self._all_places if _is_criterion(line, None)]
+            ), []
+        own = [line for line in self._lines_by_owner[place] if _is_criterion(line, place)]
         owners = (*reversed(place.above), None)
         shared = [
-            line for owner in owners for line in self._owned[owner] if _is_criterion(line, owner)
+            line
+            for owner in owners
+            for line in self._lines_by_owner[owner]
+            if _is_criterion(line, owner)
         ]
         return self._read_lines(own), self._read_lines(shared)
 
-    def _read_lines(self, places: Sequence[Place]) -> list[Words]:
+    def _read_lines(self, places: Sequence[PlacedLine]) -> list[Excerpt]:
+        """Return the visible words of each of ``places``, leaving out empty lines, headings and the labels of
+        criteria.
+        """
         lines = []
         for place in places:
             cells = [self._read_cell(cell).words for cell in place.cells]
-            words = " · ".join(filter(None, cells)) or self._show(place.line)
-            if place.topic is Topic.CRITERIA:
-                words = _CRITERION_NUMBER.sub("", MARK.sub("", words))
+            words = " · ".join(filter(None, cells)) or self._render_plain_line(place.line)
+            if place.topic is HeadingTopic.CRITERIA:
+                words = _CRITERION_NUMBER.sub("", STATUS_MARK.sub("", words))
             end = place.cells[-1].line.end if place.cells else place.line.end
             is_title = place.is_heading or introduces_criteria(place.line, self._source)
             if words and not is_title:
-                lines.append(Words(words, place.line.start, end))
+                lines.append(Excerpt(words, place.line.start, end))
         return lines
 
-    def _read_cell(self, cell: Cell) -> Words:
-        words = self._show(cell.line)
+    def _read_cell(self, cell: RowCell) -> Excerpt:
+        """Return the words of ``cell`` after the name of its column. They are empty if the cell says nothing."""
+        words = self._render_plain_line(cell.line)
         if not re.search(r"\w", words):
             words = ""
         elif cell.header and re.search(r"\w", cell.header.text):
-            words = f"{self._show(cell.header)}: {words}"
+            words = f"{self._render_plain_line(cell.header)}: {words}"
         elif _ROW_NUMBER.fullmatch(words):
             words = ""
-        return Words(words, cell.line.start, cell.line.end)
+        return Excerpt(words, cell.line.start, cell.line.end)
 
-    def _show(self, line: Line) -> str:
-        return plain(show_line(line, self._source), LONGEST)
+    def _render_plain_line(self, line: Line) -> str:
+        return to_plain_line(render_visible_line(line, self._source), MAX_DETAIL_CHARS)
 
 
-def _is_criterion(place: Place, owner: Place | None) -> bool:
-    """The lines below a task that itself stands under "Validation" are its details."""
-    return place.topic is Topic.CRITERIA and (owner is None or owner.topic is not Topic.CRITERIA)
+def _is_criterion(place: PlacedLine, owner: PlacedLine | None) -> bool:
+    """Return whether ``place`` is an acceptance criterion of ``owner``.
+
+    If a task itself stands under a heading such as "Validation", the lines below the task are its details.
+    """
+    return place.topic is HeadingTopic.CRITERIA and (
+        owner is None or owner.topic is not HeadingTopic.CRITERIA
+    )

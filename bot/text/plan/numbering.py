@@ -1,4 +1,4 @@
-"""The numbers that a plan gives its own tasks and sections: ``T014``, ``2.1``, ``Phase 2``, ``Issue #3``."""
+"""Recognizes the numbers that a plan gives its own tasks and sections: ``T014``, ``2.1``, ``Phase 2``, ``Issue #3``."""
 
 import re
 from collections.abc import Sequence
@@ -8,26 +8,34 @@ from bot.text.markdown.document import Block, Line
 TASK_ID = re.compile(
     r"(?:(?P<code>T-?[0-9]{2,4}[a-z]?)|(?P<number>[0-9]{1,3}(?:(?:\.[0-9]{1,3})+|(?=\.))))[.:]? "
 )
-TAG = re.compile(r"\[(?:P|(?P<story>US[0-9]{1,2}))\] ?")
-"""``[P]`` lets a task run beside its neighbours, and ``[US1]`` names its story."""
-PHASE = re.compile(
+TASK_TAG = re.compile(r"\[(?:P|(?P<story>US[0-9]{1,2}))\] ?")
+"""Matches a task's tag. ``[P]`` lets the task run in parallel with its neighbours, and ``[US1]`` names its
+user story.
+"""
+PHASE_NAME = re.compile(
     r"\W*(?:[0-9][0-9.]* )?(?P<kind>phase|wave|stage|milestone|sprint|lot|vague|jalon|[ée]tape|step)"
     r" ?(?P<nth>[0-9]{1,3}(?:\.[0-9]{1,2})?[a-z]?|(?<= )(?-i:[IVX]{1,4}|[A-Z]))\b",
     re.IGNORECASE,
 )
 STEP_NAME = re.compile(r"(?:step|[ée]tape) [0-9]{1,2}\b", re.IGNORECASE)
-_OWN_ISSUE = re.compile(r"\W*(?:[0-9][0-9.]* )?(?:issue|ticket) #([0-9]{1,3})\b", re.IGNORECASE)
+_NUMBERED_ISSUE_HEADING = re.compile(
+    r"\W*(?:[0-9][0-9.]* )?(?:issue|ticket) #([0-9]{1,3})\b", re.IGNORECASE
+)
 
 
 def read_task_number(words: str) -> str:
-    """Read the number that a task begins with, such as ``2`` or ``2.1``; empty if it has none."""
+    """Return the number that a task begins with, such as ``2`` or ``2.1``, or an empty string if it has none."""
     task_id = TASK_ID.match(words)
     return (task_id and task_id["number"]) or ""
 
 
 def find_section_numbers(lines: Sequence[Line]) -> range:
-    """Find the numbers of headings that count ``Issue #1``, ``Issue #2`` and so on. They mean no items."""
-    headings = (_OWN_ISSUE.match(line.text) for line in lines if line.block is Block.HEADING)
+    """Return the numbers of headings that count up as ``Issue #1``, ``Issue #2`` and so on. These numbers
+    mean sections, not items.
+    """
+    headings = (
+        _NUMBERED_ISSUE_HEADING.match(line.text) for line in lines if line.block is Block.HEADING
+    )
     numbers = [int(heading[1]) for heading in headings if heading]
-    counted = range(1, len(numbers) + 1)
-    return counted if len(numbers) > 1 and numbers == [*counted] else range(0)
+    expected_numbers = range(1, len(numbers) + 1)
+    return expected_numbers if len(numbers) > 1 and numbers == [*expected_numbers] else range(0)

@@ -1,65 +1,76 @@
-"""Says where each line of a plan stands: under which headings and entries, and in which row of a table."""
+"""Determines where each line of a plan stands: under which headings and entries, and in which row of a table."""
 
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import groupby
 
-from bot.text.headings import Topic
+from bot.text.headings import HeadingTopic
 from bot.text.markdown.document import Block, Document, Line
-from bot.text.markdown.lists import find_heading_level, find_marker, is_introduction, show_line
+from bot.text.markdown.lists import (
+    find_heading_level,
+    find_list_marker,
+    is_list_introduction,
+    render_visible_line,
+)
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.plan.topics import LABEL, Topics, introduces_criteria
-from bot.text.sentences.tables import column_of, tables_of
+from bot.text.plan.topics import LABEL_LEVEL, TopicTracker, introduces_criteria
+from bot.text.sentences.tables import find_column_index, group_cells_into_tables
 
-_STATUS = re.compile(r"\W*(?:status|statut|[ée]tat)\s*:\s*(?P<status>\S.*)", re.IGNORECASE)
+_STATUS_LINE = re.compile(r"\W*(?:status|statut|[ée]tat)\s*:\s*(?P<status>\S.*)", re.IGNORECASE)
 _BRIEF_STATUS = re.compile(r"\W*(?:\w+(?:[ '’]\w+)?\b\W*)?(?:$|[(—–0-9]|- )")
-"""At most two words before a remark or a date. "closed orders are hidden" is no status."""
+"""Matches a status of at most two words, which a remark or a date may follow. "closed orders are hidden" is
+not a status.
+"""
 
 
 @dataclass(frozen=True, slots=True)
-class Cell:
+class RowCell:
+    """One cell of a table's row, with the header of its column."""
+
     header: Line | None
     line: Line
     words: str
-    """What a reader sees of it, with its code."""
+    """The text that a reader sees in the cell, including its inline code."""
     is_struck: bool
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Place:
-    """A line, or a row of a table with its first cell as ``line``."""
+class PlacedLine:
+    """A line of a plan, or a row of a table, with the headings and entries that it is under."""
 
     line: Line
-    topic: Topic
-    above: tuple["Place", ...]
-    """The headings, labels and list entries that it is under, outermost first."""
+    """The line itself, or the first cell if this is a row of a table."""
+    topic: HeadingTopic
+    above: tuple["PlacedLine", ...]
+    """The headings, labels and list entries that the line is under, outermost first."""
     level: int = 0
-    """Of a heading, a label or a list entry. It is 0 for what has nothing under it."""
+    """The nesting level of a heading, a label or a list entry. It is 0 for a line that can have nothing under it."""
     number: str = ""
-    """Its number in a numbered list."""
+    """The line's number, if it is an entry of a numbered list."""
     has_box: bool = False
     header: Sequence[Line] = ()
-    cells: Sequence[Cell] = ()
+    cells: Sequence[RowCell] = ()
     statuses: list[str] = field(default_factory=list)
-    """What lines such as "Status: done" right under it say."""
+    """The values of the lines such as "Status: done" that are directly under this line."""
 
     @property
     def is_heading(self) -> bool:
         return self.line.block is Block.HEADING
 
     @property
-    def is_listed(self) -> bool:
-        return self.level > LABEL
+    def is_list_entry(self) -> bool:
+        return self.level > LABEL_LEVEL
 
     @property
-    def states_status(self) -> bool:
-        return not (self.number or self.has_box) and bool(_STATUS.match(self.line.text))
+    def is_status_line(self) -> bool:
+        """Whether the line is like "Status: done", and has neither a list number nor a checkbox."""
+        return not (self.number or self.has_box) and bool(_STATUS_LINE.match(self.line.text))
 
     @property
-    def titles(self) -> list["Place"]:
-        """The headings and labels that it is under, innermost first."""
-        return [place for place in reversed(self.above) if not place.is_listed]
+    def enclosing_titles(self) -> list["PlacedLine"]:
+        """The headings and labels that the line is under, innermost first."""
+        return [place for place in reversed(self.above) if not place.is_list_entry]
 
 
 def list_body_lines(document: Document) -> list[Line]:
@@ -72,77 +83,87 @@ def list_body_lines(document: Document) -> list[Line]:
     ]
 
 
-def place_lines(lines: Sequence[Line], source: str) -> list[Place]:
-    walk = _Walk(source)
-    places: list[Place] = []
+def build_placed_lines(lines: Sequence[Line], source: str) -> list[PlacedLine]:
+    """Return each line, and each row of a table, with its position in the structure of the plan."""
+    placer = _LinePlacer(source)
+    places: list[PlacedLine] = []
     for is_table, group in groupby(lines, lambda line: line.block is Block.CELL):
         if is_table:
-            for table in tables_of([*group], source):
-                places += walk.place_rows(table)
+            for table in group_cells_into_tables([*group], source):
+                places += placer.place_rows(table)
         else:
-            places += map(walk.place_line, group)
+            places += map(placer.place_line, group)
     for place in places:
-        stated = _STATUS.match(place.line.text) if place.above and place.states_status else None
-        if stated and _BRIEF_STATUS.match(stated["status"]):
-            place.above[-1].statuses.append(stated["status"])
+        status_match = (
+            _STATUS_LINE.match(place.line.text) if place.above and place.is_status_line else None
+        )
+        if status_match and _BRIEF_STATUS.match(status_match["status"]):
+            place.above[-1].statuses.append(status_match["status"])
     return places
 
 
-class _Walk:
+class _LinePlacer:
+    """Walks through the lines of a plan, and tracks the headings, labels and list entries that are open."""
+
     def __init__(self, source: str) -> None:
         self._source = source
-        self._topics = Topics(source)
-        self._open: list[Place] = []
+        self._topics = TopicTracker(source)
+        self._open_places: list[PlacedLine] = []
 
-    def place_line(self, line: Line) -> Place:
-        marker = find_marker(line, self._source)
+    def place_line(self, line: Line) -> PlacedLine:
+        marker = find_list_marker(line, self._source)
         if line.block is Block.HEADING:
-            return self._begin(line, find_heading_level(line, self._source))
+            return self._open_place(line, find_heading_level(line, self._source))
         if marker:
-            return self._begin(line, LABEL + max(line.depth, 1), marker["number"], marker["box"])
-        self._close(LABEL + line.depth + 1)
-        is_in_list = bool(self._open) and self._open[-1].is_listed
-        if not is_in_list and is_introduction(line, self._source):
-            return self._begin(line, LABEL)
+            return self._open_place(
+                line, LABEL_LEVEL + max(line.depth, 1), marker["number"], marker["box"]
+            )
+        self._close_places(LABEL_LEVEL + line.depth + 1)
+        is_in_list = bool(self._open_places) and self._open_places[-1].is_list_entry
+        if not is_in_list and is_list_introduction(line, self._source):
+            return self._open_place(line, LABEL_LEVEL)
         if is_in_list and introduces_criteria(line, self._source):
-            self._topics.enter(LABEL + line.depth, line)
-        return Place(line, self._topics.current, tuple(self._open))
+            self._topics.open_heading(LABEL_LEVEL + line.depth, line)
+        return PlacedLine(line, self._topics.current_topic, tuple(self._open_places))
 
-    def place_rows(self, table: Sequence[Sequence[Line]]) -> Iterator[Place]:
-        self._close(LABEL + table[0][0].depth + 1)
-        header = {column_of(cell, self._source): cell for cell in table[0]}
+    def place_rows(self, table: Sequence[Sequence[Line]]) -> Iterator[PlacedLine]:
+        self._close_places(LABEL_LEVEL + table[0][0].depth + 1)
+        header = {find_column_index(cell, self._source): cell for cell in table[0]}
         for row in table[1:]:
             cells = [
-                self._read_cell(cell, header.get(column_of(cell, self._source))) for cell in row
+                self._read_cell(cell, header.get(find_column_index(cell, self._source)))
+                for cell in row
             ]
-            place = Place(row[0], self._topics.current, tuple(self._open))
+            place = PlacedLine(row[0], self._topics.current_topic, tuple(self._open_places))
             yield replace(place, header=table[0], cells=cells)
 
-    def _read_cell(self, line: Line, header: Line | None) -> Cell:
-        written = self._source[line.start : line.end].strip("*_ ")
-        is_struck = written.startswith("~~") and written.endswith("~~")
-        return Cell(header, line, show_line(line, self._source), is_struck)
+    def _read_cell(self, line: Line, header: Line | None) -> RowCell:
+        raw_text = self._source[line.start : line.end].strip("*_ ")
+        is_struck = raw_text.startswith("~~") and raw_text.endswith("~~")
+        return RowCell(header, line, render_visible_line(line, self._source), is_struck)
 
-    def _begin(
+    def _open_place(
         self, line: Line, level: int, number: str | None = None, box: str | None = None
-    ) -> Place:
-        self._close(level)
-        if level <= LABEL:
-            self._topics.enter(level, line)
-        place = Place(
+    ) -> PlacedLine:
+        """Open ``line`` as a heading, label or list entry of this ``level``, so that later lines can be under it."""
+        self._close_places(level)
+        if level <= LABEL_LEVEL:
+            self._topics.open_heading(level, line)
+        place = PlacedLine(
             line=line,
-            topic=self._topics.current,
-            above=tuple(self._open),
+            topic=self._topics.current_topic,
+            above=tuple(self._open_places),
             level=level,
             number=number or "",
             has_box=bool(box),
         )
-        if place.is_listed and not box and is_introduction(line, self._source):
-            self._topics.enter(level, line)
-        self._open.append(place)
+        if place.is_list_entry and not box and is_list_introduction(line, self._source):
+            self._topics.open_heading(level, line)
+        self._open_places.append(place)
         return place
 
-    def _close(self, level: int) -> None:
-        self._topics.leave(level)
-        while self._open and self._open[-1].level >= level:
-            self._open.pop()
+    def _close_places(self, level: int) -> None:
+        """Close the open headings, labels and list entries that have this ``level`` or a deeper one."""
+        self._topics.close_headings(level)
+        while self._open_places and self._open_places[-1].level >= level:
+            self._open_places.pop()

@@ -1,440 +1,563 @@
-"""Turns the lines and tables of a text into entries."""
+"""Turns the lines and tables of a text into the entries of an outline."""
 
 import re
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import groupby
 
-from bot.text.address import is_addressed, whole_row
-from bot.text.entries import Counts, Entry, EntryKind, Outline
-from bot.text.headings import Topic
+from bot.text.address import find_line_bounds, is_addressed_to_bot
+from bot.text.entries import CountsAsWork, Entry, EntryKind, Outline
+from bot.text.headings import HeadingTopic
 from bot.text.markdown.document import Block, Document, Line
 from bot.text.markdown.lists import (
     find_checklist_lines,
     find_heading_level,
-    find_marker,
-    is_introduction,
-    show_line,
+    find_list_marker,
+    is_list_introduction,
+    render_visible_line,
 )
-from bot.text.markdown.reader import read
-from bot.text.markdown.tasklists import unfenced
+from bot.text.markdown.reader import parse_markdown
+from bot.text.markdown.tasklists import unfence_tasklists
 from bot.text.mentions import Mention
-from bot.text.plain import plain
+from bot.text.plain import to_plain_line
 from bot.text.plan.front_matter import read_front_matter
 from bot.text.plan.nesting import (
     drop_false_goals,
     drop_false_steps,
-    group_by_numbers,
-    pass_on_dependencies,
+    nest_by_task_numbers,
+    propagate_dependencies,
 )
 from bot.text.plan.numbering import TASK_ID, find_section_numbers
-from bot.text.plan.places import list_body_lines, place_lines
-from bot.text.plan.steps import DONE_STATUS, Steps, find_steps, is_one_task
-from bot.text.plan.table import is_tracking_table, table_rows
-from bot.text.plan.topics import LABEL, PLAIN, Topics, introduces_criteria
+from bot.text.plan.places import build_placed_lines, list_body_lines
+from bot.text.plan.steps import DONE_STATUS, PlanSteps, find_steps, is_single_task_file
+from bot.text.plan.table import is_tracking_table, read_table_rows
+from bot.text.plan.topics import (
+    LABEL_LEVEL,
+    PLAIN_ENTRY_COUNTS_BY_TOPIC,
+    TopicTracker,
+    introduces_criteria,
+)
 from bot.text.relations import Grammar
-from bot.text.roles import Named, Role, find_alternatives, is_statement, roles
-from bot.text.sentences.above import drop_lead_ins
-from bot.text.sentences.tables import tables_of
-from bot.text.unknown_roles import find_unknown_roles
+from bot.text.roles import (
+    MentionRole,
+    MentionWithRole,
+    find_alternatives,
+    find_mention_roles,
+    is_relation_statement,
+)
+from bot.text.sentences.above import drop_blocker_lead_ins
+from bot.text.sentences.tables import group_cells_into_tables
+from bot.text.unknown_roles import find_unknown_reference_roles
 
-_STRUCK = re.compile(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
-_FORM = re.compile(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b")
-"""A box of an issue form: "I have read the FAQ"."""
-_FINISHED = re.compile(
+_STRIKETHROUGH_START = re.compile(r"[*_\s]*(?:~|<(?:del|s|strike)>)", re.IGNORECASE)
+_ISSUE_FORM_CHECKBOX = re.compile(r"(?:I|[Jj]e)\s|[IJj]['’]|There is (?:no|an) existing|Searched\b")
+"""Matches the words of a checkbox in an issue form, such as "I have read the FAQ"."""
+_FINISHED_MARK = re.compile(
     r"[✅✔✓☑]|:(?:white|heavy)_check_mark:"
     r"|(?:^|[(\[—–:-] ?)(?:done|completed?|fait|termin[ée]e?|none|n/a|aucune?)\W{0,3}$",
     re.IGNORECASE,
 )
-"""The mark of a plain entry that needs no more work."""
-_OF_GOALS = (Topic.WORK, Topic.PLAN, Topic.SCOPE)
-_NAMES_CRITERIA = re.compile(r"crit[eè]r|accept|defini|défini", re.IGNORECASE)
+"""Matches the mark of a plain entry that needs no more work."""
+_GOAL_TOPICS = (HeadingTopic.WORK, HeadingTopic.PLAN, HeadingTopic.SCOPE)
+_CRITERIA_WORD = re.compile(r"crit[eè]r|accept|defini|défini", re.IGNORECASE)
 _NUMBERED_PREPARATION = re.compile(
     r"[0-9]+\.? (?:d[ée]pend[ae]nc|pr[ée]requis|pr[ée]alable)", re.IGNORECASE
 )
-_BOXED = {
-    Topic.EXCLUDED: Counts.NOWHERE,
-    Topic.DIARY: Counts.NOWHERE,
-    Topic.BLOCKERS: Counts.IN_MASTERS,
+_CHECKBOX_COUNTS_BY_TOPIC = {
+    HeadingTopic.EXCLUDED: CountsAsWork.NOWHERE,
+    HeadingTopic.DIARY: CountsAsWork.NOWHERE,
+    HeadingTopic.BLOCKERS: CountsAsWork.IN_MASTERS,
 }
+"""The topics under which a checkbox does not count as work everywhere, each with where it does count."""
 
 
 class OutlineReader:
-    """One pass over the lines of one text."""
+    """Builds the outline of one text in a single pass over its lines."""
 
     def __init__(self, document: Document, grammar: Grammar, limit: int, awaited: bool) -> None:
-        self.source, self.blocks = unfenced(document.source)
-        self.document = read(self.source) if self.blocks else document
+        self.source, self.tasklist_spans = unfence_tasklists(document.source)
+        self.document = parse_markdown(self.source) if self.tasklist_spans else document
         self.grammar = grammar
-        self.limit = limit
-        self.awaited = awaited
-        self.found = Outline()
-        self.entries = self.found.entries
-        self.headings: list[tuple[int, int]] = []
-        """(level, index) of the headings that are open here, outermost first."""
-        self.topics = Topics(self.source)
-        self.open: list[tuple[int, int]] = []
-        """(depth, index) of the list entries that lines may continue, outermost first."""
-        self.stated = set[Mention]()
+        self.max_entry_chars = limit
+        self.includes_all_mentions = awaited
+        """Whether the items that an entry waits for, or is part of, count among its mentions."""
+        self.outline = Outline()
+        self.entries = self.outline.entries
+        self.open_headings: list[tuple[int, int]] = []
+        """The level and the entry index of each heading that is open at the current line, outermost first."""
+        self.topics = TopicTracker(self.source)
+        self.open_entries: list[tuple[int, int]] = []
+        """The depth and the index of each list entry that further lines may continue, outermost first."""
+        self.continuation_dependencies = set[Mention]()
         """The dependencies that continuation lines of entries state."""
         self.criterion_number = 0
-        """The last number of criteria that are counted as ``#1``, ``#2``."""
+        """The number of the latest criterion, in a text that numbers its criteria as ``#1``, ``#2``."""
         self.has_task_ids = False
-        """Whether a box above was work with an id such as ``T001`` or ``1.2``."""
+        """Whether an earlier checkbox was work with an ID such as ``T001`` or ``1.2``."""
         self.lines = list_body_lines(self.document)
         self.section_numbers = find_section_numbers(self.lines)
-        self.steps = Steps()
+        self.steps = PlanSteps()
 
     def run(self) -> Outline:
+        """Read all lines and tables, and return the outline."""
         lines = self.lines
         self._find_steps()
-        boxed = find_checklist_lines(lines, self.source)
-        for tabled, group in groupby(lines, lambda line: line.block is Block.CELL):
-            if tabled:
-                for table in tables_of([*group], self.source):
-                    self._table(table)
+        checklist_starts = find_checklist_lines(lines, self.source)
+        for is_table, group in groupby(lines, lambda line: line.block is Block.CELL):
+            if is_table:
+                for table in group_cells_into_tables([*group], self.source):
+                    self._add_table_rows(table)
                 continue
-            for line in drop_lead_ins(group, self.grammar):
-                self._line(line, boxed=line.start in boxed)
-        group_by_numbers(self.entries)
-        pass_on_dependencies(self.found)
+            for line in drop_blocker_lead_ins(group, self.grammar):
+                self._read_line(line, in_checklist=line.start in checklist_starts)
+        nest_by_task_numbers(self.entries)
+        propagate_dependencies(self.outline)
         drop_false_steps(self.entries)
         drop_false_goals(self.entries)
-        work = [one for one in self.entries if one.stands and one.counts is not Counts.NOWHERE]
+        entries_with_items = [
+            entry
+            for entry in self.entries
+            if entry.stands and entry.counts is not CountsAsWork.NOWHERE
+        ]
         if (
-            not work
+            not entries_with_items
         ):  # In a list of steps without items, a continuation line's dependency is the issue's own.
-            self.found.aside = [one for one in self.found.aside if one not in self.stated]
-        elif len(work) == len(lines):  # nothing but a list of items
-            self.entries[:] = (replace(one, counts=Counts.EVERYWHERE) for one in work)
-        return self.found
+            self.outline.aside = [
+                mention
+                for mention in self.outline.aside
+                if mention not in self.continuation_dependencies
+            ]
+        elif len(entries_with_items) == len(lines):  # nothing but a list of items
+            self.entries[:] = (
+                replace(entry, counts=CountsAsWork.EVERYWHERE) for entry in entries_with_items
+            )
+        return self.outline
 
     def _find_steps(self) -> None:
-        """In the file of a single task, its title is the only step."""
-        places = place_lines(self.lines, self.source)
+        """Find the steps of the plan, which are work without a checkbox or an item.
+
+        In the file of a single task, the title is the only step, and it is added as an entry at once.
+        """
+        places = build_placed_lines(self.lines, self.source)
         self.steps = find_steps(places)
         front_matter = read_front_matter(self.source)
-        if is_one_task(front_matter, places):
+        if is_single_task_file(front_matter, places):
             self.steps.work.clear()
-            words = plain(front_matter.get("title"), self.limit)
+            words = to_plain_line(front_matter.get("title"), self.max_entry_chars)
             entry = Entry(EntryKind.TASK, words, *front_matter.spans["title"])
             finished = bool(DONE_STATUS.match(front_matter.get("status")))
             self.entries.append(
-                replace(entry, counts=Counts.EVERYWHERE, step=True, finished=finished)
+                replace(entry, counts=CountsAsWork.EVERYWHERE, step=True, finished=finished)
             )
 
-    def _note_step(self, place: int | None) -> None:
-        """Note whether the entry at ``place`` is a step."""
-        if place is None or self.entries[place].start not in self.steps.work:
+    def _mark_if_step(self, index: int | None) -> None:
+        """Mark the entry at ``index`` as a step, if its line is one of the plan's steps and is not struck through."""
+        if index is None or self.entries[index].start not in self.steps.work:
             return
-        entry = self.entries[place]
-        if _STRUCK.match(self.source, entry.start):
+        entry = self.entries[index]
+        if _STRIKETHROUGH_START.match(self.source, entry.start):
             return
-        self.entries[place] = replace(
+        self.entries[index] = replace(
             entry,
-            counts=Counts.IN_MASTERS if entry.counts is Counts.NOWHERE else entry.counts,
+            counts=CountsAsWork.IN_MASTERS
+            if entry.counts is CountsAsWork.NOWHERE
+            else entry.counts,
             step=True,
             finished=self.steps.work[entry.start],
         )
 
-    def _read_roles(self, line: Line) -> list[Named]:
-        """Read the items that ``line`` names, without the numbers of the plan's own sections."""
-        named: list[Named] = []
-        for mention, role in roles(line, self.source, self.grammar):
+    def _read_roles(self, line: Line) -> list[MentionWithRole]:
+        """Return the items that ``line`` mentions with their roles. Numbers of the plan's own sections are
+        recorded separately.
+        """
+        mention_roles: list[MentionWithRole] = []
+        for mention, role in find_mention_roles(line, self.source, self.grammar):
             if mention.repo is None and mention.number in self.section_numbers:
-                self.found.numbers.append(mention)
+                self.outline.numbers.append(mention)
             else:
-                named.append((mention, role))
-        return named
+                mention_roles.append((mention, role))
+        return mention_roles
 
-    def _line(self, line: Line, *, boxed: bool) -> None:
-        start, end = whole_row(self.source, line.start)
-        before = self.source[start : line.start]
-        if is_addressed(self.source[start:end], self.grammar.slug):
+    def _read_line(self, line: Line, *, in_checklist: bool) -> None:
+        """Add ``line`` to the outline as a heading, criterion, task or reference, or as the continuation of
+        an entry.
+        """
+        start, end = find_line_bounds(self.source, line.start)
+        line_prefix = self.source[start : line.start]
+        if is_addressed_to_bot(self.source[start:end], self.grammar.slug):
             return
-        marker = find_marker(line, self.source)
-        while self.open and not _goes_on(line, marker is not None, self.open[-1][0]):
-            self.open.pop()
-        named = self._read_roles(line)
-        if self.open and not before and named and self._is_sentence(line):
-            self.open.clear()  # Markdown joins it to the last entry, but it is not indented
-        if self._is_fenced(line):
-            self.found.fenced += (one for one, _ in named)
-        if not marker and not self.open:
+        marker = find_list_marker(line, self.source)
+        while self.open_entries and not _is_inside_entry(
+            line, marker is not None, self.open_entries[-1][0]
+        ):
+            self.open_entries.pop()
+        mention_roles = self._read_roles(line)
+        if (
+            self.open_entries
+            and not line_prefix
+            and mention_roles
+            and self._starts_new_sentence(line)
+        ):
+            self.open_entries.clear()  # Markdown joins it to the last entry, but it is not indented
+        if self._is_in_tasklist(line):
+            self.outline.fenced += (mention for mention, _ in mention_roles)
+        if not marker and not self.open_entries:
             self.topics.lead_in = line.text
         if line.block is Block.HEADING:
-            self._heading(line, named, find_heading_level(line, self.source))
-        elif line.start in self.steps.criteria and not named:
-            self._add_criterion(line, named, "x" if self.steps.criteria[line.start] else " ")
-        elif line.start in self.steps.work and not marker and not named:
-            self._note_step(self._add(EntryKind.TASK, [line], named))
-        elif self.open and self._belongs_above(line, named, marker):
-            self._more(self.open[-1][1], line, named, nested=marker is not None)
-            self.topics.leave(LABEL + line.depth + (marker is None))
+            self._add_heading(line, mention_roles, find_heading_level(line, self.source))
+        elif line.start in self.steps.criteria and not mention_roles:
+            self._add_criterion(
+                line, mention_roles, "x" if self.steps.criteria[line.start] else " "
+            )
+        elif line.start in self.steps.work and not marker and not mention_roles:
+            self._mark_if_step(self._add_entry(EntryKind.TASK, [line], mention_roles))
+        elif self.open_entries and self._continues_open_entry(line, mention_roles, marker):
+            self._extend_entry(
+                self.open_entries[-1][1], line, mention_roles, nested=marker is not None
+            )
+            self.topics.close_headings(LABEL_LEVEL + line.depth + (marker is None))
             if introduces_criteria(line, self.source):
-                self.topics.enter(LABEL + line.depth, line)
+                self.topics.open_heading(LABEL_LEVEL + line.depth, line)
         elif marker:
-            self.topics.leave(LABEL + line.depth)
-            if marker["box"] and self._is_criterion(line, named):
-                self._add_criterion(line, named, marker["box"])
+            self.topics.close_headings(LABEL_LEVEL + line.depth)
+            if marker["box"] and self._is_criterion(line, mention_roles):
+                self._add_criterion(line, mention_roles, marker["box"])
             else:
-                self._listed(line, named, marker["box"], boxed=boxed)
-        elif self._begins_a_phase(line):
-            self._more(len(self.entries) - 1, line, named, nested=False)
+                self._add_list_entry(line, mention_roles, marker["box"], in_checklist=in_checklist)
+        elif self._is_phase_dependency_line(line):
+            self._extend_entry(len(self.entries) - 1, line, mention_roles, nested=False)
         else:
-            self.topics.leave(LABEL)
-            self._add(EntryKind.REFERENCE, [line], named)
-            if not named and is_introduction(line, self.source):
-                self.topics.enter(LABEL, line)
+            self.topics.close_headings(LABEL_LEVEL)
+            self._add_entry(EntryKind.REFERENCE, [line], mention_roles)
+            if not mention_roles and is_list_introduction(line, self.source):
+                self.topics.open_heading(LABEL_LEVEL, line)
 
-    def _is_sentence(self, line: Line) -> bool:
-        return line.text[:1].isupper() or is_statement(line, self.source, self.grammar)
+    def _starts_new_sentence(self, line: Line) -> bool:
+        return line.text[:1].isupper() or is_relation_statement(line, self.source, self.grammar)
 
-    def _begins_a_phase(self, line: Line) -> bool:
-        """Whether ``line`` is like "Blocked by #3", right below a heading such as "Phase 2"."""
-        last = self.entries[-1] if self.entries else None
+    def _is_phase_dependency_line(self, line: Line) -> bool:
+        """Return whether ``line`` is like "Blocked by #3" and comes right below a heading such as "Phase 2"."""
+        last_entry = self.entries[-1] if self.entries else None
         if (
-            last is None
-            or last.kind is not EntryKind.HEADING
-            or self.topics.current is not Topic.WORK
+            last_entry is None
+            or last_entry.kind is not EntryKind.HEADING
+            or self.topics.current_topic is not HeadingTopic.WORK
         ):
             return False
-        numbered = any(map(str.isdecimal, self.source[last.start : last.end]))
-        return numbered and (
-            is_statement(line, self.source, self.grammar)
-            or Role.REQUIRED in find_unknown_roles(line, self.source, self.grammar)
+        has_number = any(map(str.isdecimal, self.source[last_entry.start : last_entry.end]))
+        return has_number and (
+            is_relation_statement(line, self.source, self.grammar)
+            or MentionRole.REQUIRED in find_unknown_reference_roles(line, self.source, self.grammar)
         )
 
-    def _heading(self, line: Line, named: list[Named], level: int) -> None:
-        while self.headings and self.headings[-1][0] >= level:
-            self.headings.pop()
-        if (place := self._add(EntryKind.HEADING, [line], named)) is not None:
-            self.headings.append((level, place))
-            self._note_step(None if named else place)
-        if not self._is_fenced(line):
-            self.topics.leave(level)
-            self.topics.enter(level, line)
+    def _add_heading(self, line: Line, mention_roles: list[MentionWithRole], level: int) -> None:
+        while self.open_headings and self.open_headings[-1][0] >= level:
+            self.open_headings.pop()
+        if (index := self._add_entry(EntryKind.HEADING, [line], mention_roles)) is not None:
+            self.open_headings.append((level, index))
+            self._mark_if_step(None if mention_roles else index)
+        if not self._is_in_tasklist(line):
+            self.topics.close_headings(level)
+            self.topics.open_heading(level, line)
 
-    def _belongs_above(self, line: Line, named: list[Named], marker: re.Match[str] | None) -> bool:
-        """Whether a line inside an entry continues it instead of being a new entry."""
-        if marker is None or is_statement(line, self.source, self.grammar):
+    def _continues_open_entry(
+        self, line: Line, mention_roles: list[MentionWithRole], marker: re.Match[str] | None
+    ) -> bool:
+        """Return whether a line inside an entry continues that entry, instead of being a new one."""
+        if marker is None or is_relation_statement(line, self.source, self.grammar):
             return True
         if marker["box"] or line.start in self.steps.work:
             return False
-        only_cites = bool(named) and not _standing(named, prose=False)
-        return only_cites or self.entries[self.open[-1][1]].ticked is not None
+        only_cites = bool(mention_roles) and not _select_own_items(mention_roles, allow_prose=False)
+        return only_cites or self.entries[self.open_entries[-1][1]].ticked is not None
 
-    def _is_criterion(self, line: Line, named: list[Named]) -> bool:
-        """Whether a box is a criterion. One that lists an issue is work, also under "Validation"."""
-        if self.topics.current is not Topic.CRITERIA or self._is_fenced(line):
+    def _is_criterion(self, line: Line, mention_roles: list[MentionWithRole]) -> bool:
+        """Return whether a line with a checkbox is an acceptance criterion. One that lists an issue is work,
+        even under "Validation".
+        """
+        if self.topics.current_topic is not HeadingTopic.CRITERIA or self._is_in_tasklist(line):
             return False
         if self.has_task_ids and TASK_ID.match(line.text):
-            return bool(_NAMES_CRITERIA.search(self.topics.lead_in))
-        if not named or named[0][1] is not Role.FIRST or self._has_number(line):
+            return bool(_CRITERIA_WORD.search(self.topics.lead_in))
+        if (
+            not mention_roles
+            or mention_roles[0][1] is not MentionRole.FIRST
+            or self._has_criterion_number(line)
+        ):
             return True
-        return self.source[named[0][0].end : line.end].lstrip()[:1].islower()  # "#3 is closed"
+        return (
+            self.source[mention_roles[0][0].end : line.end].lstrip()[:1].islower()
+        )  # "#3 is closed"
 
-    def _has_number(self, criterion: Line) -> bool:
-        """Some tools number their criteria as #1, #2."""
+    def _has_criterion_number(self, criterion: Line) -> bool:
+        """Return whether ``criterion`` begins with ``#1`` or the next such number. Some tools number their
+        criteria that way.
+        """
         numbers = ("#1 ", f"#{self.criterion_number + 1} ")
         return self.source.startswith(numbers, criterion.start, criterion.end)
 
-    def _add_criterion(self, line: Line, named: list[Named], box: str) -> None:
-        if named and self._has_number(line):
-            self.criterion_number = named[0][0].number
-            self.found.numbers.append(named[0][0])
-            named = named[1:]
-        if not is_statement(line, self.source, self.grammar):
-            self.found.aside += (mention for mention, _ in named)
-        place = self._add(EntryKind.TASK, [line], named)
-        if place is not None:
-            is_struck = bool(_STRUCK.match(self.source, line.start))
-            entry = self.entries[place]
-            self.entries[place] = replace(entry, ticked=box in "xX", criterion=not is_struck)
+    def _add_criterion(self, line: Line, mention_roles: list[MentionWithRole], box: str) -> None:
+        if mention_roles and self._has_criterion_number(line):
+            self.criterion_number = mention_roles[0][0].number
+            self.outline.numbers.append(mention_roles[0][0])
+            mention_roles = mention_roles[1:]
+        if not is_relation_statement(line, self.source, self.grammar):
+            self.outline.aside += (mention for mention, _ in mention_roles)
+        index = self._add_entry(EntryKind.TASK, [line], mention_roles)
+        if index is not None:
+            is_struck = bool(_STRIKETHROUGH_START.match(self.source, line.start))
+            entry = self.entries[index]
+            self.entries[index] = replace(entry, ticked=box in "xX", criterion=not is_struck)
             if line.depth:
-                self.open.append((line.depth, place))
+                self.open_entries.append((line.depth, index))
 
-    def _listed(self, line: Line, named: list[Named], box: str | None, *, boxed: bool) -> None:
-        statement = is_statement(line, self.source, self.grammar)
-        stands = _standing(named, prose=bool(box))
-        first = any(role is Role.FIRST for _, role in named)
-        is_step = line.start in self.steps.work and not stands and not statement
+    def _add_list_entry(
+        self,
+        line: Line,
+        mention_roles: list[MentionWithRole],
+        box: str | None,
+        *,
+        in_checklist: bool,
+    ) -> None:
+        """Add an entry of a list as a task or a reference, and decide where it counts as work.
+
+        ``box`` is the character in its checkbox, if it has one. ``in_checklist`` says whether any entry of
+        its list has a checkbox.
+        """
+        states_relation = is_relation_statement(line, self.source, self.grammar)
+        own_items = _select_own_items(mention_roles, allow_prose=bool(box))
+        begins_with_item = any(role is MentionRole.FIRST for _, role in mention_roles)
+        is_step = line.start in self.steps.work and not own_items and not states_relation
         if box:
-            is_work = self._is_fenced(line) or (not named and self._is_preparation(line))
-            topic = Topic.WORK if is_work else self.topics.current
-            counts = _BOXED.get(topic, Counts.EVERYWHERE)
-            planned = True
+            is_work = self._is_in_tasklist(line) or (
+                not mention_roles and self._is_preparation_task(line)
+            )
+            topic = HeadingTopic.WORK if is_work else self.topics.current_topic
+            counts = _CHECKBOX_COUNTS_BY_TOPIC.get(topic, CountsAsWork.EVERYWHERE)
+            is_task = True
             self.has_task_ids |= bool(TASK_ID.match(line.text))
         else:
             counts = (
-                Counts.NOWHERE if boxed else self.topics.count_plain_entry(sure=first or not named)
+                CountsAsWork.NOWHERE
+                if in_checklist
+                else self.topics.classify_plain_entry(
+                    is_unambiguous=begins_with_item or not mention_roles
+                )
             )
-            planned = (counts is not Counts.NOWHERE or is_step) and not statement
-        struck = _STRUCK.match(self.source, line.start) and not (first and "(" not in line.text)
-        if statement or struck or _FORM.match(line.text):
-            counts = Counts.NOWHERE
-        elif counts is not Counts.NOWHERE and (box or stands):
-            stuck = self.topics.current is Topic.STUCK
-            self.found.aside += (one for one, _ in named if stuck or one not in stands)
-        elif boxed and self.topics.current is Topic.WORK:
-            self.found.aside += stands
-        place = self._add(EntryKind.TASK if planned else EntryKind.REFERENCE, [line], named)
-        if place is not None and planned:
+            is_task = (counts is not CountsAsWork.NOWHERE or is_step) and not states_relation
+        is_struck = _STRIKETHROUGH_START.match(self.source, line.start) and not (
+            begins_with_item and "(" not in line.text
+        )
+        if states_relation or is_struck or _ISSUE_FORM_CHECKBOX.match(line.text):
+            counts = CountsAsWork.NOWHERE
+        elif counts is not CountsAsWork.NOWHERE and (box or own_items):
+            is_in_blocked_column = self.topics.current_topic is HeadingTopic.STUCK
+            self.outline.aside += (
+                mention
+                for mention, _ in mention_roles
+                if is_in_blocked_column or mention not in own_items
+            )
+        elif in_checklist and self.topics.current_topic is HeadingTopic.WORK:
+            self.outline.aside += own_items
+        index = self._add_entry(
+            EntryKind.TASK if is_task else EntryKind.REFERENCE, [line], mention_roles
+        )
+        if index is not None and is_task:
             ticked = box in "xX" if box else None
-            unknown = find_unknown_roles(line, self.source, self.grammar)
-            leads = first or Role.FIRST in unknown
-            is_history = ticked and self.topics.current is Topic.REMARKS
-            tracks = box and leads and not is_history
-            self.entries[place] = replace(
-                self.entries[place],
+            unknown_roles = find_unknown_reference_roles(line, self.source, self.grammar)
+            begins_with_reference = begins_with_item or MentionRole.FIRST in unknown_roles
+            is_history = ticked and self.topics.current_topic is HeadingTopic.REMARKS
+            tracks_item = box and begins_with_reference and not is_history
+            self.entries[index] = replace(
+                self.entries[index],
                 ticked=ticked,
-                stands=stands,
+                stands=own_items,
                 counts=counts,
-                goal=not box and not stands and self._is_goal([line]),
-                in_passing=not leads,
-                citing=not tracks and self.topics.is_citing(explicit=leads or bool(box)),
-                unknown=Role.FIRST in unknown or (Role.APART in unknown and not first),
+                goal=not box and not own_items and self._is_goal([line]),
+                in_passing=not begins_with_reference,
+                citing=not tracks_item
+                and self.topics.is_entry_a_citation(explicit=begins_with_reference or bool(box)),
+                unknown=MentionRole.FIRST in unknown_roles
+                or (MentionRole.APART in unknown_roles and not begins_with_item),
             )
-            self._note_step(place if is_step else None)
-            self.open.append((line.depth, place))
+            self._mark_if_step(index if is_step else None)
+            self.open_entries.append((line.depth, index))
         if (
             not box
-            and not named
-            and (is_introduction(line, self.source) or len(line.text.split()) <= 2)
+            and not mention_roles
+            and (is_list_introduction(line, self.source) or len(line.text.split()) <= 2)
         ):
-            self.topics.enter(LABEL + line.depth, line)
+            self.topics.open_heading(LABEL_LEVEL + line.depth, line)
 
-    def _is_preparation(self, box: Line) -> bool:
-        """Whether ``box`` is a numbered task in a group such as "1. Dependencies"."""
+    def _is_preparation_task(self, line: Line) -> bool:
+        """Return whether the checkbox ``line`` is a numbered task in a group such as "1. Dependencies"."""
         title = self.topics.lead_in
-        return bool(TASK_ID.match(box.text) and _NUMBERED_PREPARATION.match(title))
+        return bool(TASK_ID.match(line.text) and _NUMBERED_PREPARATION.match(title))
 
-    def _more(self, place: int, line: Line, named: list[Named], *, nested: bool) -> None:
-        """Add a further line, or a ``nested`` entry without a box, to the entry at ``place``."""
-        entry = self.entries[place]
+    def _extend_entry(
+        self, index: int, line: Line, mention_roles: list[MentionWithRole], *, nested: bool
+    ) -> None:
+        """Add a continuation line, or a ``nested`` entry without a checkbox, to the entry at ``index``."""
+        entry = self.entries[index]
         is_task = entry.kind is EntryKind.TASK and not entry.criterion
-        own = _standing(named, prose=False) if is_task else ()
-        begins = nested and any(role is Role.FIRST for _, role in named)
-        stands = (*entry.stands, *(own if begins or not entry.stands else ()))
-        is_work = entry.counts is not Counts.NOWHERE and (entry.ticked is not None or stands)
-        if is_work or entry.criterion:
-            self.found.aside += (one for one, _ in named if one not in stands)
-        mentions = self._mentions(named)
-        requires = _having(Role.REQUIRED, named)
-        self.stated.update(requires)
-        self.entries[place] = replace(
-            entry,
-            blocks=(*entry.blocks, *_having(Role.BLOCKED, named)),
-            mentions=(*entry.mentions, *mentions),
-            stands=stands,
-            requires=(*entry.requires, *requires),
-            in_passing=entry.in_passing and not begins,
+        line_items = _select_own_items(mention_roles, allow_prose=False) if is_task else ()
+        begins_with_item = nested and any(role is MentionRole.FIRST for _, role in mention_roles)
+        own_items = (*entry.stands, *(line_items if begins_with_item or not entry.stands else ()))
+        is_work = entry.counts is not CountsAsWork.NOWHERE and (
+            entry.ticked is not None or own_items
         )
-        self._note_requirements(place, line)
+        if is_work or entry.criterion:
+            self.outline.aside += (
+                mention for mention, _ in mention_roles if mention not in own_items
+            )
+        mentions = self._select_entry_mentions(mention_roles)
+        requires = _filter_by_role(MentionRole.REQUIRED, mention_roles)
+        self.continuation_dependencies.update(requires)
+        self.entries[index] = replace(
+            entry,
+            blocks=(*entry.blocks, *_filter_by_role(MentionRole.BLOCKED, mention_roles)),
+            mentions=(*entry.mentions, *mentions),
+            stands=own_items,
+            requires=(*entry.requires, *requires),
+            in_passing=entry.in_passing and not begins_with_item,
+        )
+        self._add_alternatives_and_unknowns(index, line)
 
-    def _note_requirements(self, place: int, line: Line) -> None:
-        """Add the alternatives and the unknown dependencies that ``line`` states to the entry at ``place``."""
+    def _add_alternatives_and_unknowns(self, index: int, line: Line) -> None:
+        """Add the alternative and the unknown dependencies that ``line`` states to the entry at ``index``."""
         alternatives = [*find_alternatives(line, self.source, self.grammar)]
-        is_unknown = Role.REQUIRED in find_unknown_roles(line, self.source, self.grammar)
-        if is_unknown and self.entries[place].kind is EntryKind.HEADING:
-            self.found.phase_lines.append(range(*whole_row(self.source, line.start)))
+        is_unknown = MentionRole.REQUIRED in find_unknown_reference_roles(
+            line, self.source, self.grammar
+        )
+        if is_unknown and self.entries[index].kind is EntryKind.HEADING:
+            self.outline.phase_lines.append(range(*find_line_bounds(self.source, line.start)))
         if alternatives or is_unknown:
-            entry = self.entries[place]
-            self.entries[place] = replace(
+            entry = self.entries[index]
+            self.entries[index] = replace(
                 entry,
                 alternatives=(*entry.alternatives, *alternatives),
                 requires_unknown=entry.requires_unknown or is_unknown,
             )
 
-    def _table(self, table: Sequence[Sequence[Line]]) -> None:
-        self.open.clear()
-        topic = self.topics.current
-        other = Counts.IN_MASTERS if topic is Topic.OTHER else Counts.NOWHERE
-        counts = PLAIN.get(topic, other)
-        rows = table_rows(table, self.source, self.grammar)[1:]
-        of_work = counts is not Counts.NOWHERE and any(_standing(one.named) for one in rows)
-        citing = self.topics.is_citing(explicit=topic in PLAIN or is_tracking_table(table[0]))
+    def _add_table_rows(self, table: Sequence[Sequence[Line]]) -> None:
+        self.open_entries.clear()
+        topic = self.topics.current_topic
+        default_counts = (
+            CountsAsWork.IN_MASTERS if topic is HeadingTopic.OTHER else CountsAsWork.NOWHERE
+        )
+        counts = PLAIN_ENTRY_COUNTS_BY_TOPIC.get(topic, default_counts)
+        rows = read_table_rows(table, self.source, self.grammar)[1:]
+        lists_work_items = counts is not CountsAsWork.NOWHERE and any(
+            _select_own_items(table_row.named) for table_row in rows
+        )
+        is_citing = self.topics.is_entry_a_citation(
+            explicit=topic in PLAIN_ENTRY_COUNTS_BY_TOPIC or is_tracking_table(table[0])
+        )
         for row in rows:
-            self.found.numbers += row.numbers
-            stands = _standing(row.named) if of_work else ()
-            goal = not stands and self._is_goal(row.cells)
-            unknown = counts is not Counts.NOWHERE and row.unknown
-            if of_work:
-                self.found.aside += (one for one, _ in row.named if one not in stands)
-            is_step = row.cells[0].start in self.steps.work and not _standing(row.named)
-            is_task = (stands and topic in PLAIN) or goal or unknown or is_step
+            self.outline.numbers += row.numbers
+            own_items = _select_own_items(row.named) if lists_work_items else ()
+            is_goal = not own_items and self._is_goal(row.cells)
+            has_unknown_item = counts is not CountsAsWork.NOWHERE and row.unknown
+            if lists_work_items:
+                self.outline.aside += (
+                    mention for mention, _ in row.named if mention not in own_items
+                )
+            is_step = row.cells[0].start in self.steps.work and not _select_own_items(row.named)
+            is_task = (
+                (own_items and topic in PLAIN_ENTRY_COUNTS_BY_TOPIC)
+                or is_goal
+                or has_unknown_item
+                or is_step
+            )
             kind = EntryKind.TASK if is_task else EntryKind.REFERENCE
-            place = self._add(kind, row.cells, row.named)
-            if place is not None and (stands or is_task):
-                entry = self.entries[place]
-                self.entries[place] = replace(
+            index = self._add_entry(kind, row.cells, row.named)
+            if index is not None and (own_items or is_task):
+                entry = self.entries[index]
+                self.entries[index] = replace(
                     entry,
-                    stands=stands,
+                    stands=own_items,
                     counts=counts,
                     requires=(*entry.requires, *row.requires),
                     alternatives=(*entry.alternatives, *row.alternatives),
-                    goal=goal,
-                    citing=citing,
-                    unknown=unknown,
+                    goal=is_goal,
+                    citing=is_citing,
+                    unknown=has_unknown_item,
                     requires_unknown=entry.requires_unknown or row.requires_unknown,
                 )
-                self._note_step(place if is_step else None)
+                self._mark_if_step(index if is_step else None)
 
     def _is_goal(self, lines: Sequence[Line]) -> bool:
-        """Whether a line or row without a box and an item lists work that is still to do."""
-        if self.topics.current not in _OF_GOALS or any(
-            _FINISHED.search(line.text) for line in lines
+        """Return whether a line or row that has neither a checkbox nor an item lists work that is still to do."""
+        if self.topics.current_topic not in _GOAL_TOPICS or any(
+            _FINISHED_MARK.search(line.text) for line in lines
         ):
             return False
-        parent = self.entries[self.open[-1][1]] if self.open else None
+        parent = self.entries[self.open_entries[-1][1]] if self.open_entries else None
         is_detail = parent is not None and parent.is_work
         return not is_detail and not lines[-1].text.rstrip().endswith(":")
 
-    def _is_fenced(self, line: Line) -> bool:
-        return any(start <= line.start < end for start, end in self.blocks)
+    def _is_in_tasklist(self, line: Line) -> bool:
+        return any(start <= line.start < end for start, end in self.tasklist_spans)
 
-    def _add(self, kind: EntryKind, lines: Sequence[Line], named: Sequence[Named]) -> int | None:
-        """Add an entry and return its index; ``None`` if it contains nothing to read."""
-        mentions = self._mentions(named)
+    def _add_entry(
+        self, kind: EntryKind, lines: Sequence[Line], mention_roles: Sequence[MentionWithRole]
+    ) -> int | None:
+        """Add an entry and return its index. Return None instead if it has no words, or is a reference
+        without mentions.
+        """
+        mentions = self._select_entry_mentions(mention_roles)
         if kind is EntryKind.REFERENCE and not mentions:
             return None
-        seen = (show_line(line, self.source) for line in lines)
-        if not (words := plain(" · ".join(seen), self.limit)):
+        visible_texts = (render_visible_line(line, self.source) for line in lines)
+        if not (words := to_plain_line(" · ".join(visible_texts), self.max_entry_chars)):
             return None
-        above = self.open or self.headings
-        under = above[-1][1] if above else None
+        ancestors = self.open_entries or self.open_headings
+        parent_index = ancestors[-1][1] if ancestors else None
         span = (lines[0].start, lines[-1].end)
-        requires = _having(Role.REQUIRED, named)
-        blocks = _having(Role.BLOCKED, named)
+        requires = _filter_by_role(MentionRole.REQUIRED, mention_roles)
+        blocks = _filter_by_role(MentionRole.BLOCKED, mention_roles)
         self.entries.append(
-            Entry(kind, words, *span, None, mentions, under, (), requires, blocks=blocks)
+            Entry(kind, words, *span, None, mentions, parent_index, (), requires, blocks=blocks)
         )
-        place = len(self.entries) - 1
+        index = len(self.entries) - 1
         for line in lines:
-            self._note_requirements(place, line)
-        return place
+            self._add_alternatives_and_unknowns(index, line)
+        return index
 
-    def _mentions(self, named: Sequence[Named]) -> tuple[Mention, ...]:
-        other = () if self.awaited else (Role.REQUIRED, Role.NOT_MEANT)
-        return tuple(one for one, role in named if role not in other)
+    def _select_entry_mentions(
+        self, mention_roles: Sequence[MentionWithRole]
+    ) -> tuple[Mention, ...]:
+        """Return the mentions that belong in ``Entry.mentions``."""
+        excluded_roles = (
+            () if self.includes_all_mentions else (MentionRole.REQUIRED, MentionRole.NOT_MEANT)
+        )
+        return tuple(mention for mention, role in mention_roles if role not in excluded_roles)
 
 
-def _standing(named: Sequence[Named], *, prose: bool = False) -> tuple[Mention, ...]:
-    """The items that a line stands for: those with the role ``FIRST``, else ``APART``, else ``IN_PROSE``."""
-    preferred_roles = [Role.FIRST, Role.APART]
-    if prose:
-        preferred_roles.append(Role.IN_PROSE)
-    for wanted in preferred_roles:
-        if found := _having(wanted, named):
-            return found
+def _select_own_items(
+    mention_roles: Sequence[MentionWithRole], *, allow_prose: bool = False
+) -> tuple[Mention, ...]:
+    """Return the items that are a line's own work.
+
+    These are the items with the role ``FIRST``, or else those with ``APART``, or else, if ``allow_prose`` is
+    set, those with ``IN_PROSE``.
+    """
+    preferred_roles = [MentionRole.FIRST, MentionRole.APART]
+    if allow_prose:
+        preferred_roles.append(MentionRole.IN_PROSE)
+    for role in preferred_roles:
+        if mentions := _filter_by_role(role, mention_roles):
+            return mentions
     return ()
 
 
-def _having(wanted: Role, named: Sequence[Named]) -> tuple[Mention, ...]:
-    return tuple(one for one, role in named if role is wanted)
+def _filter_by_role(
+    wanted_role: MentionRole, mention_roles: Sequence[MentionWithRole]
+) -> tuple[Mention, ...]:
+    return tuple(mention for mention, role in mention_roles if role is wanted_role)
 
 
-def _goes_on(line: Line, listed: bool, depth: int) -> bool:
-    """Whether the line is inside an entry of this depth: a further line of it, or something below it."""
-    inside = line.depth > depth or (line.depth == depth and not listed)
+def _is_inside_entry(line: Line, has_list_marker: bool, depth: int) -> bool:
+    """Return whether ``line`` is inside a list entry of this ``depth``, as a continuation line or as nested content."""
+    inside = line.depth > depth or (line.depth == depth and not has_list_marker)
     return inside and line.block is not Block.HEADING

@@ -1,24 +1,25 @@
-"""The hidden line by which the master issue of a file is found again, also without the ledger. Pure.
+"""Writes and reads the hidden line by which the master issue of a file is found again, even without the ledger.
 
-It has only digests and a flag, so it names no file or repository that its readers may not see.
+The functions are pure. The line has only digests and a flag, so it names no file or repository that its
+readers may not see.
 """
 
 import re
 
 from bot.frozen import dataclass
-from bot.text.markdown.blocks import Blocks, line_at, with_plain_ends
+from bot.text.markdown.blocks import BlockStructure, find_line_number, normalize_newlines
 
-LINE_DIGITS = 5
-_MARK = re.compile(
+LINE_DIGEST_LENGTH = 5
+_SOURCE_MARK = re.compile(
     r"^<!-- ecos:file (?P<key>[0-9a-f]{20}) (?P<version>[0-9a-f]{20}) "
-    rf"(?P<lines>(?:[0-9a-f]{{{LINE_DIGITS}}}[xo])+)(?P<archived> archived)? -->[ \t]*$",
+    rf"(?P<lines>(?:[0-9a-f]{{{LINE_DIGEST_LENGTH}}}[xo])+)(?P<archived> archived)? -->[ \t]*$",
     re.MULTILINE,
 )
 
 
 @dataclass(frozen=True, slots=True)
 class WrittenLine:
-    """A line as it came from the file: a short digest of its words, and whether its box was ticked."""
+    """A line as ecos copied it from the file: a short digest of its words, and whether its checkbox was ticked."""
 
     digest: str
     is_ticked: bool
@@ -26,45 +27,52 @@ class WrittenLine:
 
 @dataclass(frozen=True, slots=True)
 class SourceMark:
-    """``key``: stands for the file. ``version``: for its text. ``lines``: those that ecos wrote from that version.
-
-    ``is_archived``: the file is in a folder such as ``archive``.
-    """
+    """The content of the hidden line that ties a master issue to the file that it was created from."""
 
     key: str
+    """The digest that identifies the file."""
     version: str
+    """The digest that identifies the file's text."""
     lines: tuple[WrittenLine, ...]
+    """The lines that ecos wrote into the issue from that version of the file."""
     is_archived: bool = False
+    """Whether the file is in a folder such as ``archive``."""
 
 
-def write_mark(mark: SourceMark) -> str:
+def render_source_mark(mark: SourceMark) -> str:
     lines = "".join(line.digest + ("x" if line.is_ticked else "o") for line in mark.lines)
     flag = " archived" if mark.is_archived else ""
     return f"<!-- ecos:file {mark.key} {mark.version} {lines}{flag} -->"
 
 
-def read_mark(body: str) -> SourceMark | None:
-    """Read the mark of an issue that ecos opened."""
-    found = _find_mark(with_plain_ends(body))
-    if found is None:
+def parse_source_mark(body: str) -> SourceMark | None:
+    """Return the source mark in the body of an issue that ecos opened, or None if the body has none."""
+    match = _find_source_mark(normalize_newlines(body))
+    if match is None:
         return None
-    pairs = re.findall(rf"(.{{{LINE_DIGITS}}})(.)", found["lines"])
+    pairs = re.findall(rf"(.{{{LINE_DIGEST_LENGTH}}})(.)", match["lines"])
     lines = tuple(WrittenLine(digest, box == "x") for digest, box in pairs)
-    return SourceMark(found["key"], found["version"], lines, bool(found["archived"]))
+    return SourceMark(match["key"], match["version"], lines, bool(match["archived"]))
 
 
-def split_at_mark(body: str) -> tuple[str, str]:
-    """Return what is above the mark of ``body``, and what is below it."""
-    body = with_plain_ends(body)
-    found = _find_mark(body)
-    assert found is not None, "the issue was found by its mark"
-    return body[: found.start()].removesuffix("\n").removesuffix("\n"), body[found.end() :]
+def split_at_source_mark(body: str) -> tuple[str, str]:
+    """Return the text above the source mark of ``body``, and the text below it."""
+    body = normalize_newlines(body)
+    match = _find_source_mark(body)
+    assert match is not None, "the issue was found by its mark"
+    return body[: match.start()].removesuffix("\n").removesuffix("\n"), body[match.end() :]
 
 
-def _find_mark(body: str) -> re.Match[str] | None:
-    """A mark in code is a quotation: ecos also files what agents wrote."""
-    blocks = Blocks(body)
+def _find_source_mark(body: str) -> re.Match[str] | None:
+    """Return the first source mark that is an HTML block of its own, or None.
+
+    A mark inside code is only a quotation. That matters because ecos also opens issues with text that agents
+    wrote.
+    """
+    blocks = BlockStructure(body)
     marks = (
-        mark for mark in _MARK.finditer(body) if blocks.is_comment(line_at(body, mark.start()))
+        mark
+        for mark in _SOURCE_MARK.finditer(body)
+        if blocks.is_standalone_html_line(find_line_number(body, mark.start()))
     )
     return next(marks, None)

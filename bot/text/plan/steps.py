@@ -9,25 +9,27 @@ from collections.abc import Sequence
 from functools import lru_cache
 
 from bot.frozen import dataclass, field
-from bot.text.headings import LONGEST, Topic, topic_of
+from bot.text.headings import MAX_LABEL_CHARS, HeadingTopic, classify_heading
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.plan import columns
 from bot.text.plan.front_matter import FrontMatter
-from bot.text.plan.numbering import PHASE
-from bot.text.plan.places import Place
+from bot.text.plan.numbering import PHASE_NAME
+from bot.text.plan.places import PlacedLine
 from bot.text.plan.table import is_dependency_column
-from bot.text.relations import folded
+from bot.text.relations import normalize_words
 
 _OPEN_MARK = compile_lazily(r"[⬜☐🔲◻□]|\[[ ~/-]\] ")
 _DONE_MARK = compile_lazily(r"[✅✔✓☑☒]|\[[xX]\] |:(?:white|heavy)_check_mark:")
-MARK = compile_lazily(rf"^(?:{_OPEN_MARK.pattern}|{_DONE_MARK.pattern}|[⏳🔄🚧❌🟡🔴🟢])\ufe0f? *")
-"""The sign of a status before a step's words."""
+STATUS_MARK = compile_lazily(
+    rf"^(?:{_OPEN_MARK.pattern}|{_DONE_MARK.pattern}|[⏳🔄🚧❌🟡🔴🟢])\ufe0f? *"
+)
+"""Matches the symbol for a status before the words of a step."""
 _DONE_WORDS = (
     r"(?:done|completed?|finished|shipped|merged|closed|implemented|ok"
     r"|(?:fait|termin[ée]|livr[ée]|r[ée]alis[ée]|compl[ée]t[ée]|impl[ée]ment[ée]|fini)e?s?)\b"
 )
 DONE_STATUS = compile_lazily(rf"\W*(?:{_DONE_WORDS}|100 ?%)|[✅✔✓☑]|\[x\]|x$", re.IGNORECASE)
-_ENDS_DONE = compile_lazily(
+_DONE_SUFFIX = compile_lazily(
     rf"(?:[(\[—–]|: | - )\W{{0,4}}{_DONE_WORDS}\W{{0,3}}$|[✅✔✓☑]\W{{0,3}}(?:{_DONE_WORDS}.{{0,30}})?$",
     re.IGNORECASE,
 )
@@ -44,18 +46,20 @@ _LATER_TITLE = compile_lazily(
     r"(?:postponed|deferred|on hold|later|future(?: work)?|report[ée]e?s?|plus tard)\W*$",
     re.IGNORECASE,
 )
-_PERSON = r"(?:manual(?:ly)?|manuel(?:le|lement)?|by hand|[àa] la main|human|humain|hitl)"
-_PERSON_MARK = compile_lazily(rf"[(\[]{_PERSON}[)\]]|^[\W0-9T]*{_PERSON} ?:", re.IGNORECASE)
+_MANUAL_WORDS = r"(?:manual(?:ly)?|manuel(?:le|lement)?|by hand|[àa] la main|human|humain|hitl)"
+_MANUAL_MARK = compile_lazily(
+    rf"[(\[]{_MANUAL_WORDS}[)\]]|^[\W0-9T]*{_MANUAL_WORDS} ?:", re.IGNORECASE
+)
 _QUESTIONS_TITLE = compile_lazily(r"[\W0-9]*(?:open )?questions(?: ouvertes)?\W*", re.IGNORECASE)
-_LONGEST_LABEL = 8
-"""The most words of a line before a list that is no sentence."""
-_OF_STEPS = compile_lazily(
+_MAX_LABEL_WORDS = 8
+"""The maximum number of words for which a line before a list counts as a label and not as a sentence."""
+_STEP_LIST_TITLE = compile_lazily(
     r"\b(?:plan|planning|roadmap|backlog|steps|milestones|deliverables?|epics|breakdown|implementation"
     r"|etapes|livrables?|feuille de route|chantiers?|jalons"
     r"|sous composants|sub ?components|mise en (?:oeuvre|place)|actions)\b"
 )
-_BARE_STEPS = compile_lazily(r"\W*(?:steps|[ée]tapes)\W*", re.IGNORECASE)
-_NOT_OF_STEPS = compile_lazily(
+_BARE_STEPS_LABEL = compile_lazily(r"\W*(?:steps|[ée]tapes)\W*", re.IGNORECASE)
+_NON_STEP_TITLE = compile_lazily(
     r"\b(?:goals?|objectives?|objectifs?|roll ?back|retour arriere|architecture|principe?l?e?s|decisions?"
     r"|constraints|contraintes|requirements|exigences|files|fichiers|current|actuel(?:le)?|existant"
     r"|metrics|metriques|strategy|strategie|details|summary|resume|format|usage|examples?|exemples?)\b"
@@ -68,107 +72,147 @@ _PLAN_FILE = compile_lazily(
     r"(?:\b(?:PRD|EPIC|INTENT|MOC)\b|\b(?:tasks|plan))\S*\.md\b", re.IGNORECASE
 )
 _ID = compile_lazily(r"\b(?:[A-Z]{1,6}-?[0-9]+|[0-9]+\.[0-9]+)\b")
-_ID_REACH = 20
-"""A task has its own id within so many code points."""
-_NO_WORK = (Topic.CRITERIA, Topic.EXCLUDED, Topic.REMARKS, Topic.DIARY, Topic.BLOCKERS, Topic.STUCK)
+_ID_SEARCH_CHARS = 20
+"""The number of code points at the start of a task that are searched for its own ID."""
+_NON_WORK_TOPICS = (
+    HeadingTopic.CRITERIA,
+    HeadingTopic.EXCLUDED,
+    HeadingTopic.REMARKS,
+    HeadingTopic.DIARY,
+    HeadingTopic.BLOCKERS,
+    HeadingTopic.STUCK,
+)
 
 
 @dataclass(frozen=True, slots=True)
-class Steps:
-    """Each maps the start of a line to whether it is finished."""
+class PlanSteps:
+    """The steps and the hand-marked criteria of a plan."""
 
     work: dict[int, bool] = field(default_factory=dict)
+    """For the start offset of each step, whether the step is finished."""
     criteria: dict[int, bool] = field(default_factory=dict)
-    """The criteria that have a mark in place of a checkbox."""
+    """For the start offset of each criterion that has a mark in place of a checkbox, whether it is met."""
 
 
-def find_steps(places: Sequence[Place]) -> Steps:
-    marked = _find_marked(places)
-    criteria = [place for place in marked if place.topic is Topic.CRITERIA]
-    boxes = [place for place in places if place.has_box and place.topic not in _NO_WORK]
-    steps = [place for place in marked if place.topic not in _NO_WORK]
+def find_steps(places: Sequence[PlacedLine]) -> PlanSteps:
+    """Find the steps among the lines of a plan, and the criteria that have a mark in place of a checkbox."""
+    marked = _find_hand_marked_lines(places)
+    criteria = [place for place in marked if place.topic is HeadingTopic.CRITERIA]
+    boxes = [place for place in places if place.has_box and place.topic not in _NON_WORK_TOPICS]
+    steps = [place for place in marked if place.topic not in _NON_WORK_TOPICS]
     # A row that has the id of a box only says more about that box.
-    ids = {word for place in boxes for word in _ID.findall(place.line.text[:_ID_REACH])}
+    ids = {word for place in boxes for word in _ID.findall(place.line.text[:_ID_SEARCH_CHARS])}
     steps += (place for place in places if _is_row_of_work(place) and place.line.text not in ids)
     steps += _choose_plain_steps(places, [*boxes, *steps])
-    detailed = {read_phase_name(title) for place in (*boxes, *steps) for title in place.titles}
+    detailed_phases = {
+        read_phase_name(title) for place in (*boxes, *steps) for title in place.enclosing_titles
+    }
     # A table or list of the phases only sums up the sections that have their work.
     steps = [
         place
         for place in steps
-        if not read_phase_name(place) or read_phase_name(place) not in detailed
+        if not read_phase_name(place) or read_phase_name(place) not in detailed_phases
         if not _is_dropped(place)
     ]
-    return Steps(
+    return PlanSteps(
         work={place.line.start: _is_finished(place) for place in steps},
         criteria={place.line.start: _is_finished(place) for place in criteria},
     )
 
 
-def is_one_task(front_matter: FrontMatter, places: Sequence[Place]) -> bool:
-    """Whether the text is the file of a single task, which has its id, title and status in the front matter."""
+def is_single_task_file(front_matter: FrontMatter, places: Sequence[PlacedLine]) -> bool:
+    """Return whether the text is the file of a single task, which has its ID, title and status in the front matter."""
     has_fields = all(map(front_matter.get, ("id", "title", "status")))
     return has_fields and not any(place.level == 1 or _is_row_of_work(place) for place in places)
 
 
 def may_have_steps(source: str) -> bool:
-    """Whether :func:`find_steps` or :func:`is_one_task` may find anything. It needs no parser."""
+    """Return whether :func:`find_steps` or :func:`is_single_task_file` may find anything. This quick check
+    does not parse the Markdown.
+    """
     if _OPEN_MARK.search(source) or re.search(
         r"^(?:\[[xX]\] |title:)|\|\s*:?-", source, re.MULTILINE
     ):
         return True
-    titles = re.findall(rf"^[#*_].{{1,{LONGEST}}}|^.{{1,{LONGEST}}}:\s?$", source, re.MULTILINE)
+    titles = re.findall(
+        rf"^[#*_].{{1,{MAX_LABEL_CHARS}}}|^.{{1,{MAX_LABEL_CHARS}}}:\s?$", source, re.MULTILINE
+    )
     return any(
-        _OF_STEPS.search(folded(title)) or _TASK_HEADING.match(title) or PHASE.match(title)
+        _STEP_LIST_TITLE.search(normalize_words(title))
+        or _TASK_HEADING.match(title)
+        or PHASE_NAME.match(title)
         for title in titles
     )
 
 
-def _find_marked(places: Sequence[Place]) -> list[Place]:
-    """Find the lines with a box drawn by hand. ✅ is one only beside open ones, since it also adorns lists."""
+def _find_hand_marked_lines(places: Sequence[PlacedLine]) -> list[PlacedLine]:
+    """Return the lines that begin with a symbol, such as ⬜, in place of a checkbox.
+
+    ✅ counts as a checkbox only beside open ones, since people also use it to decorate lists.
+    """
     lines = [place for place in places if not (place.cells or place.is_heading or place.has_box)]
     lines = [
         place
         for place in lines
         if place.line.text.startswith("[") or not any(outer.has_box for outer in place.above)
     ]
-    with_open_marks = {_find_title(place) for place in lines if _OPEN_MARK.match(place.line.text)}
+    with_open_marks = {
+        _find_nearest_title(place) for place in lines if _OPEN_MARK.match(place.line.text)
+    }
     return [
         place
         for place in lines
-        if MARK.match(place.line.text) and (place.is_listed or place.titles)
+        if STATUS_MARK.match(place.line.text) and (place.is_list_entry or place.enclosing_titles)
         if place.line.text.startswith("[")
-        or _find_title(place) in with_open_marks
-        or (with_open_marks and place.is_listed and _lists_steps(place))
+        or _find_nearest_title(place) in with_open_marks
+        or (with_open_marks and place.is_list_entry and _is_under_step_title(place))
     ]
 
 
-def _choose_plain_steps(places: Sequence[Place], work: Sequence[Place]) -> list[Place]:
-    """Choose numbered entries, else other entries and headings. ``work``: what is clearly work."""
-    filled = {outer for place in work for outer in place.above}
-    entries = [place for place in places if _is_plain_entry(place) and _lists_steps(place)]
+def _choose_plain_steps(
+    places: Sequence[PlacedLine], work: Sequence[PlacedLine]
+) -> list[PlacedLine]:
+    """Choose the steps among the unmarked lines: numbered entries if there are any, and otherwise other
+    entries or headings.
+
+    ``work`` holds the lines that are clearly work already.
+    """
+    sections_with_work = {outer for place in work for outer in place.above}
+    entries = [place for place in places if _is_plain_entry(place) and _is_under_step_title(place)]
     numbered = [place for place in entries if place.number]
     if work:
-        beside_marks = {_find_title(place) for place in work if place.number and not place.has_box}
+        titles_with_marks = {
+            _find_nearest_title(place) for place in work if place.number and not place.has_box
+        }
         chosen = [
             place
             for place in numbered
-            if _find_title(place) in beside_marks
-            or any(read_phase_name(title) and title not in filled for title in place.titles[:2])
+            if _find_nearest_title(place) in titles_with_marks
+            or any(
+                read_phase_name(title) and title not in sections_with_work
+                for title in place.enclosing_titles[:2]
+            )
         ]
-        return chosen + _find_in_bare_phases(entries, [*work, *chosen])
+        return chosen + _find_entries_of_empty_phases(entries, [*work, *chosen])
     if numbered:
-        filled = {outer for place in numbered for outer in place.above}
+        sections_with_work = {outer for place in numbered for outer in place.above}
         return numbered + [
             place
             for place in entries
-            if any(read_phase_name(title) and title not in filled for title in place.titles[:1])
+            if any(
+                read_phase_name(title) and title not in sections_with_work
+                for title in place.enclosing_titles[:1]
+            )
         ]
     headings = [
         place
         for place in places
         if place.is_heading
-        and not any(title.topic in _NO_WORK for title in place.titles[:1] if title.level > 1)
+        and not any(
+            title.topic in _NON_WORK_TOPICS
+            for title in place.enclosing_titles[:1]
+            if title.level > 1
+        )
     ]
     tasks = [place for place in headings if _TASK_HEADING.match(place.line.text)]
     if len(tasks) > 1:
@@ -177,167 +221,202 @@ def _choose_plain_steps(places: Sequence[Place], work: Sequence[Place]) -> list[
     return entries or (phases if len(phases) > 1 else [])
 
 
-def _find_in_bare_phases(entries: Sequence[Place], work: Sequence[Place]) -> list[Place]:
-    """Find the ``entries`` of phases that have no ``work``, while a phase beside them has some."""
-    filled = {outer for place in work for outer in place.above}
-    parents = {outer.above for outer in filled if read_phase_name(outer)}
+def _find_entries_of_empty_phases(
+    entries: Sequence[PlacedLine], work: Sequence[PlacedLine]
+) -> list[PlacedLine]:
+    """Return the ``entries`` of the phases that contain no ``work``, while a sibling phase contains some."""
+    sections_with_work = {outer for place in work for outer in place.above}
+    parents = {outer.above for outer in sections_with_work if read_phase_name(outer)}
     return [
         place
         for place in entries
-        for title in place.titles[:1]
-        if read_phase_name(title) and title not in filled and title.above in parents
+        for title in place.enclosing_titles[:1]
+        if read_phase_name(title) and title not in sections_with_work and title.above in parents
     ]
 
 
-def _continues_sentence(place: Place) -> bool:
-    title = _find_title(place)
+def _continues_sentence(place: PlacedLine) -> bool:
+    """Return whether ``place`` begins in lower case, and so continues the long sentence that introduces its list."""
+    title = _find_nearest_title(place)
     if title is None or title.is_heading:
         return False
-    return len(title.line.text.split()) > _LONGEST_LABEL and place.line.text[:1].islower()
+    return len(title.line.text.split()) > _MAX_LABEL_WORDS and place.line.text[:1].islower()
 
 
-def _is_plain_entry(place: Place) -> bool:
-    if place.states_status or _continues_sentence(place):
+def _is_plain_entry(place: PlacedLine) -> bool:
+    """Return whether ``place`` is a top-level list entry that has no checkbox and is no status, label or end
+    of a sentence.
+    """
+    if place.is_status_line or _continues_sentence(place):
         return False
-    is_nested = any(outer.is_listed for outer in place.above)
+    is_nested = any(outer.is_list_entry for outer in place.above)
     is_optional = place.line.text.startswith(("[ ]", "[x]", "[X]"))
     words = place.line.text.rstrip()
-    is_label = words.endswith(":") and len(words.split()) <= 3 and topic_of(words) in _NO_WORK
-    return place.is_listed and not (is_nested or is_optional or is_label or place.has_box)
+    is_label = (
+        words.endswith(":")
+        and len(words.split()) <= 3
+        and classify_heading(words) in _NON_WORK_TOPICS
+    )
+    return place.is_list_entry and not (is_nested or is_optional or is_label or place.has_box)
 
 
-def _lists_steps(place: Place) -> bool:
-    """Whether the nearest title that says anything announces work. That of the whole text reaches no section."""
-    if place.topic in _NO_WORK:
+def _is_under_step_title(place: PlacedLine) -> bool:
+    """Return whether the nearest informative title above ``place`` announces steps.
+
+    The title of the whole text does not apply inside its sections, unless it names a phase.
+    """
+    if place.topic in _NON_WORK_TOPICS:
         return False
-    for distance, title in enumerate(place.titles):
+    for distance, title in enumerate(place.enclosing_titles):
         if distance and title.level == 1 and not read_phase_name(title):
             return False
         if _may_introduce_reproduction(title):
             continue
-        if (verdict := _announces_steps(title.line.text[:LONGEST])) is not None:
+        if (verdict := _announces_steps(title.line.text[:MAX_LABEL_CHARS])) is not None:
             return verdict
     return False
 
 
-def _may_introduce_reproduction(title: Place) -> bool:
-    """Whether it is a bare "Steps:", as in a bug report. A document with a title of its own is no such report."""
+def _may_introduce_reproduction(title: PlacedLine) -> bool:
+    """Return whether ``title`` is a bare "Steps:", as above the steps that reproduce a bug.
+
+    A document with a title of its own is not taken for a bug report.
+    """
     is_in_document = any(outer.level == 1 for outer in title.above)
-    return not (title.is_heading or is_in_document) and bool(_BARE_STEPS.fullmatch(title.line.text))
+    return not (title.is_heading or is_in_document) and bool(
+        _BARE_STEPS_LABEL.fullmatch(title.line.text)
+    )
 
 
 @lru_cache(maxsize=64)
 def _announces_steps(title: str) -> bool | None:
-    """``None`` if the ``title`` does not say."""
-    topic = topic_of(title)
-    if topic is Topic.WORK:
+    """Return whether ``title`` announces a list of steps, or None if it does not say."""
+    topic = classify_heading(title)
+    if topic is HeadingTopic.WORK:
         return True
-    if topic in _NO_WORK or _NOT_OF_STEPS.search(folded(title)):
+    if topic in _NON_WORK_TOPICS or _NON_STEP_TITLE.search(normalize_words(title)):
         return False
-    return True if _OF_STEPS.search(folded(title)) else None
+    return True if _STEP_LIST_TITLE.search(normalize_words(title)) else None
 
 
-def is_postponed(place: Place) -> bool:
+def is_postponed(place: PlacedLine) -> bool:
     """Whether ``place`` has a status such as "Postponed", or is under a heading such as "Later"."""
-    titles = (title.line.text for title in place.titles if title.level > 1)
+    titles = (title.line.text for title in place.enclosing_titles if title.level > 1)
     return bool(
         _POSTPONED_STATUS.match(_read_status(place)) or any(map(_LATER_TITLE.search, titles))
     )
 
 
-def is_for_person(place: Place) -> bool:
-    """Whether ``place`` is marked like "(manual)", has the owner "human", or is an open question."""
-    owner = columns.find_cell(place.cells, columns.OWNER)
-    if owner and re.fullmatch(rf"\W*{_PERSON}\W*", owner.words, re.IGNORECASE):
+def is_manual_task(place: PlacedLine) -> bool:
+    """Return whether ``place`` needs a person: it is marked like "(manual)", has the owner "human", or is an
+    open question.
+    """
+    owner = columns.find_cell_by_header(place.cells, columns.OWNER_HEADER)
+    if owner and re.fullmatch(rf"\W*{_MANUAL_WORDS}\W*", owner.words, re.IGNORECASE):
         return True
-    if any(_QUESTIONS_TITLE.fullmatch(title.line.text) for title in place.titles[:1]):
+    if any(_QUESTIONS_TITLE.fullmatch(title.line.text) for title in place.enclosing_titles[:1]):
         return True
     texts = [cell.words for cell in place.cells] or [place.line.text]
-    return any(map(_PERSON_MARK.search, texts))
+    return any(map(_MANUAL_MARK.search, texts))
 
 
-def is_dropped_work(place: Place) -> bool:
+def is_dropped_work(place: PlacedLine) -> bool:
     """Whether ``place`` is a row that would be a step, but has a status such as "Cancelled"."""
     return bool(_DROPPED_STATUS.match(_read_status(place))) and _is_in_table_of_work(place)
 
 
 def is_ended_status(status: str) -> bool:
     """Whether ``status`` says that no more work is wanted."""
-    is_archived = folded(status).startswith("archiv")
+    is_archived = normalize_words(status).startswith("archiv")
     return is_archived or bool(DONE_STATUS.match(status) or _DROPPED_STATUS.match(status))
 
 
-def _read_status(place: Place) -> str:
-    """Read the status in a row's cell, or in a line below a heading or entry; empty if there is none."""
-    cell = columns.find_cell(place.cells, columns.STATUS)
+def _read_status(place: PlacedLine) -> str:
+    """Return the status in a row's cell, or in a line below a heading or entry. It is empty if there is none."""
+    cell = columns.find_cell_by_header(place.cells, columns.STATUS_HEADER)
     return cell.line.text if cell else next(iter(place.statuses), "")
 
 
-def _is_dropped(place: Place) -> bool:
-    """Whether it or its phase has a status such as "Cancelled", or it is an unfinished row that is struck out."""
-    task = columns.find_cell(place.cells, columns.TITLE) or columns.find_cell(
-        place.cells, columns.WORK
-    )
-    is_struck = task is not None and task.is_struck and not _is_finished(place)
+def _is_dropped(place: PlacedLine) -> bool:
+    """Return whether ``place`` or its phase has a status such as "Cancelled", or it is an unfinished row that
+    is struck through.
+    """
+    task_cell = columns.find_cell_by_header(
+        place.cells, columns.TITLE_HEADER
+    ) or columns.find_cell_by_header(place.cells, columns.WORK_HEADER)
+    is_struck = task_cell is not None and task_cell.is_struck and not _is_finished(place)
     phases = (outer for outer in place.above if outer.level != 1)
     statuses = map(_read_status, (place, *phases))
     return is_struck or any(map(_DROPPED_STATUS.match, statuses))
 
 
-def _is_row_of_work(place: Place) -> bool:
+def _is_row_of_work(place: PlacedLine) -> bool:
     return _is_in_table_of_work(place) and not _is_dropped(place)
 
 
-def _is_in_table_of_work(place: Place) -> bool:
-    if not place.cells or place.topic in _NO_WORK or any(outer.has_box for outer in place.above):
+def _is_in_table_of_work(place: PlacedLine) -> bool:
+    """Return whether ``place`` is a row of a table whose headers and title show that it lists work."""
+    if (
+        not place.cells
+        or place.topic in _NON_WORK_TOPICS
+        or any(outer.has_box for outer in place.above)
+    ):
         return False
     if re.fullmatch(r"\W*total\W*", place.line.text, re.IGNORECASE):
         return False
     header = place.header
-    is_tracked = columns.has_column(header, columns.STATUS) or any(
+    is_tracked = columns.has_column(header, columns.STATUS_HEADER) or any(
         map(is_dependency_column, header)
     )
-    names_work = columns.has_column(header, columns.WORK)
-    if _lists_steps(place):
-        return is_tracked or names_work or columns.has_column(header, columns.THING)
-    title = _find_title(place)
-    words = folded(title.line.text[:LONGEST]) if title else ""
+    names_work = columns.has_column(header, columns.WORK_HEADER)
+    if _is_under_step_title(place):
+        return is_tracked or names_work or columns.has_column(header, columns.ARTIFACT_HEADER)
+    title = _find_nearest_title(place)
+    words = normalize_words(title.line.text[:MAX_LABEL_CHARS]) if title else ""
     targets = [cell.words for cell in place.cells[:2]]
     targets += (anchor.href for cell in place.cells for anchor in cell.line.anchors)
     lists_plans = any(_PLAN_FILE.search(target) for target in targets)
-    return is_tracked and bool(names_work or lists_plans) and not _NOT_OF_STEPS.search(words)
+    return is_tracked and bool(names_work or lists_plans) and not _NON_STEP_TITLE.search(words)
 
 
-def _is_finished(place: Place) -> bool:
-    """A step's own mark or status decides. Without one, a heading such as "Phase 1 (done)" does."""
+def _is_finished(place: PlacedLine) -> bool:
+    """Return whether a step is finished.
+
+    The step's own status or mark decides. Without either, a heading such as "Phase 1 (done)" does.
+    """
     if status := _read_status(place):
         return bool(DONE_STATUS.match(status))
     cells = [cell.line for cell in place.cells if not columns.is_dependency_cell(cell)]
     for line in cells or [place.line]:
-        if MARK.match(line.text):
+        if STATUS_MARK.match(line.text):
             return bool(_DONE_MARK.match(line.text))
-        if _ENDS_DONE.search(line.text):
+        if _DONE_SUFFIX.search(line.text):
             return True
-    return any(_is_finished_phase(title) for title in place.titles if read_phase_name(title))
+    return any(
+        _is_finished_phase(title) for title in place.enclosing_titles if read_phase_name(title)
+    )
 
 
-def _is_finished_phase(phase: Place) -> bool:
+def _is_finished_phase(phase: PlacedLine) -> bool:
     words = phase.line.text
     return bool(
         _DONE_MARK.match(words)
-        or _ENDS_DONE.search(words)
+        or _DONE_SUFFIX.search(words)
         or DONE_STATUS.match(_read_status(phase))
     )
 
 
-def _find_title(place: Place) -> Place | None:
-    return next(iter(place.titles), None)
+def _find_nearest_title(place: PlacedLine) -> PlacedLine | None:
+    return next(iter(place.enclosing_titles), None)
 
 
-def read_phase_name(place: Place) -> str:
-    """Read the name of the phase that ``place`` begins with, also from a column Phase; empty if there is none."""
+def read_phase_name(place: PlacedLine) -> str:
+    """Return the normalized name of the phase that ``place`` begins with, or an empty string if there is none.
+
+    A number in a table's first column counts too, if that column has a header such as Phase.
+    """
     words = place.line.text
     if place.cells and place.cells[0].header and words[:1].isdecimal():
         words = f"{place.cells[0].header.text} {words}"
-    phase = PHASE.match(words)
-    return folded(f"{phase['kind']} {phase['nth']}") if phase else ""
+    phase = PHASE_NAME.match(words)
+    return normalize_words(f"{phase['kind']} {phase['nth']}") if phase else ""

@@ -1,4 +1,4 @@
-"""The rows of a table in a plan: which item each one is, and what it waits for."""
+"""Reads the rows of a table in a plan: which item each row stands for, and what it waits for."""
 
 import re
 from collections import Counter
@@ -8,152 +8,258 @@ from dataclasses import dataclass
 from bot.text.lazy_pattern import compile_lazily
 from bot.text.markdown.document import Line
 from bot.text.mentions import Mention
-from bot.text.relations import Grammar, folded
-from bot.text.roles import Named, Role, is_choice, roles
-from bot.text.sentences.tables import column_of
-from bot.text.unknown_roles import find_unknown_roles
+from bot.text.relations import Grammar, normalize_words
+from bot.text.roles import MentionRole, MentionWithRole, find_mention_roles, is_joined_by_or
+from bot.text.sentences.tables import find_column_index
+from bot.text.unknown_roles import find_unknown_reference_roles
 
-_NUMBERS = compile_lazily(r"#|n[or°]?\.?|id|step|order|etape|ordre")
-_ISSUES = compile_lazily(
+_NUMBER_HEADER = compile_lazily(r"#|n[or°]?\.?|id|step|order|etape|ordre")
+_ISSUE_HEADER = compile_lazily(
     r"\b(?:(?:sub ?)?issues?|tickets?|prs?|pull requests?|tracking|suivi|epics?)\b"
 )
-_REQUIRES = compile_lazily(
+_DEPENDENCY_HEADER = compile_lazily(
     r"\b(?:blocked (?:by|on)|blockers?|depend\w*|deps|requires|needs|after|waits for|prerequi\w+|bloquee? par|apres)\b"
 )
-_TRACKING = compile_lazily(r"\b(?:status|state|owner|assignee|tasks?|phase|statut|etat|taches?)\b")
-_REMARKS = compile_lazily(
+_TRACKING_HEADER = compile_lazily(
+    r"\b(?:status|state|owner|assignee|tasks?|phase|statut|etat|taches?)\b"
+)
+_REMARK_HEADER = compile_lazily(
     r"\b(?:related|see|notes?|remarks?|comments?|refs?|references?|blocks|parent|part of|remarques?)\b"
 )
-_NUMBER = compile_lazily(r"#?([0-9]{1,4})\.?")
-_NAME = compile_lazily(r"[a-z]{1,3}[0-9]{1,4}")
-_RANGE = compile_lazily(r"\b([0-9]{1,2}) ?[-–] ?([0-9]{1,2})\b")
-_BLOCKS = compile_lazily(r"(?:un)?blocks|(?:de)?bloque")
-_OWN = (Role.FIRST, Role.APART)
+_ROW_NUMBER = compile_lazily(r"#?([0-9]{1,4})\.?")
+_ROW_NAME = compile_lazily(r"[a-z]{1,3}[0-9]{1,4}")
+_NUMBER_RANGE = compile_lazily(r"\b([0-9]{1,2}) ?[-–] ?([0-9]{1,2})\b")
+_BLOCKS_HEADER = compile_lazily(r"(?:un)?blocks|(?:de)?bloque")
+_OWN_ITEM_ROLES = (MentionRole.FIRST, MentionRole.APART)
 
 
 @dataclass(frozen=True, slots=True)
-class Row:
-    """``named``: the items that it names, without ``numbers``, which look like items but mean rows."""
+class PlanTableRow:
+    """One row of a table in a plan, with the items that it mentions and those that it waits for."""
 
     cells: Sequence[Line]
-    named: tuple[Named, ...]
+    named: tuple[MentionWithRole, ...]
+    """The items that the row mentions, with their roles. Those in ``numbers`` are left out."""
     numbers: tuple[Mention, ...]
+    """The mentions that look like items, but mean rows of the table."""
     requires: tuple[Mention, ...]
+    """The items of the other rows that this row waits for."""
     alternatives: tuple[tuple[Mention, ...], ...] = ()
-    """This field and the next two are those of an entry."""
+    """Groups of dependencies. One item of each group is enough."""
     unknown: bool = False
+    """Whether the row's work is a reference that only looks like an item."""
     requires_unknown: bool = False
+    """Whether the row waits for a reference that only looks like an item."""
 
 
 def is_tracking_table(header: Sequence[Line]) -> bool:
     """Whether a table has a column for the status, owner or dependencies of its rows."""
-    return any(is_dependency_column(cell) or _TRACKING.search(folded(cell.text)) for cell in header)
+    return any(
+        is_dependency_column(cell) or _TRACKING_HEADER.search(normalize_words(cell.text))
+        for cell in header
+    )
 
 
 def is_dependency_column(header: Line) -> bool:
-    return bool(_REQUIRES.search(folded(header.text)))
+    return bool(_DEPENDENCY_HEADER.search(normalize_words(header.text)))
 
 
-def table_rows(table: Sequence[Sequence[Line]], source: str, grammar: Grammar) -> list[Row]:
-    """The first row of ``table`` is its header. Only mentions in the column of issues get the role ``FIRST``."""
-    header = {column_of(cell, source): folded(cell.text) for cell in table[0]}
-    rows = [{column_of(cell, source): cell for cell in row} for row in table[1:]]
-    named = [{at: [*roles(cell, source, grammar)] for at, cell in row.items()} for row in rows]
-    numbered = _row_numbers(header, rows)
-    waits = {at for at, words in header.items() if _REQUIRES.search(words)}
-    column = _issue_column(header, named, waits | ({0} if numbered else set()))
-    blocks = {at for at, words in header.items() if _BLOCKS.fullmatch(words)}
-    issue_columns = {column, *(at for at in header if _ISSUES.search(header[at]))} - waits
-    labels = {str(number): nth for number, nth in numbered.items()} | _row_names(rows)
-    own = [[one for one, role in row.get(column, ()) if role in _OWN] for row in named]
-    issues = {one for row in own for one in row}
-    found = [Row(table[0], (), (), ())]
-    for nth, row in enumerate(named):
+def read_table_rows(
+    table: Sequence[Sequence[Line]], source: str, grammar: Grammar
+) -> list[PlanTableRow]:
+    """Read each row of ``table``. Its first row is the header, for which the result has a row without mentions.
+
+    Only the mentions in the column of issues get the role ``FIRST``.
+    """
+    header = {find_column_index(cell, source): normalize_words(cell.text) for cell in table[0]}
+    rows = [{find_column_index(cell, source): cell for cell in row} for row in table[1:]]
+    mentions_by_row = [
+        {
+            column_index: [*find_mention_roles(cell, source, grammar)]
+            for column_index, cell in row.items()
+        }
+        for row in rows
+    ]
+    row_by_number = _index_rows_by_number(header, rows)
+    dependency_columns = {
+        column_index for column_index, words in header.items() if _DEPENDENCY_HEADER.search(words)
+    }
+    issue_column = _find_issue_column(
+        header, mentions_by_row, dependency_columns | ({0} if row_by_number else set())
+    )
+    blocks_columns = {
+        column_index for column_index, words in header.items() if _BLOCKS_HEADER.fullmatch(words)
+    }
+    issue_columns = {
+        issue_column,
+        *(column_index for column_index in header if _ISSUE_HEADER.search(header[column_index])),
+    } - dependency_columns
+    row_by_label = {
+        str(number): row_index for number, row_index in row_by_number.items()
+    } | _index_rows_by_name(rows)
+    own_items = [
+        [mention for mention, role in row.get(issue_column, ()) if role in _OWN_ITEM_ROLES]
+        for row in mentions_by_row
+    ]
+    all_own_items = {mention for row in own_items for mention in row}
+    parsed_rows = [PlanTableRow(table[0], (), (), ())]
+    for row_index, row in enumerate(mentions_by_row):
         row_mentions = [
-            (one, _role(role, at, column, waits, blocks)) for at in row for one, role in row[at]
+            (
+                mention,
+                _adjust_role_for_column(
+                    role, column_index, issue_column, dependency_columns, blocks_columns
+                ),
+            )
+            for column_index in row
+            for mention, role in row[column_index]
         ]
         numbers = [
-            one
-            for at in row
-            for one, _ in row[at]
-            if one.repo is None and one.number in numbered and at != column
-            if at == 0 or one not in issues
+            mention
+            for column_index in row
+            for mention, _ in row[column_index]
+            if mention.repo is None
+            and mention.number in row_by_number
+            and column_index != issue_column
+            if column_index == 0 or mention not in all_own_items
         ]
-        starts = {one.start for one in numbers}
-        after = [
-            one.number
-            for one, role in row_mentions
-            if role is Role.REQUIRED and one.start in starts
+        number_starts = {mention.start for mention in numbers}
+        required_numbers = [
+            mention.number
+            for mention, role in row_mentions
+            if role is MentionRole.REQUIRED and mention.start in number_starts
         ]
-        awaited = [numbered[number] for number in after if number in numbered]
-        bare = (word for at in waits & rows[nth].keys() for word in _bare(rows[nth][at]))
-        awaited += (labels[word] for word in bare if word in labels)
-        kept = tuple((one, role) for one, role in row_mentions if one.start not in starts)
-        requires = (one for required_row in awaited for one in own[required_row])
-        cells = rows[nth]
-        unknown = {at: find_unknown_roles(cell, source, grammar) for at, cell in cells.items()}
-        found.append(
-            Row(
-                cells=table[nth + 1],
-                named=kept,
+        required_rows = [
+            row_by_number[number] for number in required_numbers if number in row_by_number
+        ]
+        bare_references = (
+            word
+            for column_index in dependency_columns & rows[row_index].keys()
+            for word in _read_bare_row_references(rows[row_index][column_index])
+        )
+        required_rows += (row_by_label[word] for word in bare_references if word in row_by_label)
+        item_mentions = tuple(
+            (mention, role) for mention, role in row_mentions if mention.start not in number_starts
+        )
+        requires = (
+            mention for required_row in required_rows for mention in own_items[required_row]
+        )
+        cells = rows[row_index]
+        unknown_roles = {
+            column_index: find_unknown_reference_roles(cell, source, grammar)
+            for column_index, cell in cells.items()
+        }
+        parsed_rows.append(
+            PlanTableRow(
+                cells=table[row_index + 1],
+                named=item_mentions,
                 numbers=tuple(numbers),
                 requires=tuple(requires),
                 alternatives=tuple(
-                    tuple(mention for mention, _ in row[at])
-                    for at in sorted(waits & cells.keys())
-                    if is_choice(cells[at].text)
+                    tuple(mention for mention, _ in row[column_index])
+                    for column_index in sorted(dependency_columns & cells.keys())
+                    if is_joined_by_or(cells[column_index].text)
                 ),
-                unknown=any(Role.FIRST in unknown.get(at, ()) for at in issue_columns),
-                requires_unknown=any(map(unknown.get, waits)),
+                unknown=any(
+                    MentionRole.FIRST in unknown_roles.get(column_index, ())
+                    for column_index in issue_columns
+                ),
+                requires_unknown=any(map(unknown_roles.get, dependency_columns)),
             )
         )
-    return found
+    return parsed_rows
 
 
-def _role(role: Role, at: int, column: int, waits: set[int], blocks: set[int]) -> Role:
-    if at in waits or role is Role.REQUIRED:
-        return Role.REQUIRED
-    if at in blocks:
-        return Role.BLOCKED
-    return Role.FIRST if at == column and role in _OWN else Role.CITED
+def _adjust_role_for_column(
+    role: MentionRole,
+    column_index: int,
+    issue_column: int,
+    dependency_columns: set[int],
+    blocks_columns: set[int],
+) -> MentionRole:
+    """Return the role that a mention has in its row, given its role within the cell and the column of that cell."""
+    if column_index in dependency_columns or role is MentionRole.REQUIRED:
+        return MentionRole.REQUIRED
+    if column_index in blocks_columns:
+        return MentionRole.BLOCKED
+    return (
+        MentionRole.FIRST
+        if column_index == issue_column and role in _OWN_ITEM_ROLES
+        else MentionRole.CITED
+    )
 
 
-def _row_numbers(header: dict[int, str], rows: Sequence[dict[int, Line]]) -> dict[int, int]:
-    """Number → row, if the first column numbers them: with ``1``, ``2`` …, or with ``#1``, ``#2`` … from one on."""
+def _index_rows_by_number(
+    header: dict[int, str], rows: Sequence[dict[int, Line]]
+) -> dict[int, int]:
+    """Map each row's number to the row's index, if the first column numbers the rows.
+
+    Plain numbers such as ``1`` and ``2`` always count. ``#1``, ``#2`` and so on count only if they run
+    consecutively from 1.
+    """
     cells = [row[0].text if 0 in row else "" for row in rows]
     numbers = {
-        int(found[1]): nth for nth, one in enumerate(cells) if (found := _NUMBER.fullmatch(one))
+        int(match[1]): row_index
+        for row_index, text in enumerate(cells)
+        if (match := _ROW_NUMBER.fullmatch(text))
     }
-    if not _NUMBERS.fullmatch(header.get(0, "#")):
+    if not _NUMBER_HEADER.fullmatch(header.get(0, "#")):
         return {}
-    signed = any(cells[nth].startswith("#") for nth in numbers.values())
-    counting = len(numbers) > 1 and [*numbers] == [*range(1, len(numbers) + 1)]
-    return numbers if counting or not signed else {}
+    has_hash_signs = any(cells[row_index].startswith("#") for row_index in numbers.values())
+    counts_from_one = len(numbers) > 1 and [*numbers] == [*range(1, len(numbers) + 1)]
+    return numbers if counts_from_one or not has_hash_signs else {}
 
 
-def _row_names(rows: Sequence[dict[int, Line]]) -> dict[str, int]:
-    """Name → row, for first cells such as ``A1``."""
+def _index_rows_by_name(rows: Sequence[dict[int, Line]]) -> dict[str, int]:
+    """Map each name in the first column, such as ``A1``, in lower case to the index of its row."""
     cells = (row[0].text.strip().lower() if 0 in row else "" for row in rows)
-    return {one: nth for nth, one in enumerate(cells) if _NAME.fullmatch(one)}
+    return {text: row_index for row_index, text in enumerate(cells) if _ROW_NAME.fullmatch(text)}
 
 
-def _issue_column(
-    header: dict[int, str], rows: Sequence[dict[int, list[Named]]], others: set[int]
+def _find_issue_column(
+    header: dict[int, str],
+    rows: Sequence[dict[int, list[MentionWithRole]]],
+    excluded_columns: set[int],
 ) -> int:
-    """The column of issues: the first so headed, else the first with an item in most rows; -1 if there is none."""
-    filled = Counter(at for row in rows for at in row if any(role in _OWN for _, role in row[at]))
+    """Return the index of the column that holds each row's own issue, or -1 if there is none.
+
+    Of the columns with items, it is the first with a header such as "Issue", or else the first that has an
+    item in at least half of the rows.
+    """
+    item_counts = Counter(
+        column_index
+        for row in rows
+        for column_index in row
+        if any(role in _OWN_ITEM_ROLES for _, role in row[column_index])
+    )
     columns = [
-        at for at in sorted(filled.keys() - others) if not _REMARKS.search(header.get(at, ""))
+        column_index
+        for column_index in sorted(item_counts.keys() - excluded_columns)
+        if not _REMARK_HEADER.search(header.get(column_index, ""))
     ]
-    called = (at for at in columns if _ISSUES.search(header.get(at, "")))
-    return next(called, next((at for at in columns if 2 * filled[at] >= len(rows)), -1))
+    issue_headed_columns = (
+        column_index
+        for column_index in columns
+        if _ISSUE_HEADER.search(header.get(column_index, ""))
+    )
+    return next(
+        issue_headed_columns,
+        next(
+            (
+                column_index
+                for column_index in columns
+                if 2 * item_counts[column_index] >= len(rows)
+            ),
+            -1,
+        ),
+    )
 
 
-def _bare(cell: Line) -> list[str]:
-    """The row numbers or names in a cell that contains nothing else: ``1, 2``, ``1-3`` or ``A1``."""
+def _read_bare_row_references(cell: Line) -> list[str]:
+    """Return the row numbers or names in a cell that contains nothing else, such as ``1, 2``, ``1-3`` or ``A1``."""
 
-    def spelled(ends: re.Match[str]) -> str:
+    def expand_range(ends: re.Match[str]) -> str:
         return " ".join(map(str, range(int(ends[1]), int(ends[2]) + 1)))
 
-    words = _RANGE.sub(spelled, cell.text.lower()).replace(",", " ").split()
-    return words if all(one.isdecimal() or _NAME.fullmatch(one) for one in words) else []
+    words = _NUMBER_RANGE.sub(expand_range, cell.text.lower()).replace(",", " ").split()
+    return words if all(word.isdecimal() or _ROW_NAME.fullmatch(word) for word in words) else []

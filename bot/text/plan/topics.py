@@ -1,87 +1,121 @@
-"""Follows the headings and labels above a line, which say whether it is work."""
+"""Tracks the headings and labels above a line of a plan, whose topics say whether the line is work."""
 
 from functools import cached_property
 
 from bot.text import headings
-from bot.text.entries import Counts
-from bot.text.headings import Topic, topic_of
+from bot.text.entries import CountsAsWork
+from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.markdown.document import Line
-from bot.text.markdown.lists import is_introduction
-from bot.text.markdown.reader import LENGTH_LIMIT
+from bot.text.markdown.lists import is_list_introduction
+from bot.text.markdown.reader import MAX_SOURCE_CHARS
 
-LABEL = 7
-"""The level of a line that introduces a list, below those of headings."""
-PLAIN = {
-    Topic.WORK: Counts.EVERYWHERE,
-    Topic.PLAN: Counts.IN_MASTERS,
-    Topic.MAYBE_WORK: Counts.IN_MASTERS,
-    Topic.SCOPE: Counts.IN_MASTERS,
-    Topic.STUCK: Counts.IN_MASTERS,
+LABEL_LEVEL = 7
+"""The nesting level of a line that introduces a list. It is deeper than the level of any heading."""
+PLAIN_ENTRY_COUNTS_BY_TOPIC = {
+    HeadingTopic.WORK: CountsAsWork.EVERYWHERE,
+    HeadingTopic.PLAN: CountsAsWork.IN_MASTERS,
+    HeadingTopic.MAYBE_WORK: CountsAsWork.IN_MASTERS,
+    HeadingTopic.SCOPE: CountsAsWork.IN_MASTERS,
+    HeadingTopic.STUCK: CountsAsWork.IN_MASTERS,
 }
-_WEAKER_THAN_WORK = (Topic.PLAN, Topic.MAYBE_WORK, Topic.SCOPE)
+"""For each topic, where an entry without a checkbox counts as work."""
+_WEAKER_THAN_WORK = (HeadingTopic.PLAN, HeadingTopic.MAYBE_WORK, HeadingTopic.SCOPE)
 
 
 def introduces_criteria(line: Line, source: str) -> bool:
-    return is_introduction(line, source) and topic_of(line.text) is Topic.CRITERIA
+    """Return whether ``line`` is a label such as "Acceptance criteria:"."""
+    return (
+        is_list_introduction(line, source) and classify_heading(line.text) is HeadingTopic.CRITERIA
+    )
 
 
-class Topics:
+class TopicTracker:
+    """Keeps the topics of the headings and labels that are open while a text is read line by line."""
+
     def __init__(self, source: str) -> None:
         self._source = source
-        self._open: list[tuple[int, Topic]] = []
-        """(level, topic) of the open headings, followed by the lines that introduce the current list."""
+        self._open_topics: list[tuple[int, HeadingTopic]] = []
+        """The level and topic of each open heading, followed by those of the lines that introduce the current list."""
         self.lead_in = ""
-        """The last heading or line outside a list."""
+        """The text of the latest heading or line outside a list."""
 
-    def enter(self, level: int, line: Line) -> None:
-        """Open the heading or label ``line``."""
-        self._open.append((level, self._topic_of(line)))
+    def open_heading(self, level: int, line: Line) -> None:
+        """Open the heading or label ``line``, so that its topic applies to the lines that follow."""
+        self._open_topics.append((level, self._classify_line(line)))
 
-    def _topic_of(self, line: Line) -> Topic:
-        topic = topic_of(line.text)
-        return Topic.EXCLUDED if topic is Topic.STUCK and not self._is_board else topic
+    def _classify_line(self, line: Line) -> HeadingTopic:
+        """Return the topic of ``line``. "Blocked" can list work only if the text is a status board."""
+        topic = classify_heading(line.text)
+        return (
+            HeadingTopic.EXCLUDED
+            if topic is HeadingTopic.STUCK and not self._is_status_board
+            else topic
+        )
 
     @cached_property
-    def _is_board(self) -> bool:
-        return headings.is_board(self._source[:LENGTH_LIMIT])
+    def _is_status_board(self) -> bool:
+        return headings.is_status_board(self._source[:MAX_SOURCE_CHARS])
 
     @property
-    def current(self) -> Topic:
-        """The topic of the nearest heading, unless a line before the list has one."""
-        found = Topic.OTHER
-        for level, topic in self._open:
-            if found is Topic.CRITERIA and topic not in (Topic.WORK, Topic.EXCLUDED):
-                continue  # It names a group of criteria.
-            weaker = topic is Topic.OTHER or (found is Topic.WORK and topic in _WEAKER_THAN_WORK)
-            if not (weaker and level >= LABEL):
-                found = topic
-        return found
-
-    def count_plain_entry(self, *, sure: bool) -> Counts:
-        """Where an entry without a checkbox counts. ``sure``: it begins with an item, or names none.
-
-        A sure entry also counts in a master issue if its list has no topic: in a text without headings, and under a
-        heading such as "Backend" inside "Tasks".
+    def current_topic(self) -> HeadingTopic:
+        """The topic that applies to the current line: that of the nearest heading, unless a label before the
+        list has its own.
         """
-        if (topic := self.current) is not Topic.OTHER:
-            return PLAIN.get(topic, Counts.NOWHERE)
-        above = [one for level, one in self._open if level < LABEL]
-        outer = next((one for one in reversed(above) if one is not Topic.OTHER), None)
-        unsaid = not above or outer is Topic.WORK
-        return Counts.IN_MASTERS if sure and unsaid else Counts.NOWHERE
+        effective_topic = HeadingTopic.OTHER
+        for level, topic in self._open_topics:
+            if effective_topic is HeadingTopic.CRITERIA and topic not in (
+                HeadingTopic.WORK,
+                HeadingTopic.EXCLUDED,
+            ):
+                continue  # It names a group of criteria.
+            is_weaker = topic is HeadingTopic.OTHER or (
+                effective_topic is HeadingTopic.WORK and topic in _WEAKER_THAN_WORK
+            )
+            if not (is_weaker and level >= LABEL_LEVEL):
+                effective_topic = topic
+        return effective_topic
 
-    def leave(self, level: int) -> None:
-        """Close the headings and labels of this ``level`` and below."""
-        while self._open and self._open[-1][0] >= level:
-            self._open.pop()
+    def classify_plain_entry(self, *, is_unambiguous: bool) -> CountsAsWork:
+        """Return where an entry without a checkbox counts as work, if it stands at the current line.
 
-    def is_citing(self, *, explicit: bool) -> bool:
-        """Whether an entry here is no sign of a plan. ``explicit``: its own form says that it tracks an item."""
-        topic = self.current
-        if topic is Topic.WORK:
+        ``is_unambiguous`` says that the entry begins with an item or mentions none. Such an entry also counts
+        in a master issue if its list has no topic: in a text without headings, and under a heading such as
+        "Backend" inside "Tasks".
+        """
+        if (topic := self.current_topic) is not HeadingTopic.OTHER:
+            return PLAIN_ENTRY_COUNTS_BY_TOPIC.get(topic, CountsAsWork.NOWHERE)
+        heading_topics = [
+            heading_topic for level, heading_topic in self._open_topics if level < LABEL_LEVEL
+        ]
+        outer_topic = next(
+            (
+                heading_topic
+                for heading_topic in reversed(heading_topics)
+                if heading_topic is not HeadingTopic.OTHER
+            ),
+            None,
+        )
+        may_be_work = not heading_topics or outer_topic is HeadingTopic.WORK
+        return CountsAsWork.IN_MASTERS if is_unambiguous and may_be_work else CountsAsWork.NOWHERE
+
+    def close_headings(self, level: int) -> None:
+        """Close the headings and labels that have this ``level`` or a deeper one."""
+        while self._open_topics and self._open_topics[-1][0] >= level:
+            self._open_topics.pop()
+
+    def is_entry_a_citation(self, *, explicit: bool) -> bool:
+        """Return whether an entry at the current line may merely cite its items, and so is no sign that the
+        text is a plan.
+
+        ``explicit`` says that the entry's own form shows that it tracks an item.
+        """
+        topic = self.current_topic
+        if topic is HeadingTopic.WORK:
             return False
-        if any(outer in (Topic.SCOPE, Topic.REMARKS) for _, outer in self._open):
+        if any(
+            outer in (HeadingTopic.SCOPE, HeadingTopic.REMARKS) for _, outer in self._open_topics
+        ):
             return True
         if headings.introduces_citations(self.lead_in):
             return True
-        return not explicit and topic is not Topic.PLAN
+        return not explicit and topic is not HeadingTopic.PLAN

@@ -1,1 +1,1 @@
-"""What a sentence, label or table says of the items that it names."""
+"""Determines which relation a sentence, label or table states for the items that it mentions."""

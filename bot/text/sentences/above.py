@@ -1,32 +1,41 @@
-"""What a heading, or a line before a list, says of the items below it."""
+"""Determines which relation a heading, or a line that introduces a list, states for the items below it."""
 
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 
-from bot.text.address import whole_row
-from bot.text.headings import Topic, topic_of
+from bot.text.address import find_line_bounds
+from bot.text.headings import HeadingTopic, classify_heading
 from bot.text.markdown.document import Block, Line
-from bot.text.mentions import most_mentions
-from bot.text.phrases import NEEDED, NEEDS, VAGUE
+from bot.text.mentions import count_possible_mentions
+from bot.text.phrases import MEANS_BLOCKS, MEANS_DEPENDS_ON, VAGUE_LABELS
 from bot.text.relations import Grammar, RelationWord
-from bot.text.sentences.groups import ONE_OF, Named
-from bot.text.sentences.labels import label
-from bot.text.sentences.tokens import tokens
-from bot.text.sentences.word_lists import NOT, OPTIONS, OTHERWISE, RETRACTED, SELF, WAITING
+from bot.text.sentences.groups import ONE_OF, GroupedLine
+from bot.text.sentences.labels import parse_label
+from bot.text.sentences.tokens import tokenize
+from bot.text.sentences.word_lists import (
+    DEMONSTRATIVES,
+    NEGATIONS,
+    NON_DEPENDENCY_WORDS,
+    OPTION_NOUNS,
+    RETRACTION_WORDS,
+    WAITING_WORDS,
+)
 from bot.vocabulary import Relation
 
-LONGEST_LABEL = 120
-"""Code points of a line that may be a label, at most."""
+MAX_LIST_LABEL_CHARS = 120
+"""The maximum length, in code points, of a line that can be a label."""
 
-_ONE_OF = re.compile(rf"{ONE_OF}|\beither\b", re.IGNORECASE)
-_COUNTED = re.compile(r"(?:\w{1,2}[).]|[•–])\s")
-"""The beginning of a list entry that Markdown does not recognise."""
-_LABEL_WORDS = 3
-"""A line with more words is a sentence, and so is one that points to its list."""
-_POINTING = frozenset(("these", "following", "below", "ces", "ceux", "suivants", "dessous"))
-_DEMANDING = frozenset(("must", "first", "before"))
-"""With one of these, "Related work" still leads into blockers."""
+_ONE_OF_OR_EITHER = re.compile(rf"{ONE_OF}|\beither\b", re.IGNORECASE)
+_INFORMAL_LIST_MARKER = re.compile(r"(?:\w{1,2}[).]|[•–])\s")
+"""Matches the beginning of a list entry that Markdown does not recognise, such as ``a)`` or ``•``."""
+_MAX_LABEL_WORDS = 3
+"""The maximum number of words in a label. A longer line is a sentence, and so is a line that points to its list."""
+_LIST_POINTER_WORDS = frozenset(
+    ("these", "following", "below", "ces", "ceux", "suivants", "dessous")
+)
+_REQUIREMENT_WORDS = frozenset(("must", "first", "before"))
+"""Words with which a line that begins like "Related work" still introduces blockers."""
 _NO_BLOCKERS = re.compile(
     r"^(?:none|nothing|n / a|no|aucune?|rien|neant)(?: \w+){0,3}(?: [^\w:]|$)"
     r"|\b(?:no longer|no[nt]?|t|nothing|used to|previously|pas|plus)(?: an?| be| hard| strictly)* "
@@ -35,137 +44,187 @@ _NO_BLOCKERS = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class Over:
-    """What a label says of the entries below it. ``either``: not 0 if one of them is enough.
-
-    Without a ``word`` it weakens their statements: ``Options:`` makes them guesses, ``Removed:`` (``void``) drops them.
-    """
+class ListLabel:
+    """The relation that a heading or label states for the entries below it."""
 
     word: RelationWord | None
+    """The stated relation. If it is None, the label only weakens the entries' own statements: ``Options:``
+    makes them guesses.
+    """
     vague: bool = False
+    """Whether the list may hold other things than items, such as packages, so that only references count."""
     either: int = 0
+    """A nonzero number that groups the entries as alternatives if one of them is enough, and otherwise 0."""
     sure: bool = True
+    """Whether the relation is a statement, and not only a guess."""
     void: bool = False
+    """Whether the label cancels the entries' own statements, as ``Removed:`` does."""
 
 
 @dataclass(slots=True)
-class Above:
-    """Tracks the label above the current line. Lines are passed in one after the other."""
+class ListLabelTracker:
+    """Tracks the label that applies to the current line. The lines of a text are passed in one after the other."""
 
     grammar: Grammar
-    _heading: Over | None = None
-    _line: tuple[int, Over | None] | None = None
-    """The depth of the line before a list, and what it says."""
-    _end: int = -9
-    _depth: int = 0
-    _outer: tuple[int, Over | None] = (0, None)
-    """The level of the last heading that is about dependencies, and what it says."""
-    _child: int | None = None
+    _heading_label: ListLabel | None = None
+    _lead_in: tuple[int, ListLabel | None] | None = None
+    """The depth of the line that introduces the current list, and what that line states."""
+    _previous_end: int = -9
+    _previous_depth: int = 0
+    _dependency_heading: tuple[int, ListLabel | None] = (0, None)
+    """The level of the latest heading that is about dependencies, and what that heading states."""
+    _item_entry_depth: int | None = None
     """The depth of the enclosing entry, if that began with an item."""
-    _awaited: Over | None = None
+    _pending_blocker_label: ListLabel | None = None
     """A label such as "Blocked by" whose list has not begun yet."""
 
-    def over(self, named: Named, source: str) -> Over | None:
-        """What is said of the items of a line."""
-        line = named.line
+    def advance_to_line(self, parsed_line: GroupedLine, source: str) -> ListLabel | None:
+        """Move on to the next line, and return the label that applies to its items, or None."""
+        line = parsed_line.line
         if line.block is Block.HEADING:
-            self._below(line, source, named=bool(named.groups))
+            self._enter_heading(line, source, has_items=bool(parsed_line.groups))
             return None
-        nested = self._child is not None and line.depth > self._child
-        if not nested:
-            self._child = line.depth if line.depth and named.opens and named.names else None
-        context = self._over(named, source)
-        if nested and context is None:
-            context = Over(None)
-        if context is None or context.word or _is_in_list(line, source):
-            return context
+        is_nested = self._item_entry_depth is not None and line.depth > self._item_entry_depth
+        if not is_nested:
+            self._item_entry_depth = (
+                line.depth
+                if line.depth and parsed_line.starts_with_item and parsed_line.has_mention
+                else None
+            )
+        list_label = self._advance_to_body_line(parsed_line, source)
+        if is_nested and list_label is None:
+            list_label = ListLabel(None)
+        if list_label is None or list_label.word or _is_in_list(line, source):
+            return list_label
         return None
 
-    def _below(self, heading: Line, source: str, *, named: bool) -> None:
-        level = source.count("#", whole_row(source, heading.start)[0], heading.start)
-        context = None if named else _read_label(heading, self.grammar)
-        if context is not None and context.word == NEEDS:
-            self._outer = (level, context)
-        elif level <= self._outer[0]:
-            self._outer = (0, None)
-        elif context is None and not named:
-            context = _continued(self._outer[1], heading)
-        self._heading = context
-        self._line = None
-        self._child = None
-        self._awaited = context if _names_blockers(context) else None
+    def _enter_heading(self, heading: Line, source: str, *, has_items: bool) -> None:
+        """Begin the section below ``heading``, and record what the heading states for the items in it."""
+        level = source.count("#", find_line_bounds(source, heading.start)[0], heading.start)
+        list_label = None if has_items else _parse_list_label(heading, self.grammar)
+        if list_label is not None and list_label.word == MEANS_DEPENDS_ON:
+            self._dependency_heading = (level, list_label)
+        elif level <= self._dependency_heading[0]:
+            self._dependency_heading = (0, None)
+        elif list_label is None and not has_items:
+            list_label = _inherit_heading_label(self._dependency_heading[1], heading)
+        self._heading_label = list_label
+        self._lead_in = None
+        self._item_entry_depth = None
+        self._pending_blocker_label = list_label if _is_blocker_label(list_label) else None
 
-    def _over(self, named: Named, source: str) -> Over | None:
-        line = named.line
+    def _advance_to_body_line(self, parsed_line: GroupedLine, source: str) -> ListLabel | None:
+        """Update the labels for a line that is not a heading. If the line has items, return the label that
+        applies to them.
+        """
+        line = parsed_line.line
         if not line.text.strip(" \x02"):
             return None
-        follows = source[max(0, self._end) : line.start] in ("\n", "\r\n") or _COUNTED.match(
-            line.text
+        is_adjacent = source[max(0, self._previous_end) : line.start] in (
+            "\n",
+            "\r\n",
+        ) or _INFORMAL_LIST_MARKER.match(line.text)
+        continues_list = is_adjacent or (
+            self._previous_depth == line.depth and self._continues_dependency_list(parsed_line)
         )
-        goes_on = follows or (self._depth == line.depth and self._goes_on(named))
-        self._end = line.end
-        self._depth = line.depth
-        if self._line is not None and line.depth <= self._line[0] and not goes_on:
-            self._line = None
-        if named.groups:
-            if line.depth or named.opens or self._awaited is not self._heading:
-                self._awaited = None
-            return self.label()
-        context = self._read_lead_in(line)
-        if context is not None:
-            self._line = (line.depth, context)
-        elif self._line is None or line.depth <= self._line[0]:
-            introduces = line.text.rstrip().endswith(":")
-            self._line = (line.depth, _continued(self._heading, line)) if introduces else None
+        self._previous_end = line.end
+        self._previous_depth = line.depth
+        if self._lead_in is not None and line.depth <= self._lead_in[0] and not continues_list:
+            self._lead_in = None
+        if parsed_line.groups:
+            if (
+                line.depth
+                or parsed_line.starts_with_item
+                or self._pending_blocker_label is not self._heading_label
+            ):
+                self._pending_blocker_label = None
+            return self.get_current_label()
+        list_label = self._read_lead_in(line)
+        if list_label is not None:
+            self._lead_in = (line.depth, list_label)
+        elif self._lead_in is None or line.depth <= self._lead_in[0]:
+            introduces_list = line.text.rstrip().endswith(":")
+            self._lead_in = (
+                (line.depth, _inherit_heading_label(self._heading_label, line))
+                if introduces_list
+                else None
+            )
         return None
 
-    def _read_lead_in(self, line: Line) -> Over | None:
-        """Return what a line without items says of the list below it.
+    def _read_lead_in(self, line: Line) -> ListLabel | None:
+        """Return what a line without items states for the list below it.
 
         Between "Blocked by" and its first list, only another label or a denial changes what the list means.
         """
-        own = _read_label(line, self.grammar)
-        awaited = self._awaited
-        under_heading = awaited is self._heading
-        if awaited is None or line.depth or _sets_aside(line, own, under_heading=under_heading):
-            self._awaited = own if _names_blockers(own) and not line.depth else None
-            return own
+        own_label = _parse_list_label(line, self.grammar)
+        pending_label = self._pending_blocker_label
+        under_heading = pending_label is self._heading_label
+        if (
+            pending_label is None
+            or line.depth
+            or _cancels_blocker_label(line, own_label, under_heading=under_heading)
+        ):
+            self._pending_blocker_label = (
+                own_label if _is_blocker_label(own_label) and not line.depth else None
+            )
+            return own_label
         if not under_heading:
-            self._awaited = None  # Unlike a heading, a line has no section that could end.
-        return replace(awaited, either=line.start + 1) if _ONE_OF.search(line.text) else awaited
+            self._pending_blocker_label = (
+                None  # Unlike a heading, a line has no section that could end.
+            )
+        return (
+            replace(pending_label, either=line.start + 1)
+            if _ONE_OF_OR_EITHER.search(line.text)
+            else pending_label
+        )
 
-    def _goes_on(self, named: Named) -> bool:
-        """Whether a paragraph is one more value of ``Depends on:``: it begins with items, and is not a sentence."""
-        over = self.label()
-        if over is None or over.word != NEEDS or not named.opens:
+    def _continues_dependency_list(self, parsed_line: GroupedLine) -> bool:
+        """Return whether a paragraph is one more value of ``Depends on:``, because it begins with items and
+        is not a sentence.
+        """
+        list_label = self.get_current_label()
+        if (
+            list_label is None
+            or list_label.word != MEANS_DEPENDS_ON
+            or not parsed_line.starts_with_item
+        ):
             return False
-        end = named.groups[0].end
-        return not named.line.text[end : end + 9].lstrip(" ,'’")[:1].isalpha()
+        end = parsed_line.groups[0].end
+        return not parsed_line.line.text[end : end + 9].lstrip(" ,'’")[:1].isalpha()
 
-    def label(self) -> Over | None:
-        """What is said of the items of a table at this place."""
-        return self._line[1] if self._line is not None else self._heading
+    def get_current_label(self) -> ListLabel | None:
+        """Return the label that applies at this point, for example to a table: that of the introducing line,
+        or else the heading's.
+        """
+        return self._lead_in[1] if self._lead_in is not None else self._heading_label
 
 
-def _read_label(line: Line, grammar: Grammar) -> Over | None:
-    if len(line.text) > LONGEST_LABEL:
+def _parse_list_label(line: Line, grammar: Grammar) -> ListLabel | None:
+    """Return what ``line`` states as the label of a list, or None if it states nothing."""
+    if len(line.text) > MAX_LIST_LABEL_CHARS:
         return None
-    words = tokens(line.text)
-    plain = [one.word for one in words if one.word.isalpha()]
-    word = label(words, grammar)
-    if 0 < len(plain) <= 2 and (line.block is Block.HEADING or words[-1].word == ":"):
-        if plain[0] in RETRACTED and (len(plain) == 1 or plain[1] in VAGUE):
-            return Over(None, void=True) if line.block is not Block.HEADING else None
-        if plain[-1] in OPTIONS:
-            return Over(None)
-    if word is None or word.relation is Relation.CLOSES:
+    words = tokenize(line.text)
+    plain_words = [token.word for token in words if token.word.isalpha()]
+    meaning = parse_label(words, grammar)
+    if 0 < len(plain_words) <= 2 and (line.block is Block.HEADING or words[-1].word == ":"):
+        if plain_words[0] in RETRACTION_WORDS and (
+            len(plain_words) == 1 or plain_words[1] in VAGUE_LABELS
+        ):
+            return ListLabel(None, void=True) if line.block is not Block.HEADING else None
+        if plain_words[-1] in OPTION_NOUNS:
+            return ListLabel(None)
+    if meaning is None or meaning.relation is Relation.CLOSES:
         return None
-    either = line.start + 1 if _ONE_OF.search(line.text) else 0
-    return Over(word, line.folded or not VAGUE.isdisjoint(plain), either)
+    alternatives_id = line.start + 1 if _ONE_OF_OR_EITHER.search(line.text) else 0
+    return ListLabel(
+        meaning, line.folded or not VAGUE_LABELS.isdisjoint(plain_words), alternatives_id
+    )
 
 
-def drop_lead_ins(lines: Iterable[Line], grammar: Grammar) -> Iterator[Line]:
-    """Leave out the sentences between "Blocked by" and its list, so that a plan takes none for a label of work."""
+def drop_blocker_lead_ins(lines: Iterable[Line], grammar: Grammar) -> Iterator[Line]:
+    """Yield ``lines`` without the sentences between "Blocked by" and its list, so that a plan takes none of
+    them for a label of work.
+    """
     previous: Line | None = None
     for line in lines:
         if previous is None or not _leads_into_blockers(previous, line, grammar):
@@ -176,60 +235,94 @@ def drop_lead_ins(lines: Iterable[Line], grammar: Grammar) -> Iterator[Line]:
 
 
 def _leads_into_blockers(previous: Line, line: Line, grammar: Grammar) -> bool:
+    """Return whether ``line`` is a sentence between the label ``previous``, such as "Blocked by", and its list."""
     if (
         previous.depth
         or line.depth
         or line.block is Block.HEADING
         or line.anchors
-        or most_mentions(line.text)
+        or count_possible_mentions(line.text)
     ):
         return False
-    if most_mentions(previous.text) or not _names_blockers(_read_label(previous, grammar)):
+    if count_possible_mentions(previous.text) or not _is_blocker_label(
+        _parse_list_label(previous, grammar)
+    ):
         return False
-    own = _read_label(line, grammar)
-    return not _sets_aside(line, own, under_heading=previous.block is Block.HEADING)
+    own_label = _parse_list_label(line, grammar)
+    return not _cancels_blocker_label(
+        line, own_label, under_heading=previous.block is Block.HEADING
+    )
 
 
-def _names_blockers(over: Over | None) -> bool:
-    """Whether a label surely lists blockers. "Dependencies" may also list packages, or what waits for this item."""
-    return over is not None and over.word == NEEDS and over.sure and not over.vague
+def _is_blocker_label(list_label: ListLabel | None) -> bool:
+    """Return whether a label certainly introduces blockers. "Dependencies" may also list packages, or what
+    waits for this item.
+    """
+    return (
+        list_label is not None
+        and list_label.word == MEANS_DEPENDS_ON
+        and list_label.sure
+        and not list_label.vague
+    )
 
 
-def _sets_aside(line: Line, own: Over | None, *, under_heading: bool) -> bool:
-    """Whether ``line`` denies that blockers follow, or is a label for something else. ``own``: its meaning as one."""
-    words = [token.word for token in tokens(line.text[: 3 * LONGEST_LABEL])]
+def _cancels_blocker_label(line: Line, own_label: ListLabel | None, *, under_heading: bool) -> bool:
+    """Return whether ``line`` denies that blockers follow, or is a label for something else.
+
+    ``own_label`` is what the line means if it is read as a label.
+    """
+    words = [token.word for token in tokenize(line.text[: 3 * MAX_LIST_LABEL_CHARS])]
     # "This also blocks:" reverses the list, and "These issues are blocking:" does not.
-    about_this = _POINTING.isdisjoint(words[:2]) or not SELF.isdisjoint(words)
-    reverses = own is not None and own.word == NEEDED and about_this
+    about_this = _LIST_POINTER_WORDS.isdisjoint(words[:2]) or not DEMONSTRATIVES.isdisjoint(words)
+    reverses = own_label is not None and own_label.word == MEANS_BLOCKS and about_this
     if reverses or _NO_BLOCKERS.search(" ".join(words)):
         return True
     cites = words[:1] == ["related"] or words[:2] in (["see", "also"], ["voir", "aussi"])
-    if cites and _DEMANDING.isdisjoint(words):
+    if cites and _REQUIREMENT_WORDS.isdisjoint(words):
         return True
-    if sum(word.isalnum() for word in words) > _LABEL_WORDS or not _POINTING.isdisjoint(words):
+    if sum(
+        word.isalnum() for word in words
+    ) > _MAX_LABEL_WORDS or not _LIST_POINTER_WORDS.isdisjoint(words):
         return False
-    remarks = topic_of(line.text) in (Topic.EXCLUDED, Topic.REMARKS)
-    return not under_heading or own is not None or remarks or not OTHERWISE.isdisjoint(words)
+    is_remark_label = classify_heading(line.text) in (HeadingTopic.EXCLUDED, HeadingTopic.REMARKS)
+    return (
+        not under_heading
+        or own_label is not None
+        or is_remark_label
+        or not NON_DEPENDENCY_WORDS.isdisjoint(words)
+    )
 
 
 def _is_in_list(line: Line, source: str) -> bool:
-    """Whether ``line`` has a list mark or is indented. Markdown also takes an unindented line into the entry above."""
-    return whole_row(source, line.start)[0] < line.start or bool(_COUNTED.match(line.text))
+    """Return whether ``line`` has a list marker or is indented.
+
+    The depth of the line does not show this, since Markdown also joins an unindented line to the entry above.
+    """
+    return find_line_bounds(source, line.start)[0] < line.start or bool(
+        _INFORMAL_LIST_MARKER.match(line.text)
+    )
 
 
-def _continued(heading: Over | None, line: Line) -> Over | None:
-    """What a heading still says after a sentence that introduces the list, or after the name of a group."""
-    if heading is None or heading.word is None:
-        return heading
-    plain = {one.word for one in tokens(line.text[: 3 * LONGEST_LABEL])}
-    if not plain.isdisjoint(OTHERWISE):
+def _inherit_heading_label(heading_label: ListLabel | None, line: Line) -> ListLabel | None:
+    """Return what a heading still states for a list after ``line``, which is an introducing sentence or the
+    name of a group.
+    """
+    if heading_label is None or heading_label.word is None:
+        return heading_label
+    words = {token.word for token in tokenize(line.text[: 3 * MAX_LIST_LABEL_CHARS])}
+    if not words.isdisjoint(NON_DEPENDENCY_WORDS):
         return None
-    if heading.word == NEEDS and not plain.isdisjoint(WAITING):
-        denied = not plain.isdisjoint(NOT) and plain.isdisjoint(
+    if heading_label.word == MEANS_DEPENDS_ON and not words.isdisjoint(WAITING_WORDS):
+        is_negated = not words.isdisjoint(NEGATIONS) and words.isdisjoint(
             ("until", "before", "avant", "tant")
         )
-        either = line.start + 1 if _ONE_OF.search(line.text) else heading.either
-        return None if denied else replace(heading, either=either)
-    if not plain.isdisjoint(NOT) or topic_of(line.text) in (Topic.EXCLUDED, Topic.REMARKS):
+        alternatives_id = (
+            line.start + 1 if _ONE_OF_OR_EITHER.search(line.text) else heading_label.either
+        )
+        return None if is_negated else replace(heading_label, either=alternatives_id)
+    if not words.isdisjoint(NEGATIONS) or classify_heading(line.text) in (
+        HeadingTopic.EXCLUDED,
+        HeadingTopic.REMARKS,
+    ):
         return None
-    return replace(heading, sure=heading.word != NEEDS and len(plain) <= 6)
+    return replace(heading_label, sure=heading_label.word != MEANS_DEPENDS_ON and len(words) <= 6)

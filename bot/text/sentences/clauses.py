@@ -1,53 +1,65 @@
-"""Finds the relation that a sentence states between the text's own item and the items that it names.
+"""Finds the relation that a sentence states between the text's own item and the items that it mentions.
 
-It is a statement if the own item is the subject, named or implied, and the items are the direct object; or the other
-way round. With another noun between, or with an unclear subject, it is a guess. Questions, conditions, negations,
-quoted and retracted words and the past state nothing. Pure, and bounded: only nearby words are read.
+The relation is a statement if the own item is the subject, named or implied, and the mentioned items are the
+direct object, or the other way round. With another noun in between, or with an unclear subject, it is a
+guess. Questions, conditions, negations, quoted or retracted words and the past tense state nothing. The
+functions are pure and bounded: they read only nearby words.
 """
 
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from bot.frozen import dataclass
-from bot.text.phrases import CLOSES, CREDITING, EVERYDAY, LABELS, NEEDS, PARTS
+from bot.text.phrases import (
+    AMBIGUOUS_PHRASES,
+    CREDIT_PHRASES,
+    MEANS_CLOSES,
+    MEANS_CONTAINS,
+    MEANS_DEPENDS_ON,
+    RELATION_LABELS,
+)
 from bot.text.relations import Grammar, RelationWord
 from bot.text.sentences import constructions
-from bot.text.sentences.objects import Phrase, is_whole, phrase_before
-from bot.text.sentences.parents import read_kinship
-from bot.text.sentences.subjects import Subject, clause_of, subject_of
-from bot.text.sentences.tokens import ITEM, Naming, Token
+from bot.text.sentences.objects import PhraseMatch, find_phrase_before_items, refers_to_whole_items
+from bot.text.sentences.parents import parse_parent_or_child_relation
+from bot.text.sentences.subjects import Subject, classify_subject, extract_last_clause
+from bot.text.sentences.tokens import ITEM, ReferenceStyle, Token
 from bot.text.sentences.word_lists import (
     ARTICLES,
-    BEFORE,
     CONDITIONS,
-    DENIED,
-    ENDS,
+    DEMONSTRATIVES,
+    DENIAL_WORDS,
     FILLERS,
-    NOT,
-    ORDER,
-    PAST,
-    POINTERS,
-    QUESTIONS,
-    RETRACTED,
-    SELF,
-    TAGS,
-    UNSURE,
+    HYPOTHETICAL_WORDS,
+    LABEL_SEPARATORS,
+    NEGATIONS,
+    ORDERING_WORDS,
+    PAST_TENSE_WORDS,
+    QUESTION_OPENERS,
+    RETRACTION_WORDS,
+    SENTENCE_ENDS,
+    TAG_QUESTION_OPENERS,
+    UNTIL_WORDS,
     VERBS,
 )
 from bot.vocabulary import Relation
 
-REACH = 40
-"""How many words on either side of the items are read."""
+MAX_CONTEXT_WORDS = 40
+"""The number of words that are read on either side of the items."""
 
-_NO_ITEM = (Naming.LOOKALIKE, Naming.ADDRESS)
-"""These count as ordinary nouns, unless a phrase refers to them."""
-_WHOLE_ITEM = (Naming.PLAIN, Naming.WORDED)
-_DUPLICATES = RelationWord(Relation.DUPLICATES)
-_COMPLEMENTS = frozenset(("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a"))
-_CLOSING = frozenset(("closes", "fixes", "resolves", "corrige", "ferme"))
-_REBASED = frozenset(("rebased", "rebasing"))
-_PROPOSED = frozenset(("can", "should", "to"))
-_BEFORE_OBJECT = frozenset(
+_NON_ITEM_NAMINGS = (ReferenceStyle.LOOKALIKE, ReferenceStyle.ADDRESS)
+"""The kinds of reference that are no real item. They count as ordinary nouns, unless a relation phrase refers
+to them.
+"""
+_WHOLE_ITEM_NAMINGS = (ReferenceStyle.PLAIN, ReferenceStyle.WORDED)
+_MEANS_DUPLICATES = RelationWord(Relation.DUPLICATES)
+_DEPENDENCY_COMPLEMENTS = frozenset(
+    ("by", "of", "merged", "landed", "shipped", "fusionne", "fusionnee", "a")
+)
+_CLOSING_VERBS = frozenset(("closes", "fixes", "resolves", "corrige", "ferme"))
+_REBASE_WORDS = frozenset(("rebased", "rebasing"))
+_PROPOSAL_WORDS = frozenset(("can", "should", "to"))
+_WORDS_BEFORE_OBJECT = frozenset(
     (
         "to",
         "from",
@@ -69,244 +81,324 @@ _BEFORE_OBJECT = frozenset(
         "comme",
     )
 )
-_OF_A_SUBJECT = (VERBS - {"of", "by", "a"}) | {":", "which", "that", "qui"}
+_WORDS_AFTER_SUBJECT = (VERBS - {"of", "by", "a"}) | {":", "which", "that", "qui"}
 """After an item, these words show that it is the subject of what follows."""
-_NOT_NOW = UNSURE | PAST | DENIED
+_UNSURE_PAST_OR_DENIED_WORDS = HYPOTHETICAL_WORDS | PAST_TENSE_WORDS | DENIAL_WORDS
 _CLOSING_QUOTE = {'"': '"', "“": "”", "«": "»"}
 
 
 @dataclass(frozen=True, slots=True)
-class Stated:
-    """``begin``: where the stating words start in the line. ``sure``: a statement, not a guess."""
+class StatedRelation:
+    """The relation that a sentence or label states, or only suggests, for a list of items."""
 
     word: RelationWord
     begin: int
+    """The position in the line at which the words that state the relation begin."""
     sure: bool = True
+    """Whether the relation is a statement, and not only a guess."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Sentence:
-    """The words before and behind one :data:`ITEM`.
-
-    ``has_subject``: the items named before it in the line have a relation.
-    ``continues``: the sentence follows a semicolon.
-    """
+    """The words of a sentence before and after one token that stands for a list of items."""
 
     before: Sequence[str]
     rest: Sequence[str]
-    naming: Naming
+    """The words after the items."""
+    naming: ReferenceStyle
     has_subject: bool
+    """Whether a relation was found for the items that the line mentions before these."""
     continues: bool
+    """Whether the sentence follows a semicolon."""
 
 
-def stated(words: Sequence[Token], grammar: Grammar) -> Iterator[Stated | None]:
-    """What is said of each :data:`ITEM` of a line, in order; ``None`` if it is only named."""
-    spelt = [one.word for one in words]
-    same = _is_same_and_closed(words, spelt)
-    quoted = _quoted(spelt)
-    first = 0
+def find_stated_relations(
+    words: Sequence[Token], grammar: Grammar
+) -> Iterator[StatedRelation | None]:
+    """Yield the relation that a line states for each of its lists of items, in order, or None for a list that
+    is only mentioned.
+    """
+    spellings = [token.word for token in words]
+    is_duplicate_closure = _closes_as_duplicate(words, spellings)
+    quoted_indices = _find_quoted_indices(spellings)
+    sentence_start = 0
     has_subject = False
-    ends = [nth for nth, word in enumerate(spelt) if word in ENDS and _ends(words, nth)]
-    for last in [*ends, len(words)]:
-        asked = spelt[last : last + 1] == ["?"]
-        continues = spelt[first - 1 : first] == [";"]
-        item_indices = [nth for nth in range(first, last) if spelt[nth] == ITEM]
-        for at in item_indices:
-            begin = max(first, at - REACH)
-            before = spelt[begin:at]
-            rest = spelt[at + 1 : min(last, at + REACH)]
-            found = None
-            if not (asked and _asks(before, rest)) and not (at in quoted and at - 1 in quoted):
-                sentence = _Sentence(before, rest, words[at].naming, has_subject, continues)
-                found = _stated(sentence, words[begin : at + 1], grammar)
-            if same and (found is None or found.word == _DUPLICATES):
-                found = Stated(_DUPLICATES, found.begin if found else words[at].begin)
-            if found is None and words[at].naming in _NO_ITEM:
-                spelt[at] = "x"
+    sentence_ends = [
+        index
+        for index, word in enumerate(spellings)
+        if word in SENTENCE_ENDS and _is_sentence_end(words, index)
+    ]
+    for sentence_end in [*sentence_ends, len(words)]:
+        is_question = spellings[sentence_end : sentence_end + 1] == ["?"]
+        continues = spellings[sentence_start - 1 : sentence_start] == [";"]
+        item_indices = [
+            index for index in range(sentence_start, sentence_end) if spellings[index] == ITEM
+        ]
+        for item_index in item_indices:
+            begin = max(sentence_start, item_index - MAX_CONTEXT_WORDS)
+            before = spellings[begin:item_index]
+            rest = spellings[item_index + 1 : min(sentence_end, item_index + MAX_CONTEXT_WORDS)]
+            relation = None
+            if not (is_question and _is_question_about_relation(before, rest)) and not (
+                item_index in quoted_indices and item_index - 1 in quoted_indices
+            ):
+                sentence = _Sentence(before, rest, words[item_index].naming, has_subject, continues)
+                relation = _find_sentence_relation(sentence, words[begin : item_index + 1], grammar)
+            if is_duplicate_closure and (relation is None or relation.word == _MEANS_DUPLICATES):
+                relation = StatedRelation(
+                    _MEANS_DUPLICATES, relation.begin if relation else words[item_index].begin
+                )
+            if relation is None and words[item_index].naming in _NON_ITEM_NAMINGS:
+                spellings[item_index] = "x"
             else:
-                has_subject = found is not None
-            yield found
-        first = last + 1
+                has_subject = relation is not None
+            yield relation
+        sentence_start = sentence_end + 1
 
 
-def _stated(sentence: _Sentence, words: Sequence[Token], grammar: Grammar) -> Stated | None:
-    """``words``: those before the items, and the items."""
+def _find_sentence_relation(
+    sentence: _Sentence, words: Sequence[Token], grammar: Grammar
+) -> StatedRelation | None:
+    """Return the relation that ``sentence`` states for its items, or None.
+
+    ``words`` are the tokens before the items, followed by the token of the items.
+    """
     before = sentence.before
     rest = sentence.rest
     if _is_conditional(before) or _is_retracted(before):
         return None
-    kinship = read_kinship(before, rest) if sentence.naming in _WHOLE_ITEM else None
-    if kinship is not None and not constructions.is_over(rest):
-        return Stated(kinship, words[0].begin)
-    phrase = phrase_before(before, grammar)
-    ordered = sentence.naming not in _NO_ITEM or not (
-        ORDER.isdisjoint(before) and ORDER.isdisjoint(rest)
+    kinship = (
+        parse_parent_or_child_relation(before, rest)
+        if sentence.naming in _WHOLE_ITEM_NAMINGS
+        else None
     )
-    if ordered and (phrase is None or not phrase.direct):
-        meaning = constructions.stated(before, rest)
+    if kinship is not None and not constructions.says_relation_ended(rest):
+        return StatedRelation(kinship, words[0].begin)
+    phrase = find_phrase_before_items(before, grammar)
+    may_be_construction = sentence.naming not in _NON_ITEM_NAMINGS or not (
+        ORDERING_WORDS.isdisjoint(before) and ORDERING_WORDS.isdisjoint(rest)
+    )
+    if may_be_construction and (phrase is None or not phrase.direct):
+        meaning = constructions.match_construction(before, rest)
         if meaning is not None and (meaning.sure or phrase is None):
-            sure = meaning.sure and sentence.naming is not Naming.ADDRESS
-            return Stated(meaning.word, words[-1].begin, sure)
-    if phrase is None or not _holds(sentence, phrase):
+            is_certain = meaning.sure and sentence.naming is not ReferenceStyle.ADDRESS
+            return StatedRelation(meaning.word, words[-1].begin, is_certain)
+    if phrase is None or not _does_phrase_apply(sentence, phrase):
         return None
-    subject = subject_of(before[: phrase.begin], has_subject=sentence.has_subject)
-    if subject is Subject.UNCLEAR and not phrase.direct and not _is_a_thing(before[: phrase.begin]):
+    subject = classify_subject(before[: phrase.begin], has_subject=sentence.has_subject)
+    if (
+        subject is Subject.UNCLEAR
+        and not phrase.direct
+        and not _may_subject_be_own_topic(before[: phrase.begin])
+    ):
         return None
-    return Stated(phrase.word, words[phrase.begin].begin, _is_sure(sentence, phrase, subject))
+    return StatedRelation(
+        phrase.word, words[phrase.begin].begin, _is_relation_certain(sentence, phrase, subject)
+    )
 
 
-def _holds(sentence: _Sentence, phrase: Phrase) -> bool:
-    """Whether ``phrase`` is true now, and may be said of this item."""
+def _does_phrase_apply(sentence: _Sentence, phrase: PhraseMatch) -> bool:
+    """Return whether ``phrase`` is true at present, and may be about the text's own item."""
     before = sentence.before
     rest = sentence.rest
-    clause = clause_of(before[: phrase.begin])
-    other = constructions.is_of_another(before[: phrase.begin - len(clause)], clause)
-    if other and phrase.word == NEEDS and before[0] in _CLOSING and before.count(ITEM) == 1:
-        other = False  # "Fixes #3 (blocked by #4)": this waits for what the issue waits for
-    passed = (
-        phrase.word in (NEEDS, CLOSES) and not clause and _follows_an_object(before[: phrase.begin])
+    clause = extract_last_clause(before[: phrase.begin])
+    is_about_another_item = constructions.describes_previous_item(
+        before[: phrase.begin - len(clause)], clause
     )
-    if (other and not passed) or _is_denied(clause) or constructions.is_over(rest):
+    if (
+        is_about_another_item
+        and phrase.word == MEANS_DEPENDS_ON
+        and before[0] in _CLOSING_VERBS
+        and before.count(ITEM) == 1
+    ):
+        is_about_another_item = (
+            False  # "Fixes #3 (blocked by #4)": this waits for what the issue waits for
+        )
+    follows_object = (
+        phrase.word in (MEANS_DEPENDS_ON, MEANS_CLOSES)
+        and not clause
+        and _is_last_item_an_object(before[: phrase.begin])
+    )
+    if (
+        (is_about_another_item and not follows_object)
+        or _is_negated_past_or_unsure(clause)
+        or constructions.says_relation_ended(rest)
+    ):
         return False
     if before[phrase.begin : phrase.end] == ["use"] and {"please"}.issuperset(clause):
         return False  # "Use #3 for questions"
-    if _lists_parts(before, phrase):
+    if _introduces_sub_issues(before, phrase):
         return True
     if (
         ITEM in before
-        and not (sentence.has_subject or passed)
+        and not (sentence.has_subject or follows_object)
         and (not clause or clause[0] == "it")
     ):
         return False  # "#3 is late, blocked by #4", "For whoever takes #3: it needs #4"
     if clause:
         return ITEM not in clause and "you" not in clause and "that one" not in " ".join(clause)
-    if not POINTERS.isdisjoint(before[phrase.end :]) or before[phrase.end - 1] in BEFORE:
+    if (
+        not LABEL_SEPARATORS.isdisjoint(before[phrase.end :])
+        or before[phrase.end - 1] in UNTIL_WORDS
+    ):
         return True
-    if not rest or (phrase.word == NEEDS and rest[0] in _COMPLEMENTS):
+    if not rest or (phrase.word == MEANS_DEPENDS_ON and rest[0] in _DEPENDENCY_COMPLEMENTS):
         return True  # "Needs #7 merged"
-    if phrase.word == CLOSES and rest[0] == "by":
+    if phrase.word == MEANS_CLOSES and rest[0] == "by":
         return True  # "Fixes #7 by retrying"
     return rest[0] not in VERBS  # "Part of #7 was merged": the label is the subject
 
 
-def _is_sure(sentence: _Sentence, phrase: Phrase, subject: Subject) -> bool:
+def _is_relation_certain(sentence: _Sentence, phrase: PhraseMatch, subject: Subject) -> bool:
+    """Return whether ``phrase`` clearly states its relation, so that it gives a statement and not a guess."""
     before = sentence.before
     rest = sentence.rest
-    if not phrase.direct or not is_whole(before, rest, phrase) or _is_cited(sentence, phrase):
+    if (
+        not phrase.direct
+        or not refers_to_whole_items(before, rest, phrase)
+        or _lacks_direct_object(sentence, phrase)
+    ):
         return False
-    if _lists_parts(before, phrase):
+    if _introduces_sub_issues(before, phrase):
         return True
-    if list(before[: phrase.begin][-2:]) == [ITEM, "("] and before[0] not in _CLOSING:
+    if list(before[: phrase.begin][-2:]) == [ITEM, "("] and before[0] not in _CLOSING_VERBS:
         return False  # "Follow-up of #3 (depends on #5)" may be said of either
-    if not _REBASED.isdisjoint(clause_of(before)):
+    if not _REBASE_WORDS.isdisjoint(extract_last_clause(before)):
         return False  # it tells what was done, as often after the other was merged as before
-    if before[: phrase.end] == ["as", "part", "of"] and SELF.isdisjoint(rest):
+    if before[: phrase.end] == ["as", "part", "of"] and DEMONSTRATIVES.isdisjoint(rest):
         return False  # "As part of #3, it turned out that"
     wording = " ".join(before[phrase.begin : phrase.end]).removesuffix(" this")
-    if wording not in EVERYDAY:
+    if wording not in AMBIGUOUS_PHRASES:
         return subject is not Subject.UNCLEAR
-    proposed = not _PROPOSED.isdisjoint(clause_of(before[: phrase.begin]))
-    if rest[:1] == ["by"] or (proposed and before[phrase.begin] not in ("wait", "done", "do")):
+    is_proposal = not _PROPOSAL_WORDS.isdisjoint(extract_last_clause(before[: phrase.begin]))
+    if rest[:1] == ["by"] or (is_proposal and before[phrase.begin] not in ("wait", "done", "do")):
         return False  # "Based on #3 by Ada", "I'd like to see this based on #3"
     if sentence.continues and not phrase.begin and not sentence.has_subject:
         return False  # "Tighter warnings; solved by #3"
-    namings = (Naming.PLAIN,) if wording in CREDITING else _WHOLE_ITEM
+    namings = (ReferenceStyle.PLAIN,) if wording in CREDIT_PHRASES else _WHOLE_ITEM_NAMINGS
     return subject is Subject.NAMED and sentence.naming in namings and not phrase.described
 
 
-def _is_cited(sentence: _Sentence, phrase: Phrase) -> bool:
-    """Whether the phrase has no object, as in ``it is blocking (#3)`` or ``Sub-issues #3, #4: all closed``."""
+def _lacks_direct_object(sentence: _Sentence, phrase: PhraseMatch) -> bool:
+    """Return whether the items are not the object of ``phrase``, as in ``it is blocking (#3)`` or
+    ``Sub-issues #3, #4: all closed``.
+    """
     wording = sentence.before[phrase.begin : phrase.end]
     between = sentence.before[phrase.end :]
-    if phrase.word == PARTS and " ".join(wording) in LABELS and wording[-1].endswith("s"):
-        return bool(sentence.rest) and POINTERS.isdisjoint(between)
+    if (
+        phrase.word == MEANS_CONTAINS
+        and " ".join(wording) in RELATION_LABELS
+        and wording[-1].endswith("s")
+    ):
+        return bool(sentence.rest) and LABEL_SEPARATORS.isdisjoint(between)
     return wording[-1] in ("blocking", "bloquant", "gates") and between == ["("]
 
 
-def _follows_an_object(preceding: Sequence[str]) -> bool:
-    """Whether the last item named is an object, as in ``Split from #3,`` but not ``The fix for #3 is late,``."""
+def _is_last_item_an_object(preceding: Sequence[str]) -> bool:
+    """Return whether the last item in ``preceding`` is a grammatical object, as in ``Split from #3,`` but not
+    in ``The fix for #3 is late,``.
+    """
     if ITEM not in preceding:
         return False
-    at = len(preceding) - 1 - preceding[::-1].index(ITEM)
-    before = [word for word in clause_of(preceding[:at]) if word not in FILLERS]
-    return not _BEFORE_OBJECT.isdisjoint(before[-1:]) and _OF_A_SUBJECT.isdisjoint(preceding[at:])
+    item_index = len(preceding) - 1 - preceding[::-1].index(ITEM)
+    before = [word for word in extract_last_clause(preceding[:item_index]) if word not in FILLERS]
+    return not _WORDS_BEFORE_OBJECT.isdisjoint(before[-1:]) and _WORDS_AFTER_SUBJECT.isdisjoint(
+        preceding[item_index:]
+    )
 
 
-def _is_a_thing(before: Sequence[str]) -> bool:
-    """Whether the subject may be what this item is about: ``the export needs the parser from #3``."""
-    clause = clause_of(before)
+def _may_subject_be_own_topic(before: Sequence[str]) -> bool:
+    """Return whether the subject may be the thing that the text's own item is about, as in ``the export needs
+    the parser from #3``.
+    """
+    clause = extract_last_clause(before)
     return 0 < len(clause) <= 3 and (clause[0] in ARTICLES or clause[0] in ("ces", "these"))
 
 
-def _lists_parts(before: Sequence[str], phrase: Phrase) -> bool:
-    """``Every chapter has its own sub-issue: #3, #4``."""
-    return phrase.word == PARTS and before[phrase.end : phrase.end + 1] == [":"]
+def _introduces_sub_issues(before: Sequence[str], phrase: PhraseMatch) -> bool:
+    """Return whether ``phrase`` introduces a list of parts with a colon, as in ``Every chapter has its own
+    sub-issue: #3, #4``.
+    """
+    return phrase.word == MEANS_CONTAINS and before[phrase.end : phrase.end + 1] == [":"]
 
 
-def _is_denied(clause: Sequence[str]) -> bool:
-    if not _NOT_NOW.isdisjoint(clause) or "peut etre" in " ".join(clause):
+def _is_negated_past_or_unsure(clause: Sequence[str]) -> bool:
+    """Return whether ``clause`` is negated, is about the past or expresses doubt."""
+    if not _UNSURE_PAST_OR_DENIED_WORDS.isdisjoint(clause) or "peut etre" in " ".join(clause):
         return True
-    return not NOT.isdisjoint(clause) and "que" not in clause  # "ne … que" is "only"
+    return not NEGATIONS.isdisjoint(clause) and "que" not in clause  # "ne … que" is "only"
 
 
 def _is_conditional(before: Sequence[str]) -> bool:
-    """Whether the sentence is conditional. What follows ``If you review this, note that`` is not."""
+    """Return whether the sentence is conditional. What follows ``If you review this, note that`` is not."""
     if CONDITIONS.isdisjoint(before):
         return False
     return not CONDITIONS.isdisjoint(" ".join(before).rpartition(" note that ")[2].split())
 
 
 def _is_retracted(before: Sequence[str]) -> bool:
-    """``Removed: depends on #3``, ``(was: blocked by #3)``."""
-    return not RETRACTED.isdisjoint(before) and any(
-        word in RETRACTED
+    """Return whether the words withdraw the statement, as in ``Removed: depends on #3`` or ``(was: blocked by #3)``."""
+    return not RETRACTION_WORDS.isdisjoint(before) and any(
+        word in RETRACTION_WORDS
         and sign in (":", "]", ")")
-        and len(clause_of(before[:nth])) <= (1 if sign == ":" else 0)
-        for nth, (word, sign) in enumerate(pairwise(before))
+        and len(extract_last_clause(before[:index])) <= (1 if sign == ":" else 0)
+        for index, (word, sign) in enumerate(pairwise(before))
     )
 
 
-def _quoted(spelt: Sequence[str]) -> set[int]:
-    """Which words are between quotation marks."""
-    found = set[int]()
-    if _CLOSING_QUOTE.keys().isdisjoint(spelt):
-        return found
-    opened = 0
-    closing = ""
-    for nth, word in enumerate(spelt):
-        if word == closing:
-            found.update(range(opened + 1, nth))
-            closing = ""
-        elif not closing and word in _CLOSING_QUOTE:
-            opened = nth
-            closing = _CLOSING_QUOTE[word]
-    return found
+def _find_quoted_indices(spellings: Sequence[str]) -> set[int]:
+    """Return the indices of the words that are between quotation marks."""
+    indices = set[int]()
+    if _CLOSING_QUOTE.keys().isdisjoint(spellings):
+        return indices
+    opening_index = 0
+    closing_quote = ""
+    for index, word in enumerate(spellings):
+        if word == closing_quote:
+            indices.update(range(opening_index + 1, index))
+            closing_quote = ""
+        elif not closing_quote and word in _CLOSING_QUOTE:
+            opening_index = index
+            closing_quote = _CLOSING_QUOTE[word]
+    return indices
 
 
-def _is_same_and_closed(words: Sequence[Token], before: Sequence[str]) -> bool:
-    """Whether a line closes its item for another: ``It is the same crash as #3, closing here``."""
-    if not constructions.closes(before) or before.count(ITEM) != 1 or "?" in before:
+def _closes_as_duplicate(words: Sequence[Token], spellings: Sequence[str]) -> bool:
+    """Return whether a line closes its own item as a duplicate, as in ``It is the same crash as #3, closing here``."""
+    if (
+        not constructions.has_closing_word(spellings)
+        or spellings.count(ITEM) != 1
+        or "?" in spellings
+    ):
         return False
-    first = last = before.index(ITEM)
-    while first and not _ends(words, first - 1):
+    first = last = spellings.index(ITEM)
+    while first and not _is_sentence_end(words, first - 1):
         first -= 1
-    while last < len(words) and not _ends(words, last):
+    while last < len(words) and not _is_sentence_end(words, last):
         last += 1
-    return constructions.is_same(before[first:last]) and not _is_denied(before[first:last])
+    return constructions.claims_to_be_duplicate(
+        spellings[first:last]
+    ) and not _is_negated_past_or_unsure(spellings[first:last])
 
 
-def _ends(words: Sequence[Token], at: int) -> bool:
-    """Whether a token ends a sentence. A period inside a word or before a colon does not."""
-    if words[at].word not in ENDS or at + 1 == len(words):
-        return words[at].word in ENDS
-    following = words[at + 1]
-    return following.word != ":" and (words[at].word != "." or words[at].end < following.begin)
+def _is_sentence_end(words: Sequence[Token], index: int) -> bool:
+    """Return whether the token at ``index`` ends a sentence. A period inside a word or before a colon does not."""
+    if words[index].word not in SENTENCE_ENDS or index + 1 == len(words):
+        return words[index].word in SENTENCE_ENDS
+    following = words[index + 1]
+    return following.word != ":" and (
+        words[index].word != "." or words[index].end < following.begin
+    )
 
 
-def _asks(before: Sequence[str], rest: Sequence[str]) -> bool:
-    """Whether the question is about the relation. In ``Part of #3, can somebody set the parent?`` it is not."""
-    pause = next((nth for nth, word in enumerate(rest) if word in (",", ":", "-", "–", "—")), None)
-    if (before and before[0] in QUESTIONS) or pause is None:
+def _is_question_about_relation(before: Sequence[str], rest: Sequence[str]) -> bool:
+    """Return whether a question asks about the relation itself. ``Part of #3, can somebody set the parent?``
+    does not.
+    """
+    pause = next(
+        (index for index, word in enumerate(rest) if word in (",", ":", "-", "–", "—")), None
+    )
+    if (before and before[0] in QUESTION_OPENERS) or pause is None:
         return True
-    asked = rest[pause + 1 :]
-    return len(asked) < 5 or asked[0] in TAGS
+    question = rest[pause + 1 :]
+    return len(question) < 5 or question[0] in TAG_QUESTION_OPENERS

@@ -1,6 +1,8 @@
-"""Sentences that state a relation without a phrase right before the items: ``Do not merge before #3``.
+"""Recognizes sentences that state a relation without a relation phrase right before the items, such as ``Do
+not merge before #3``.
 
-Patterns are matched against the words before or after the items, joined by blanks. ``[^,:;()]*`` stays within a clause.
+The patterns are matched against the words before or after the items, joined by blanks. In a pattern,
+``[^,:;()]*`` stays within one clause.
 """
 
 import re
@@ -8,89 +10,103 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from bot.text.lazy_pattern import compile_lazily
-from bot.text.phrases import LABELS, LONGEST, NEEDED, NEEDS, PART, PHRASES
+from bot.text.phrases import (
+    MAX_PHRASE_WORDS,
+    MEANS_BLOCKS,
+    MEANS_DEPENDS_ON,
+    MEANS_PART_OF,
+    RELATION_LABELS,
+    RELATION_PHRASES,
+)
 from bot.text.relations import RelationWord
-from bot.text.sentences.subjects import Subject, clause_of, subject_of
+from bot.text.sentences.subjects import Subject, classify_subject, extract_last_clause
 from bot.text.sentences.tokens import ITEM
 from bot.text.sentences.word_lists import (
-    ADDED,
-    ASIDE,
-    DETAILS,
-    ENDINGS,
-    NOT,
-    PAST,
+    CLAUSE_ENDS,
+    COMPLETION_NOUNS,
+    DESCRIPTION_OPENERS,
+    DETAIL_NOUNS,
+    HYPOTHETICAL_WORDS,
+    INSIGNIFICANT_WORDS,
+    NEGATIONS,
+    OWN_ITEM_WORDS,
+    PAST_TENSE_WORDS,
     PREPOSITIONS,
-    SOFT_ENDS,
-    THIS,
-    UNSURE,
-    words,
+    make_word_set,
 )
 from bot.vocabulary import Relation
 
 
-class Meaning(NamedTuple):
-    """``sure``: this item is one end and the items are the other, with no noun between."""
+class ConstructionMatch(NamedTuple):
+    """The relation that a sentence pattern states, and whether that reading is certain."""
 
     word: RelationWord
     sure: bool
+    """Whether the text's own item is one end of the relation and the named items are the other, with no noun
+    between them.
+    """
 
 
 _CLOSES = RelationWord(Relation.CLOSES)
 
-_NO = (
+_NEGATION_OR_HOLD = (
     r"\b(?:(?:do|does|can|could|should|must|will|won|don|doesn|shouldn|mustn) )?"
     r"(?:not|no|never|nothing|cannot|impossible|t|cant|dont|wont|hold|holding|stuck|waits?|waiting|park|parked|parking"
     r"|paused?|draft|drafted|blocked|postponed|ne|n|pas|rien|attendre|bloquee?|brouillon)\b"
 )
+"""The pattern for a negation (``cannot``) or for a word that puts work on hold (``paused``)."""
 _UNTIL = r"\b(?:before|until|till|without|avant(?: que| d| de)?|tant que|sans)"
 _THIS = r"(?:this|ce|cet|cette|celui|celle)\b"
 _MUST = r"(?:has|have|must|needs?|should|doit|doivent) (?!this|it|ce|not)(?:to )?"
-_KIND = r"(?: (?:the|l|la|le))?(?: (?:pr|mr|issue|ticket|epic|epopee|pull request))?"
-_ENDING = "|".join(sorted(ENDINGS))
-_SOMETHING = (
-    rf"(?:(?: we (?:have|get|merge|land)| (?:the|la|le) (?:{_ENDING}) (?:of|de))?{_KIND}"
+_OPTIONAL_ITEM_NOUN = r"(?: (?:the|l|la|le))?(?: (?:pr|mr|issue|ticket|epic|epopee|pull request))?"
+"""The pattern for an optional article and an optional noun before the items, as in ``the PR #3``."""
+_COMPLETION_NOUN = "|".join(sorted(COMPLETION_NOUNS))
+_AWAITED_THING = (
+    rf"(?:(?: we (?:have|get|merge|land)| (?:the|la|le) (?:{_COMPLETION_NOUN}) (?:of|de))?{_OPTIONAL_ITEM_NOUN}"
     r"|(?P<noun> (?:the|a|le|la|les|l|these|that|it|they|we|you|someone|somebody)\b[^,;()]{0,60}[(:]?))"
 )
-"""The items, or what they bring about: ``until the audit log exists (#3)``."""
-_PIECE = r"(?:step|part|phase|stage|slice|half|sub ?task|sub ?issue|task|etape|lot|volet|partie|sous tache)"
-_MERGE = r"(?:merge|land|finish|have|get|fusionner|merger|terminer|finir)"
+"""The pattern for the words that lead to the items, or to what the items bring about: ``until the audit log
+exists (#3)``.
+"""
+_WORK_PIECE_NOUN = r"(?:step|part|phase|stage|slice|half|sub ?task|sub ?issue|task|etape|lot|volet|partie|sous tache)"
+_MERGE_VERB = r"(?:merge|land|finish|have|get|fusionner|merger|terminer|finir)"
 
-_BEFORE = (
-    (rf"{_NO}[^,:;()]*{_UNTIL}{_SOMETHING}(?: que)?$", NEEDS),
-    (rf"\b(?:only|(?:ne|n)\b[^,:;()]* que?|que?)\b[^,:;()]*\b(?:after|once|when|apres|fois){_SOMETHING}$", NEEDS),
+_RULES_BEFORE_ITEMS = (
+    (rf"{_NEGATION_OR_HOLD}[^,:;()]*{_UNTIL}{_AWAITED_THING}(?: que)?$", MEANS_DEPENDS_ON),
+    (rf"\b(?:only|(?:ne|n)\b[^,:;()]* que?|que?)\b[^,:;()]*\b(?:after|once|when|apres|fois){_AWAITED_THING}$", MEANS_DEPENDS_ON),
     (
         (
             r"\b(?:(?:must|should|needs? to|has to|to|doit|a) )?(?:be |etre )?"
-            rf"(?:merged?|land|go in|fusionner|fusionnee?)(?: this(?: one| pr)?)? (?:after|once|apres){_KIND}$"
+            rf"(?:merged?|land|go in|fusionner|fusionnee?)(?: this(?: one| pr)?)? (?:after|once|apres){_OPTIONAL_ITEM_NOUN}$"
         ),
-        NEEDS,
+        MEANS_DEPENDS_ON,
     ),
-    (rf"^(?:please )?(?:do|start) (?:this(?: one)?|it) (?:after|once){_KIND}$", NEEDS),
-    (r"\b(?:has to|have to|must|needs? to|doit|doivent)\b[^,:;()]*\b(?:before|avant)$", NEEDED),
-    (r"\b(?:required|needed|necessary) (?:to simplify|as part of|before)$", NEEDED),
+    (rf"^(?:please )?(?:do|start) (?:this(?: one)?|it) (?:after|once){_OPTIONAL_ITEM_NOUN}$", MEANS_DEPENDS_ON),
+    (r"\b(?:has to|have to|must|needs? to|doit|doivent)\b[^,:;()]*\b(?:before|avant)$", MEANS_BLOCKS),
+    (r"\b(?:required|needed|necessary) (?:to simplify|as part of|before)$", MEANS_BLOCKS),
     (
         (
             r"(?:^|(?<=: ))[^,:;()]*\b(?:blocks|blocking|holds|holding|stops|bloque|retient) (?:us|this|me|it|nous)"
             r"(?: up)?(?: is| are| c est)?$"
         ),
-        NEEDS,
+        MEANS_DEPENDS_ON,
     ),
-    (rf"\b(?:should|must|needs? to|have to|faut) (?:first|d abord) {_MERGE}{_KIND}$", NEEDS),
+    (rf"\b(?:should|must|needs? to|have to|faut) (?:first|d abord) {_MERGE_VERB}{_OPTIONAL_ITEM_NOUN}$", MEANS_DEPENDS_ON),
     (
         (
             r"\b(?:moved|moving|put|putting|added|adding|filed|hung)(?: this(?: one| issue| ticket)?)? "
             r"(?:(?:in|into|to|under|below)\b[^,:;]* epic(?: [,(])?|under|below)$"
         ),
-        PART,
+        MEANS_PART_OF,
     ),
-    (rf"\b{_PIECE} \d+(?: ?(?:/|of|sur) ?\d+)?(?: (?:of|from|for|de|du){_KIND})?$", PART),
-    (rf"\b(?:first|second|third|last|final|next|other) {_PIECE} of{_KIND}$", PART),
-    (rf"\b(?:an?|the|une?) (?:\w+ )?{_PIECE} (?:for|of|in|de|pour)(?: the| l)? (?:epic|epopee)$", PART),
-    (rf"\b(?:an? (?:\w+ )?)?(?:sub ?task|sub ?issue|sous tache) (?:for|to|under|pour){_KIND}$", PART),
-    (r"\b(?:merge|land|ship|release) this (?:one |pr )?(?:before|avant)(?: the)?$", NEEDED),
+    (rf"\b{_WORK_PIECE_NOUN} \d+(?: ?(?:/|of|sur) ?\d+)?(?: (?:of|from|for|de|du){_OPTIONAL_ITEM_NOUN})?$", MEANS_PART_OF),
+    (rf"\b(?:first|second|third|last|final|next|other) {_WORK_PIECE_NOUN} of{_OPTIONAL_ITEM_NOUN}$", MEANS_PART_OF),
+    (rf"\b(?:an?|the|une?) (?:\w+ )?{_WORK_PIECE_NOUN} (?:for|of|in|de|pour)(?: the| l)? (?:epic|epopee)$", MEANS_PART_OF),
+    (rf"\b(?:an? (?:\w+ )?)?(?:sub ?task|sub ?issue|sous tache) (?:for|to|under|pour){_OPTIONAL_ITEM_NOUN}$", MEANS_PART_OF),
+    (r"\b(?:merge|land|ship|release) this (?:one |pr )?(?:before|avant)(?: the)?$", MEANS_BLOCKS),
     (
         r"\b(?:one|first|second|third|last|un|une) (?:of|des|de) (?:\w+ ){1,3}(?:of|from|for|in|de|du)$",
-        PART,
+        MEANS_PART_OF,
     ),
     (
         (
@@ -100,175 +116,212 @@ _BEFORE = (
         _CLOSES,
     ),
 )  # fmt: skip
-"""The subject is what precedes the match."""
-_BEHIND = (
-    (rf"(?:, which |[^,:;()]* and )?{_MUST}(?:\w+ ){{1,4}}?(?:first|d abord)\b", NEEDS),
+"""Patterns for the words before the items, each with the relation that it states. The subject is what
+precedes the match.
+"""
+_RULES_AFTER_ITEMS = (
+    (rf"(?:, which |[^,:;()]* and )?{_MUST}(?:\w+ ){{1,4}}?(?:first|d abord)\b", MEANS_DEPENDS_ON),
     (
         (
             rf"(?:, which |[^,:;()]* and )?{_MUST}(?:\w+ ){{1,4}}?(?:before|avant)(?: que)? "
             r"(?:this|we|it|anyone|somebody|ce|cette|on)\b"
         ),
-        NEEDS,
+        MEANS_DEPENDS_ON,
     ),
-    (r"(?:doit|doivent) (?:\w+ ){1,3}avant$", NEEDS),
-    (r"qui (?:nous |me )?bloque", NEEDS),
-    (r"(?:, |\( )?(?:which|that) this (?:pr |one )?(?:is )?(?:based|stacked|builds|depends) on\b", NEEDS),
-    (r"(?:is|are) (?:still )?(?:a |the )?(?:real |hard )?(?:blocker|prerequisite)s?(?: here)?$", NEEDS),
+    (r"(?:doit|doivent) (?:\w+ ){1,3}avant$", MEANS_DEPENDS_ON),
+    (r"qui (?:nous |me )?bloque", MEANS_DEPENDS_ON),
+    (r"(?:, |\( )?(?:which|that) this (?:pr |one )?(?:is )?(?:based|stacked|builds|depends) on\b", MEANS_DEPENDS_ON),
+    (r"(?:is|are) (?:still )?(?:a |the )?(?:real |hard )?(?:blocker|prerequisite)s?(?: here)?$", MEANS_DEPENDS_ON),
     (
         (
             rf"(?:can t|cannot|can not|cant|ne|[^,:;()]* on hold|est bloquee?) [^,:;()]*{_UNTIL} "
             rf"(?:(?:\w+ ){{0,4}}?{_THIS}|we [^,:;()]* here\b)"
         ),
-        NEEDED,
+        MEANS_BLOCKS,
     ),
-    (r"is (?:the|its|our) (?:parent|epic)\b", PART),
-    (r"en (?:a|ont)(?: aussi)? besoin", NEEDED),
+    (r"is (?:the|its|our) (?:parent|epic)\b", MEANS_PART_OF),
+    (r"en (?:a|ont)(?: aussi)? besoin", MEANS_BLOCKS),
     (r"en est un doublon", RelationWord(Relation.DUPLICATES, inverse=True)),
 )  # fmt: skip
-"""The items are the subject."""
-_AROUND = (
-    (rf"{_NO}[^,:;()]*$", rf"{_UNTIL} (?:\w+ ){{0,2}}?{_THIS}", NEEDED, True),
+"""Patterns for the words after the items, each with the relation that it states. The items are the subject."""
+_RULES_AROUND_ITEMS = (
+    (rf"{_NEGATION_OR_HOLD}[^,:;()]*$", rf"{_UNTIL} (?:\w+ ){{0,2}}?{_THIS}", MEANS_BLOCKS, True),
     (
         r"\b(?:must|should|needs? to|like|faut|doit)\b[^,:;()]*$",
         rf"(?:in |merged )?{_UNTIL} (?:\w+ ){{0,3}}?{_THIS}",
-        NEEDS,
+        MEANS_DEPENDS_ON,
         True,
     ),
     (
-        rf"(?:^|\b(?:must|should|please|needs? to|have to|requirement to|faut) ){_MERGE}{_KIND}$",
+        rf"(?:^|\b(?:must|should|please|needs? to|have to|requirement to|faut) ){_MERGE_VERB}{_OPTIONAL_ITEM_NOUN}$",
         rf"(?:(?:in|merged|finished|done) )?(?:first\b|d abord|en premier|before {_THIS})",
-        NEEDS,
+        MEANS_DEPENDS_ON,
         True,
     ),
     (
         r"\b(?:once|after|when|apres|des que|une fois(?: que)?)$",
         r"[^,:;()]*, (?:then )?(?:we|this|i|on|nous) (?:can|peut|pouvons)\b",
-        NEEDS,
+        MEANS_DEPENDS_ON,
         False,
     ),
-    (r"\btant que$", r"[^,:;()]*\b(?:pas|plus)\b", NEEDS, False),
-    (r"\b(?:keeping|keeps|stopping|stops)$", r"from being\b", NEEDED, False),
-    (r"\b(?:review|consider|relire)$", r"(?:first|d abord)\b", NEEDS, False),
-    (r"\bconsider$", r"(?:as )?an? (?:\w+ )?blocker\b", NEEDS, True),
+    (r"\btant que$", r"[^,:;()]*\b(?:pas|plus)\b", MEANS_DEPENDS_ON, False),
+    (r"\b(?:keeping|keeps|stopping|stops)$", r"from being\b", MEANS_BLOCKS, False),
+    (r"\b(?:review|consider|relire)$", r"(?:first|d abord)\b", MEANS_DEPENDS_ON, False),
+    (r"\bconsider$", r"(?:as )?an? (?:\w+ )?blocker\b", MEANS_DEPENDS_ON, True),
 )
-"""(before, behind, relation, whether that can be a statement)."""
-_OVER_A_LIST = (
-    (r"^this (?:pr )?(?:must|has to|needs to|should) (?:be merged|land|go in) before$", NEEDED),
-    (rf"\b{_MUST}[^,:;()]*\bbefore (?:this|we)\b", NEEDS),
+"""Rules for the words on both sides of the items.
+
+Each has the pattern before the items, the pattern after them, the relation, and whether a match can be a sure
+statement and not only a guess.
+"""
+_LIST_INTRO_RULES = (
+    (
+        r"^this (?:pr )?(?:must|has to|needs to|should) (?:be merged|land|go in) before$",
+        MEANS_BLOCKS,
+    ),
+    (rf"\b{_MUST}[^,:;()]*\bbefore (?:this|we)\b", MEANS_DEPENDS_ON),
     (
         (
             r"^(?:this|it)\b(?: \w+){0,2} (?:depends on|is blocked by|requires|needs"
             r"|(?:has to|must) wait (?:for|until))"
             r" (?:the following|these)\b"
         ),
-        NEEDS,
+        MEANS_DEPENDS_ON,
     ),
     (r"(?:this|ce) \w+ (?:coordinates|coordonne)\b", RelationWord(Relation.COORDINATES)),
 )
-_OVER = compile_lazily(
+"""Patterns for a line that introduces a list, each with the relation that it states for the entries."""
+_RELATION_ENDED = compile_lazily(
     r"\b(?:for most of|(?:until|till) (?:january|last|now|yesterday)|last (?:week|month|year)"
     r"|back then|jusqu en)\b|^(?:no longer|any ?more)\b"
     r"|^[(—–-] (?:removed|dropped|obsolete|no longer(?: needed| true)?|not any ?more|retiree?)(?: \)|$)"
 )
-_PAST_WORDS = words(
+"""Matches words after the items that put a relation into the past, such as ``until yesterday`` or ``(removed)``."""
+_RELATION_ENDED_WORDS = make_word_set(
     "most until till last back jusqu longer more anymore removed dropped obsolete retire retiree"
 )
-"""A quick test: each match of ``_OVER`` contains one of these words."""
-_SAME = words("same meme duplicate dupe dup doublon double identical identique")
-_CLOSING = words("closing close clos ferme fermer marking")
-_SOLVES = frozenset(
+"""Words for a quick test before the slower search: each match of ``_RELATION_ENDED`` contains one of them."""
+_SAMENESS_WORDS = make_word_set("same meme duplicate dupe dup doublon double identical identique")
+_CLOSING_WORDS = make_word_set("closing close clos ferme fermer marking")
+_SOLVING_VERBS = frozenset(
     ("close", "fix", "resolve", "solve", "solves", "handles", "addresses", "takes care of", "regle")
 )
-"""These state the relation only if "this" follows: ``#3 handles this``."""
-_BETWEEN = ASIDE | words("( ) : - – — to it its comme both tous deux trois two three four known")
-"""Words that may be between the items and what is said of them."""
-_INTENDED = words("rebase rebased rebasing merge land put ll")
-_ENDS = SOFT_ENDS - {":", "("}
-_SELF = THIS - {"it", "us", "i", "we"}
+"""Verbs that state the relation "closes" only if "this" follows them, as in ``#3 handles this``."""
+_FILLERS_AFTER_ITEMS = INSIGNIFICANT_WORDS | make_word_set(
+    "( ) : - – — to it its comme both tous deux trois two three four known"
+)
+"""Words that may stand between the items and the phrase that describes them."""
+_INTENTION_WORDS = make_word_set("rebase rebased rebasing merge land put ll")
+"""Words that show that a relation is only planned, as in ``Happy to rebase #3 on top of this``."""
+_CLAUSE_ENDS = CLAUSE_ENDS - {":", "("}
+_OWN_ITEM_WORDS = OWN_ITEM_WORDS - {"it", "us", "i", "we"}
 
-_ANY_BEFORE = [(re.compile(pattern), word) for pattern, word in _BEFORE]
-_ANY_BEHIND = [(re.compile(pattern), word) for pattern, word in _BEHIND]
-_ANY_AROUND = [
-    (re.compile(before), re.compile(after), word, sure) for before, after, word, sure in _AROUND
+_COMPILED_RULES_BEFORE = [(re.compile(pattern), word) for pattern, word in _RULES_BEFORE_ITEMS]
+_COMPILED_RULES_AFTER = [(re.compile(pattern), word) for pattern, word in _RULES_AFTER_ITEMS]
+_COMPILED_RULES_AROUND = [
+    (re.compile(before), re.compile(after), word, sure)
+    for before, after, word, sure in _RULES_AROUND_ITEMS
 ]
 
 
-def stated(before: Sequence[str], behind: Sequence[str]) -> Meaning | None:
-    """What the words ``before`` and ``behind`` the items of a sentence say together."""
-    clause = clause_of(before, _ENDS)
-    if not (UNSURE.isdisjoint(clause) and PAST.isdisjoint(clause)):
+def match_construction(before: Sequence[str], after: Sequence[str]) -> ConstructionMatch | None:
+    """Return the relation that the words ``before`` and ``after`` the items of a sentence state together, or None."""
+    clause = extract_last_clause(before, _CLAUSE_ENDS)
+    if not (HYPOTHETICAL_WORDS.isdisjoint(clause) and PAST_TENSE_WORDS.isdisjoint(clause)):
         return None
-    joined = " ".join(clause)
-    rest = " ".join(behind).removeprefix(") ")
-    apposed = before[-1:] == ["("] and behind[:1] == [")"]  # "the parser (#3) has to land first"
-    direct = apposed or not before or before[-1] not in PREPOSITIONS
-    if clause and ITEM not in clause and "did not" not in joined:
-        for pattern, word in _ANY_BEFORE:
-            if match := pattern.search(joined):
-                verb = len(before) - len(clause) + joined.count(" ", 0, match.start())
-                clear = subject_of(before[:verb]) is not Subject.UNCLEAR
-                return Meaning(word, clear and not match.groupdict().get("noun"))
-        for first, then, word, sure in _ANY_AROUND:
-            if then.match(rest) and first.search(joined):
-                return Meaning(word, sure and direct)
-    for pattern, word in _ANY_BEHIND:
-        if pattern.match(rest):
-            return Meaning(word, direct)
-    found = _reversed(behind) if NOT.isdisjoint(clause_of(before)) else None
-    if found is not None and not _INTENDED.isdisjoint(clause_of(before)):
-        return Meaning(found.word, False)  # "Happy to rebase #3 on top of this"
-    return found
+    clause_text = " ".join(clause)
+    text_after = " ".join(after).removeprefix(") ")
+    in_brackets = before[-1:] == ["("] and after[:1] == [")"]  # "the parser (#3) has to land first"
+    direct = in_brackets or not before or before[-1] not in PREPOSITIONS
+    if clause and ITEM not in clause and "did not" not in clause_text:
+        for pattern, word in _COMPILED_RULES_BEFORE:
+            if match := pattern.search(clause_text):
+                verb_index = len(before) - len(clause) + clause_text.count(" ", 0, match.start())
+                has_clear_subject = classify_subject(before[:verb_index]) is not Subject.UNCLEAR
+                return ConstructionMatch(
+                    word, has_clear_subject and not match.groupdict().get("noun")
+                )
+        for pattern_before, pattern_after, word, sure in _COMPILED_RULES_AROUND:
+            if pattern_after.match(text_after) and pattern_before.search(clause_text):
+                return ConstructionMatch(word, sure and direct)
+    for pattern, word in _COMPILED_RULES_AFTER:
+        if pattern.match(text_after):
+            return ConstructionMatch(word, direct)
+    inverse_match = (
+        _match_inverse_phrase(after) if NEGATIONS.isdisjoint(extract_last_clause(before)) else None
+    )
+    if inverse_match is not None and not _INTENTION_WORDS.isdisjoint(extract_last_clause(before)):
+        return ConstructionMatch(inverse_match.word, False)  # "Happy to rebase #3 on top of this"
+    return inverse_match
 
 
-def label(words: Sequence[str]) -> RelationWord | None:
-    """What a line says of the list below it: ``These must be merged before we can tag``."""
+def match_list_intro(words: Sequence[str]) -> RelationWord | None:
+    """Return the relation that a line states for the list below it, as in ``These must be merged before we
+    can tag``, or None.
+    """
     text = " ".join(words)
-    return next((word for pattern, word in _OVER_A_LIST if re.search(pattern, text)), None)
+    return next((word for pattern, word in _LIST_INTRO_RULES if re.search(pattern, text)), None)
 
 
-def is_over(behind: Sequence[str]) -> bool:
-    """Whether the words after the items say that something is over."""
+def says_relation_ended(after: Sequence[str]) -> bool:
+    """Return whether the words after the items say that the relation no longer holds, as ``until yesterday`` does."""
     return (
-        not _PAST_WORDS.isdisjoint(behind)
-        and _OVER.search(" ".join(behind).partition(",")[0]) is not None
+        not _RELATION_ENDED_WORDS.isdisjoint(after)
+        and _RELATION_ENDED.search(" ".join(after).partition(",")[0]) is not None
     )
 
 
-def is_same(sentence: Sequence[str]) -> bool:
-    """Whether it says ``the same crash as #3``, but not ``#3 is a duplicate of this``."""
-    return not _SAME.isdisjoint(sentence) and not re.search(
+def claims_to_be_duplicate(sentence: Sequence[str]) -> bool:
+    """Return whether ``sentence`` calls the text's own item the same as another one.
+
+    ``the same crash as #3`` counts, but ``#3 is a duplicate of this`` does not.
+    """
+    return not _SAMENESS_WORDS.isdisjoint(sentence) and not re.search(
         rf"\b(?:of|de) {_THIS}", " ".join(sentence)
     )
 
 
-def closes(line: Sequence[str]) -> bool:
-    return not _CLOSING.isdisjoint(line)
+def has_closing_word(line: Sequence[str]) -> bool:
+    """Return whether ``line`` has a word with which people announce that they close an item, such as ``closing``."""
+    return not _CLOSING_WORDS.isdisjoint(line)
 
 
-def _reversed(behind: Sequence[str]) -> Meaning | None:
-    """``#3 depends on this``, ``#3 is ready and closes this``, ``#3 and #4 as its sub-tasks``."""
-    if not behind or (_SELF.isdisjoint(behind) and behind[0] not in ("as", "comme")):
+def _match_inverse_phrase(after: Sequence[str]) -> ConstructionMatch | None:
+    """Return the relation that the words after the items state with the items as their subject, or None.
+
+    Examples are ``#3 depends on this``, ``#3 is ready and closes this`` and ``#3 and #4 as its sub-tasks``.
+    """
+    if not after or (_OWN_ITEM_WORDS.isdisjoint(after) and after[0] not in ("as", "comme")):
         return None
-    starts = [0, *(nth + 1 for nth, word in enumerate(behind) if word in ("and", "et", ","))]
+    starts = [0, *(index + 1 for index, word in enumerate(after) if word in ("and", "et", ","))]
     for start in starts:
         begin = start
-        while begin < len(behind) and behind[begin] in _BETWEEN:
+        while begin < len(after) and after[begin] in _FILLERS_AFTER_ITEMS:
             begin += 1
-        if any(word in NOT or word in UNSURE or word in PAST for word in behind[start:begin]):
+        if any(
+            word in NEGATIONS or word in HYPOTHETICAL_WORDS or word in PAST_TENSE_WORDS
+            for word in after[start:begin]
+        ):
             return None
-        for end in range(min(len(behind), begin + LONGEST), begin, -1):
-            phrase = " ".join(behind[begin:end])
-            if start == 0 and behind[0] in ("as", "comme") and phrase in LABELS:
-                return Meaning(LABELS[phrase], True)
-            word = _CLOSES if phrase in _SOLVES else PHRASES.get(phrase)
-            if word and end < len(behind) and behind[end] in _SELF:
-                whole = DETAILS.isdisjoint(behind[end + 1 : end + 2])
-                return Meaning(RelationWord(word.relation, not word.inverse), whole)
+        for end in range(min(len(after), begin + MAX_PHRASE_WORDS), begin, -1):
+            phrase = " ".join(after[begin:end])
+            if start == 0 and after[0] in ("as", "comme") and phrase in RELATION_LABELS:
+                return ConstructionMatch(RELATION_LABELS[phrase], True)
+            word = _CLOSES if phrase in _SOLVING_VERBS else RELATION_PHRASES.get(phrase)
+            if word and end < len(after) and after[end] in _OWN_ITEM_WORDS:
+                is_whole_item = DETAIL_NOUNS.isdisjoint(after[end + 1 : end + 2])
+                return ConstructionMatch(
+                    RelationWord(word.relation, not word.inverse), is_whole_item
+                )
     return None
 
 
-def is_of_another(before: Sequence[str], clause: Sequence[str]) -> bool:
-    """Whether ``clause`` describes an item right before it: ``#3, which needs #4``, ``#3 (blocked by #4)``."""
+def describes_previous_item(before: Sequence[str], clause: Sequence[str]) -> bool:
+    """Return whether ``clause`` describes an item right before it, as in ``#3, which needs #4`` or ``#3
+    (blocked by #4)``.
+    """
     if before[-2:-1] != [ITEM]:
         return False
-    return before[-1] == "(" or (before[-1] == "," and not ADDED.isdisjoint(clause[:1]))
+    return before[-1] == "(" or (
+        before[-1] == "," and not DESCRIPTION_OPENERS.isdisjoint(clause[:1])
+    )

@@ -1,163 +1,200 @@
-"""The lists of items in a line, such as ``#3, #4 and #5``, and whether one of their items is enough."""
+"""Finds the lists of items in a line, such as ``#3, #4 and #5``, and decides whether one item of a list is enough."""
 
 import re
 from collections.abc import Sequence
 from itertools import pairwise, takewhile
 
 from bot.frozen import dataclass
-from bot.text.address import is_addressed, whole_row
+from bot.text.address import find_line_bounds, is_addressed_to_bot
 from bot.text.markdown.document import Block, Line
-from bot.text.mentions import Sighting, sightings
+from bot.text.mentions import LineMention, find_line_mentions
 from bot.text.relations import Grammar
-from bot.text.sentences.lookalikes import Likeness, Lookalike, lookalikes
-from bot.text.sentences.tokens import ITEM, Naming, Token, tokens
+from bot.text.sentences.lookalikes import Likeness, Lookalike, merge_with_lookalikes
+from bot.text.sentences.tokens import ITEM, ReferenceStyle, Token, tokenize
 
-Member = Sighting | Lookalike
+GroupMember = LineMention | Lookalike
+"""One element of a list of items: a real mention, or text that only looks like one."""
 
 _REMARK = r"(?: ?[\u2300-\u2bff\U0001f300-\U0001faff]\ufe0f?)?(?:\s{0,9}\([^()]{0,200}\))?"
-"""An emoji or words in brackets, after an item."""
-_AND = re.compile(
+"""The pattern for an optional emoji and optional words in brackets after an item."""
+_LIST_SEPARATOR = re.compile(
     rf"{_REMARK}(?P<joint>–|[\s,;&+/\x00-]*(?:(?:and/or|et/ou|as well as|ainsi que|and|et|or|ou bien|ou|soit)\s+)?)"
     r"(?:(?:also|on|by|for|de|par|pr|issue|the)\s+){0,2}",
     re.IGNORECASE,
 )
-"""What may be between two items of one list: ``#3 (the first), #4 and #5``."""
+"""Matches what may stand between two items of one list, as in ``#3 (the first), #4 and #5``."""
 _OR = re.compile(r"\b(?:or|ou|soit)\b", re.IGNORECASE)
 ONE_OF = r"\b(?:one of|either of|l['’]une? (?:des?|d['’]entre)|au choix|au moins une? des?)\b"
-_ONE_OF = re.compile(
+_ONE_OF_BEFORE_ITEMS = re.compile(
     rf"{ONE_OF}(?: (?:the|these|those|following|two|ces|deux|prs|issues|tickets)){{0,3}}[\s:]{{0,4}}\Z",
     re.IGNORECASE,
 )
-_OR_ELSE = re.compile(
+_NON_ITEM_ALTERNATIVE = re.compile(
     rf"{_REMARK},? \(?(?:or|ou) (?:(?:on|by|for|de|par) )?(?:d['’])?"
     r"(?:an?|some|something|another|any|similar|equivalent|its|une?|son|[ée]quivalent|autre|\w{2,20}ing)\b"
     r"(?![^.,;]{0,60}\b(?:will|won|fails|breaks)\b)",
     re.IGNORECASE,
 )
-"""An alternative that is not an item: ``#3 or a rewrite``, but not ``needs #3, or the build breaks``."""
-_SUBJECT = re.compile(
+"""Matches an alternative that is not an item, as in ``#3 or a rewrite``, but not in ``needs #3, or the build
+breaks``.
+"""
+_SINGULAR_VERB = re.compile(
     r"\s+(?:is|isn['’]t|has|hasn['’]t|was|explains|describes|covers|shows|needs|does|adds|tracks|contains|lists"
     r"|est|n['’]est|a|explique|décrit|couvre|contient)\b",
     re.IGNORECASE,
 )
-"""A verb after an item, in the singular."""
+"""Matches a verb in the singular after an item, which shows that this item alone is its subject."""
 _WILL_FAIL = re.compile(r"\s(?:will|would|won['’]t|breaks|fails)\b", re.IGNORECASE)
-"""After the second item of ``needs #3, or #4 will break``."""
-_INSIDE = re.compile(r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]{0,200})?#[a-z])")
-"""The address of a comment or a file in an item."""
-_BY_NAME = re.compile(r"#[0-9]|GH-[0-9]|/[0-9]", re.IGNORECASE)
+"""Matches the predicted consequence after the second item of a sentence like ``needs #3, or #4 will break``."""
+_URL_INTO_ITEM = re.compile(r"/[0-9]+(?:/(?:files|commits|changes)|/?(?:\?[^\s#]{0,200})?#[a-z])")
+"""Matches the URL of a comment or a file within an item."""
+_VISIBLE_ITEM_NUMBER = re.compile(r"#[0-9]|GH-[0-9]|/[0-9]", re.IGNORECASE)
+"""Matches an item's number in visible text, as in ``#3``, ``GH-3`` or ``issues/3``."""
 
 
 @dataclass(frozen=True, slots=True)
-class Group:
-    """``line.text[begin:end]``. ``choice``: one member is enough. ``option``: a non-item alternative is enough too."""
+class ItemGroup:
+    """A list of one or more items in a line, such as ``#3, #4 and #5``. Its text is ``line.text[begin:end]``."""
 
-    members: Sequence[Member]
+    members: Sequence[GroupMember]
     begin: int
     end: int
     choice: bool
+    """Whether one member is enough, as in ``#3 or #4``."""
     option: bool
+    """Whether an alternative that is not an item is enough too, as in ``#3 or a rewrite``."""
     names: bool
     """Whether the group has a real mention, not only lookalikes."""
 
 
 @dataclass(frozen=True, slots=True)
-class Named:
-    """A line with its lists of items. Each of ``groups`` is one word of ``words``."""
+class GroupedLine:
+    """A line together with its lists of items and its tokens."""
 
     line: Line
-    groups: Sequence[Group]
+    groups: Sequence[ItemGroup]
     words: Sequence[Token]
+    """The tokens of the line. Each of ``groups`` is a single token among them."""
 
     @property
-    def names(self) -> bool:
+    def has_mention(self) -> bool:
         """Whether the line has a real mention, not only lookalikes."""
         return any(group.names for group in self.groups)
 
     @property
-    def opens(self) -> bool:
-        """Whether there are only signs before the first items."""
-        before = takewhile(lambda one: one.word != ITEM, self.words)
-        return bool(self.groups) and all(len(one.word) == 1 for one in before)
+    def starts_with_item(self) -> bool:
+        """Whether the line has items, and only tokens of one character, such as punctuation, come before the
+        first of them.
+        """
+        before = takewhile(lambda token: token.word != ITEM, self.words)
+        return bool(self.groups) and all(len(token.word) == 1 for token in before)
 
 
-def named(line: Line, source: str, grammar: Grammar) -> Named:
-    seen = lookalikes(line, source, grammar, sightings(line, source, grammar))
-    if seen and line.opens_paragraph_line() and _is_spoken(line, source, grammar):
-        seen = []
-    lists: list[list[Member]] = []
+def group_line_items(line: Line, source: str, grammar: Grammar) -> GroupedLine:
+    """Find the mentions and lookalikes in ``line``, combine them into lists, and split the line into tokens.
+
+    A line that addresses the bot has no items. A line without items gets tokens only if it is a cell of a
+    table.
+    """
+    members = merge_with_lookalikes(
+        line, source, grammar, find_line_mentions(line, source, grammar)
+    )
+    if members and line.is_top_level_text_line() and _is_addressed_to_bot(line, source, grammar):
+        members = []
+    lists: list[list[GroupMember]] = []
     reached = 0
-    for one in seen:
-        if lists and _AND.fullmatch(line.text, reached, max(reached, one.begin)):
-            lists[-1].append(one)
+    for member in members:
+        if lists and _LIST_SEPARATOR.fullmatch(line.text, reached, max(reached, member.begin)):
+            lists[-1].append(member)
         else:
-            lists.append([one])
-        reached = max(reached, one.end)
-    parts = (part for member_list in lists for part in _parted(member_list, line.text))
-    groups = [_group(part, line.text) for part in parts]
-    items = [Token(ITEM, one.begin, one.end, _naming(one, line, source)) for one in groups]
+            lists.append([member])
+        reached = max(reached, member.end)
+    parts = (
+        part for member_list in lists for part in _split_off_next_subject(member_list, line.text)
+    )
+    groups = [_build_group(part, line.text) for part in parts]
+    items = [
+        Token(ITEM, group.begin, group.end, _classify_reference_style(group, line, source))
+        for group in groups
+    ]
     if not groups and line.block is not Block.CELL:
-        return Named(line, groups, ())
-    return Named(line, groups, tokens(line.text, items, line.breaks(source)))
+        return GroupedLine(line, groups, ())
+    return GroupedLine(line, groups, tokenize(line.text, items, line.find_line_break_tags(source)))
 
 
-def _is_spoken(line: Line, source: str, grammar: Grammar) -> bool:
-    start, end = whole_row(source, line.start)
-    return is_addressed(source[start:end], grammar.slug)
+def _is_addressed_to_bot(line: Line, source: str, grammar: Grammar) -> bool:
+    start, end = find_line_bounds(source, line.start)
+    return is_addressed_to_bot(source[start:end], grammar.slug)
 
 
-def _parted(members: list[Member], text: str) -> list[list[Member]]:
-    """Two lists if the last item is the subject of what follows: ``blocked by #3, and #4 has the details``."""
+def _split_off_next_subject(members: list[GroupMember], text: str) -> list[list[GroupMember]]:
+    """Return ``members`` as one list, or as two lists if the last item is the subject of the words that follow.
+
+    An example of two lists is ``blocked by #3, and #4 has the details``.
+    """
     last = members[-1]
-    otherwise = len(members) > 1 and _OR.search(text, members[-2].end, last.begin)
-    if (len(members) > 1 and _SUBJECT.match(text, last.end)) or (
-        otherwise and _WILL_FAIL.match(text, last.end)
+    follows_or = len(members) > 1 and _OR.search(text, members[-2].end, last.begin)
+    if (len(members) > 1 and _SINGULAR_VERB.match(text, last.end)) or (
+        follows_or and _WILL_FAIL.match(text, last.end)
     ):
         return [members[:-1], members[-1:]]
     return [members]
 
 
-def _group(members: Sequence[Member], text: str) -> Group:
+def _build_group(members: Sequence[GroupMember], text: str) -> ItemGroup:
     begin = members[0].begin
     end = 0
-    names = False
-    for one in members:
-        end = max(end, one.end)
-        names = names or isinstance(one, Sighting) or one.mention is not None
+    has_mention = False
+    for member in members:
+        end = max(end, member.end)
+        has_mention = has_mention or isinstance(member, LineMention) or member.mention is not None
     choice = len(members) > 1 and _is_choice(members, text)
-    return Group(
+    return ItemGroup(
         members=members,
         begin=begin,
         end=end,
         choice=choice,
-        option=bool(_OR_ELSE.match(text, end)),
-        names=names,
+        option=bool(_NON_ITEM_ALTERNATIVE.match(text, end)),
+        names=has_mention,
     )
 
 
-def _is_choice(members: Sequence[Member], text: str) -> bool:
-    """Whether the list is like ``#3, #4 or #5``. A mix such as ``#3 and #4 or #5`` is ambiguous, so all are needed."""
-    one_of = _ONE_OF.search(text, max(0, members[0].begin - 60), members[0].begin)
+def _is_choice(members: Sequence[GroupMember], text: str) -> bool:
+    """Return whether one item of the list is enough, as in ``#3, #4 or #5``.
+
+    A mix such as ``#3 and #4 or #5`` is ambiguous, so all of its items are needed.
+    """
+    one_of = _ONE_OF_BEFORE_ITEMS.search(text, max(0, members[0].begin - 60), members[0].begin)
     if not one_of and not _OR.search(text, members[0].end, members[-1].begin):
         return False
-    between = (_AND.fullmatch(text, one.end, other.begin) for one, other in pairwise(members))
-    joints = [match["joint"] if match else "" for match in between]
-    offered = [bool(_OR.search(one)) for one in joints]
-    if one_of:
-        return all(one.strip() in (",", "/", "") or _OR.search(one) for one in joints[:-1])
-    listed = (
-        one.strip() == "," or is_offered for one, is_offered in zip(joints, offered, strict=True)
+    separators = (
+        _LIST_SEPARATOR.fullmatch(text, member.end, next_member.begin)
+        for member, next_member in pairwise(members)
     )
-    return offered[-1] and all(listed)
+    joints = [match["joint"] if match else "" for match in separators]
+    or_flags = [bool(_OR.search(joint)) for joint in joints]
+    if one_of:
+        return all(joint.strip() in (",", "/", "") or _OR.search(joint) for joint in joints[:-1])
+    listed = (
+        joint.strip() == "," or has_or for joint, has_or in zip(joints, or_flags, strict=True)
+    )
+    return or_flags[-1] and all(listed)
 
 
-def _naming(group: Group, line: Line, source: str) -> Naming:
+def _classify_reference_style(group: ItemGroup, line: Line, source: str) -> ReferenceStyle:
+    """Return how the items of ``group`` are written: plainly, as a link with other words, as a lookalike and so on."""
     first = group.members[0]
     if not group.names:
-        likes = [one.likeness for one in group.members if isinstance(one, Lookalike)]
-        return Naming.LOOKALIKE if max(likes) is Likeness.ITEM else Naming.ADDRESS
+        likenesses = [member.likeness for member in group.members if isinstance(member, Lookalike)]
+        return (
+            ReferenceStyle.LOOKALIKE if max(likenesses) is Likeness.ITEM else ReferenceStyle.ADDRESS
+        )
     if isinstance(first, Lookalike):
-        return Naming.PLAIN
-    if _INSIDE.search(source, first.mention.start, first.mention.end):
-        return Naming.INSIDE
-    return Naming.PLAIN if _BY_NAME.search(line.text, first.begin, first.end) else Naming.WORDED
+        return ReferenceStyle.PLAIN
+    if _URL_INTO_ITEM.search(source, first.mention.start, first.mention.end):
+        return ReferenceStyle.INSIDE
+    return (
+        ReferenceStyle.PLAIN
+        if _VISIBLE_ITEM_NUMBER.search(line.text, first.begin, first.end)
+        else ReferenceStyle.WORDED
+    )

@@ -1,78 +1,97 @@
-"""Which relation a few words mean as a label: a heading, a line above a list, a cell of a table."""
+"""Finds the relation that a few words state as a label: in a heading, a line above a list, or a cell of a table."""
 
 from collections.abc import Sequence
 
-from bot.text.phrases import LABELS, LONGEST, PARTS, PHRASES
-from bot.text.relations import Grammar, RelationWord, default_words
+from bot.text.phrases import MAX_PHRASE_WORDS, MEANS_CONTAINS, RELATION_LABELS, RELATION_PHRASES
+from bot.text.relations import Grammar, RelationWord, get_default_relation_words
 from bot.text.sentences import constructions
-from bot.text.sentences.subjects import is_this
+from bot.text.sentences.subjects import has_own_item_as_subject
 from bot.text.sentences.tokens import ITEM, NEW_LINE, Token
 from bot.text.sentences.word_lists import (
-    ASIDE,
-    ENDS,
+    DEMONSTRATIVES,
+    INSIGNIFICANT_WORDS,
     ITEM_KINDS,
     ITEM_NOUNS,
-    NOT,
-    POINTERS,
+    LABEL_SEPARATORS,
+    NEGATIONS,
+    OWN_ITEM_WORDS,
     QUOTES,
-    SELF,
-    THIS,
-    words,
+    SENTENCE_ENDS,
+    make_word_set,
 )
 from bot.vocabulary import Relation
 
-MOST_WORDS = 40
-_SIGNS = POINTERS | QUOTES | {NEW_LINE}
-_TRAILING = (
-    ASIDE | ITEM_NOUNS | ENDS | words("prs one either least l de des ces suivants suivantes")
+MAX_LABEL_WORDS = 40
+_IGNORED_PUNCTUATION = LABEL_SEPARATORS | QUOTES | {NEW_LINE}
+_IGNORED_TRAILING_WORDS = (
+    INSIGNIFICANT_WORDS
+    | ITEM_NOUNS
+    | SENTENCE_ENDS
+    | make_word_set("prs one either least l de des ces suivants suivantes")
 ) - {"that"}
-"""Words at the end that change nothing: ``Depends on one of these issues``."""
+"""Words at the end of a label that do not change its meaning, as in ``Depends on one of these issues``."""
 
 
-def label(line: Sequence[Token], grammar: Grammar) -> RelationWord | None:
-    return label_of([one.word for one in line], grammar) if len(line) <= MOST_WORDS else None
+def parse_label(line: Sequence[Token], grammar: Grammar) -> RelationWord | None:
+    """Return the relation that the tokens of ``line`` state as a label, or None if they state none or are too many."""
+    return (
+        parse_label_words([token.word for token in line], grammar)
+        if len(line) <= MAX_LABEL_WORDS
+        else None
+    )
 
 
-def label_of(line: Sequence[str], grammar: Grammar) -> RelationWord | None:
-    plain = [word for word in line if word not in _SIGNS]
+def parse_label_words(line: Sequence[str], grammar: Grammar) -> RelationWord | None:
+    """Return the relation that the words of ``line`` state as a label, or None."""
+    plain = [word for word in line if word not in _IGNORED_PUNCTUATION]
     if "(" in plain:
         plain = plain[: plain.index("(")]
     if plain[:1] == ["blocked"] and not ITEM_KINDS.isdisjoint(plain[1:2]):
         return None  # "Blocked issues" may wait for this one
-    word = constructions.label(plain)
+    word = constructions.match_list_intro(plain)
     while word is None and plain:
-        word = _ending(plain, grammar)
+        word = _match_final_phrase(plain, grammar)
         last = plain.pop()
-        if last not in _TRAILING and not last.isdigit():
+        if last not in _IGNORED_TRAILING_WORDS and not last.isdigit():
             break
     return word
 
 
-def known(phrase: str, grammar: Grammar) -> RelationWord | None:
-    """What a phrase means; the policy's words come first. "Fixed #3" is about the past, except in a pull request."""
-    own = grammar.words.get(phrase)
-    if own is not None and (own.relation is not Relation.CLOSES or phrase not in default_words()):
-        return own
-    return PHRASES.get(phrase)
+def look_up_phrase(phrase: str, grammar: Grammar) -> RelationWord | None:
+    """Return the relation that ``phrase`` means, or None. The policy's words take precedence over the built-in phrases.
+
+    The default words for closing do not take precedence, since "Fixed #3" is about the past, except in a pull
+    request.
+    """
+    policy_word = grammar.words.get(phrase)
+    if policy_word is not None and (
+        policy_word.relation is not Relation.CLOSES or phrase not in get_default_relation_words()
+    ):
+        return policy_word
+    return RELATION_PHRASES.get(phrase)
 
 
-def is_self(line: Sequence[Token]) -> bool:
-    """Whether a cell means the item itself: ``this one``, ``celle-ci``."""
-    plain = [one.word for one in line if one.word not in POINTERS]
-    return 0 < len(plain) <= 3 and plain[0] in SELF and ITEM not in plain
+def refers_to_own_item(line: Sequence[Token]) -> bool:
+    """Return whether the tokens of a cell mean the text's own item, as ``this one`` and ``celle-ci`` do."""
+    plain = [token.word for token in line if token.word not in LABEL_SEPARATORS]
+    return 0 < len(plain) <= 3 and plain[0] in DEMONSTRATIVES and ITEM not in plain
 
 
-def _ending(words: Sequence[str], grammar: Grammar) -> RelationWord | None:
-    """The relation that the last words of ``words`` state of this item."""
-    for begin in range(max(0, len(words) - LONGEST), len(words)):
+def _match_final_phrase(words: Sequence[str], grammar: Grammar) -> RelationWord | None:
+    """Return the relation that the last words of ``words`` state for the text's own item, or None."""
+    for begin in range(max(0, len(words) - MAX_PHRASE_WORDS), len(words)):
         phrase = " ".join(words[begin:])
-        word = known(phrase, grammar) or LABELS.get(phrase)
+        word = look_up_phrase(phrase, grammar) or RELATION_LABELS.get(phrase)
         if word is not None:
-            parts = word == PARTS  # "We split it into these sub-tasks", "The work consists of"
-            return word if parts or is_this(words[:begin]) else None
-    if len(words) > 1 and words[-1] in THIS and NOT.isdisjoint(words):  # "Duplicates of this"
-        for begin in range(max(0, len(words) - 1 - LONGEST), len(words) - 1):
-            word = PHRASES.get(" ".join(words[begin:-1]))
+            parts = (
+                word == MEANS_CONTAINS
+            )  # "We split it into these sub-tasks", "The work consists of"
+            return word if parts or has_own_item_as_subject(words[:begin]) else None
+    if (
+        len(words) > 1 and words[-1] in OWN_ITEM_WORDS and NEGATIONS.isdisjoint(words)
+    ):  # "Duplicates of this"
+        for begin in range(max(0, len(words) - 1 - MAX_PHRASE_WORDS), len(words) - 1):
+            word = RELATION_PHRASES.get(" ".join(words[begin:-1]))
             if word is not None:
                 return RelationWord(word.relation, not word.inverse)
     return None

@@ -1,6 +1,6 @@
-"""Words that are shaped like a reference and name no item: ``gaer#1``, ``!12``, ``ABC-123``, an address elsewhere.
+"""Finds words that look like a reference but name no item: ``gaer#1``, ``!12``, ``ABC-123``, or a URL of another site.
 
-They matter only where a text says that its item depends on them. No address is ever fetched.
+These lookalikes matter only where a text says that its item depends on them. No URL is ever fetched.
 """
 
 import re
@@ -9,39 +9,51 @@ from enum import IntEnum
 
 from bot.frozen import dataclass
 from bot.text.markdown.document import Line
-from bot.text.mentions import KIND, TRAIL, Mention, Sighting, most_mentions, read_reference
-from bot.text.phrases import LABELS, PHRASES
-from bot.text.relations import Grammar, default_words, folded
-from bot.text.sentences.word_lists import COMMON, words
+from bot.text.mentions import (
+    ITEM_KIND_PATTERN,
+    TRAILING_PUNCTUATION,
+    LineMention,
+    Mention,
+    count_possible_mentions,
+    parse_reference,
+)
+from bot.text.phrases import RELATION_LABELS, RELATION_PHRASES
+from bot.text.relations import Grammar, get_default_relation_words, normalize_words
+from bot.text.sentences.word_lists import COMMON_WORDS, make_word_set
 
 
 class Likeness(IntEnum):
+    """How closely a lookalike resembles a reference to an item. A higher value is a closer resemblance."""
+
     ADDRESS = 0
-    """Any address."""
+    """The lookalike is an arbitrary URL."""
     BRANCH = 1
-    """The address of a branch or a comparison."""
+    """The lookalike is the URL of a branch or a comparison."""
     ITEM = 2
-    """Like an issue, a merge request, a review or a change."""
+    """The lookalike resembles a reference to an issue, a merge request, a review or a change."""
 
 
 @dataclass(frozen=True, slots=True)
 class Lookalike:
-    """``line.text[begin:end]``, which is ``source[span[0]:span[1]]``. ``meant``: the reference that it may mean.
+    """Text that looks like a reference but names no item for certain.
 
-    ``mention``: the ``#29`` of ``QUAYSIDE #29``, an item of this repository if the word before it is not a name.
+    Its visible text is ``line.text[begin:end]``, which is ``source[span[0]:span[1]]`` in the source.
     """
 
     begin: int
     end: int
     span: tuple[int, int]
     meant: str | None = None
+    """The reference that the writer may have meant."""
     likeness: Likeness = Likeness.ITEM
     mention: Mention | None = None
+    """The ``#29`` of ``QUAYSIDE #29``, which is an item of this repository if the word before it is not a name."""
 
 
-_TAKEN = "\x03"
+_MASK_CHARACTER = "\x03"
+"""The character that hides text which is already recognized, so that no later search matches it again."""
 _NAME = r"[\w.-]{1,100}"
-_SHAPES = re.compile(
+_REFERENCE_SHAPES = re.compile(
     rf"""
       (?P<url> (?<![A-Za-z0-9+.-]) (?:[A-Za-z][A-Za-z0-9+.-]{{1,31}}://|www\.) [^\s<>\x00-\x03]+ )
     | (?P<code> \x01 (?:\#[0-9]+)? )
@@ -56,179 +68,245 @@ _SHAPES = re.compile(
     """,
     re.VERBOSE,
 )
-_HINT = re.compile(r"[#\x01]|![0-9]|-[1-9]|://|www\.")
-_UNSIGNED = re.compile(
-    rf"(?<![\w./#-])(?P<name>{_NAME})(?:/| (?:{KIND} )?(?:n[°o]\.? ?)?)"
+_REFERENCE_SHAPE_HINT = re.compile(r"[#\x01]|![0-9]|-[1-9]|://|www\.")
+"""A quick test whether a search with ``_REFERENCE_SHAPES`` is worthwhile."""
+_NAME_AND_NUMBER = re.compile(
+    rf"(?<![\w./#-])(?P<name>{_NAME})(?:/| (?:{ITEM_KIND_PATTERN} )?(?:n[°o]\.? ?)?)"
     r"(?P<number>[1-9][0-9]{0,9})(?![\w%]|[.,-][0-9])"
 )
-"""``WAZAA 31``, ``WAZAA/31``, ``WAZAA PR 31``, ``PR 31``."""
-_DIGIT = re.compile(r"[ /°o.][1-9]")
-_ANY = re.compile(r"(?<!#)#(?!#)(?<!^#)|^#(?![# ])|![0-9]|[A-Z0-9]-[1-9]|://|www\.|\]\(|\]:|href")
-_KINDS = words("pr mr issue ticket")
-_NAMED = re.compile(
+"""Matches a name and a number without ``#``, such as ``WAZAA 31``, ``WAZAA/31``, ``WAZAA PR 31`` or ``PR 31``."""
+_NUMBER_HINT = re.compile(r"[ /°o.][1-9]")
+"""A quick test whether a search with ``_NAME_AND_NUMBER`` is worthwhile."""
+_RAW_REFERENCE_HINT = re.compile(
+    r"(?<!#)#(?!#)(?<!^#)|^#(?![# ])|![0-9]|[A-Z0-9]-[1-9]|://|www\.|\]\(|\]:|href"
+)
+"""Matches anything in unparsed Markdown that may belong to a reference or a link."""
+_ITEM_KIND_WORDS = make_word_set("pr mr issue ticket")
+_REPOSITORY_LIKE_WORD = re.compile(
     r"[A-Z][A-Z0-9_]{2,39}|[A-Z]?[a-z]{1,20}[A-Z]\w{1,30}|\w{1,39}[/_-][\w./-]{0,60}\w"
 )
-"""A word that is spelt like the name of a repository, and not like a word of the language."""
-_OF_AN_ITEM = re.compile(
+"""Matches a word that is spelt like the name of a repository, and not like a word of the language."""
+_ITEM_URL = re.compile(
     r"/(?:issues?|pulls?|pull-?requests?|merge_requests|work_?items|discussions|commits?|changes?|reviews?|tickets?"
     r"|bugs?|browse|\+|c|r)/(?:[\w.-]{0,40}[0-9]|$)|/pull/|/issues/|show_bug|/D[0-9]+/?$"
     r"|//(?:[\w-]{1,40}[.-])?(?:reviews?|gerrit|bugs|crbug)\.[^/]{1,100}/(?:#/)?(?:q/|[0-9])",
     re.IGNORECASE,
 )
-_OF_A_BRANCH = re.compile(r"/(?:tree|compare|branch|branches)/")
-_STANDARDS = words(
+_BRANCH_URL = re.compile(r"/(?:tree|compare|branch|branches)/")
+_STANDARD_NAMES = make_word_set(
     "AES AGPL ANSI APACHE ARM ASCII AVX BASE BIP BLAKE BOLT BSD CC COVID CP CRC CVE CWE DDR EC ECMA ED EIP EN "
     "EPSG ERC ES FIPS GCC GHSA GLIBC GMT GPL GPT HMAC HTTP IEC IEEE INT IPV ISO JAVA JDK JEP JRE JSR KEM LATIN "
     "LGPL LLVM MD MPEG MPL NIP NIST NODE OAUTH OWASP PEP PHP PKCS PYTHON RFC RIPEMD RS RSA SHA SHA2 SHA3 SHAKE "
     "SLIP SOC SP SSE SSL TLS UCS USB UTC UTF WCAG WIN WINDOWS X86"
 )
-"""Before a hyphen or ``#`` and a number they name a standard or a version, not a ticket."""
-_WORDS = COMMON | {
-    word for phrase in (*PHRASES, *LABELS, *default_words()) for word in phrase.split()
+"""Words that name a standard or a version, not a ticket, when a hyphen or ``#`` and a number follow them."""
+_ORDINARY_WORDS = COMMON_WORDS | {
+    word
+    for phrase in (*RELATION_PHRASES, *RELATION_LABELS, *get_default_relation_words())
+    for word in phrase.split()
 }
+"""The common words and the words of relation phrases. None of them is taken for the name of a repository."""
 
 
-def may_refer(source: str, grammar: Grammar) -> bool:
-    """False if ``source`` has neither a mention nor anything shaped like one. It needs no parser."""
-    if most_mentions(source) or _ANY.search(source):
+def may_contain_reference(source: str, grammar: Grammar) -> bool:
+    """Return False if ``source`` has neither a mention nor anything that looks like one.
+
+    This quick test needs no Markdown parser.
+    """
+    if count_possible_mentions(source) or _RAW_REFERENCE_HINT.search(source):
         return True
     bare = source.replace("*", "").replace("~", "")
     return any(
-        _is_name(match["name"].strip("_"), grammar) or _is_name(match["name"], grammar)
+        _is_item_kind_or_alias(match["name"].strip("_"), grammar)
+        or _is_item_kind_or_alias(match["name"], grammar)
         for text in {bare, bare.replace("_", ""), bare.replace("_", " ")}
-        for match in _unsigned(text)
+        for match in _find_names_with_numbers(text)
     )
 
 
-def lookalikes(
-    line: Line, source: str, grammar: Grammar, seen: Sequence[Sighting]
-) -> list[Sighting | Lookalike]:
-    """``seen``, the mentions of ``line``, and what only looks like one, in the order of the text."""
-    found: list[Sighting | Lookalike] = [_after_a_name(line, one, grammar) for one in seen]
-    text = _without(line.text, found)
-    if not line.anchors and not _HINT.search(text) and not _DIGIT.search(text):
-        return found
-    linked = [*_linked(line, text)] if line.anchors else []
-    text = _without(text, linked)
-    shaped = [*_shaped(line, text, source, grammar)]
-    found += (*linked, *shaped, *_numbered(line, _without(text, shaped), grammar))
-    return sorted(found, key=lambda one: one.begin) if len(found) > len(seen) else found
+def merge_with_lookalikes(
+    line: Line, source: str, grammar: Grammar, mentions: Sequence[LineMention]
+) -> list[LineMention | Lookalike]:
+    """Return the ``mentions`` of ``line`` together with its lookalikes, in the order of the text."""
+    members: list[LineMention | Lookalike] = [
+        _demote_mention_after_name(line, sighting, grammar) for sighting in mentions
+    ]
+    text = _mask_spans(line.text, members)
+    if (
+        not line.anchors
+        and not _REFERENCE_SHAPE_HINT.search(text)
+        and not _NUMBER_HINT.search(text)
+    ):
+        return members
+    linked = [*_find_link_lookalikes(line, text)] if line.anchors else []
+    text = _mask_spans(text, linked)
+    shaped = [*_find_shaped_lookalikes(line, text, source, grammar)]
+    members += (
+        *linked,
+        *shaped,
+        *_find_numbered_lookalikes(line, _mask_spans(text, shaped), grammar),
+    )
+    return (
+        sorted(members, key=lambda member: member.begin)
+        if len(members) > len(mentions)
+        else members
+    )
 
 
-def _without(text: str, taken: Sequence[Sighting | Lookalike]) -> str:
-    """``text`` with a sign in place of every letter of ``taken``, which are in order."""
-    if not taken:
+def _mask_spans(text: str, members: Sequence[LineMention | Lookalike]) -> str:
+    """Return ``text`` with ``_MASK_CHARACTER`` in place of every character of ``members``, which must be in order."""
+    if not members:
         return text
     parts: list[str] = []
-    at = 0
-    for one in taken:
-        if one.end > at:
-            parts += (text[at : one.begin], _TAKEN * (one.end - max(at, one.begin)))
-            at = one.end
-    return "".join(parts) + text[at:]
+    position = 0
+    for member in members:
+        if member.end > position:
+            parts += (
+                text[position : member.begin],
+                _MASK_CHARACTER * (member.end - max(position, member.begin)),
+            )
+            position = member.end
+    return "".join(parts) + text[position:]
 
 
-def _after_a_name(line: Line, seen: Sighting, grammar: Grammar) -> Sighting | Lookalike:
-    """A lookalike for ``QUAYSIDE #29``, but not ``the public API #29``: a name follows no noun or adjective."""
+def _demote_mention_after_name(
+    line: Line, sighting: LineMention, grammar: Grammar
+) -> LineMention | Lookalike:
+    """Return a lookalike if the mention follows what may be a repository's name, and otherwise ``sighting`` itself.
+
+    ``QUAYSIDE #29`` becomes a lookalike, but ``the public API #29`` does not, since a name follows no noun or
+    adjective.
+    """
     text = line.text
-    at = seen.begin
-    if seen.mention.repo or text[at] != "#" or not text[at - 1 : at].isspace():
-        return seen
-    *earlier, word = text[max(0, at - 100) : at - 1].rsplit(None, 2) or [""]
-    word = word.lstrip("([")
-    if not _NAMED.fullmatch(word) or not text.endswith(word, 0, at - 1):
-        return seen
-    parts = folded(word.replace("/", " ")).split()
+    position = sighting.begin
     if (
-        _WORDS.issuperset(parts)
-        or parts[-1] in ("issue", "up", "pr")
-        or folded(word) in grammar.words
+        sighting.mention.repo
+        or text[position] != "#"
+        or not text[position - 1 : position].isspace()
     ):
-        return seen
-    if earlier and earlier[-1].isalpha() and folded(earlier[-1]) not in _WORDS:
-        return seen
-    begin = at - 1 - len(word)
-    return Lookalike(begin, seen.end, line.span(begin, seen.end), mention=seen.mention)
+        return sighting
+    *earlier, word = text[max(0, position - 100) : position - 1].rsplit(None, 2) or [""]
+    word = word.lstrip("([")
+    if not _REPOSITORY_LIKE_WORD.fullmatch(word) or not text.endswith(word, 0, position - 1):
+        return sighting
+    parts = normalize_words(word.replace("/", " ")).split()
+    if (
+        _ORDINARY_WORDS.issuperset(parts)
+        or parts[-1] in ("issue", "up", "pr")
+        or normalize_words(word) in grammar.words
+    ):
+        return sighting
+    if earlier and earlier[-1].isalpha() and normalize_words(earlier[-1]) not in _ORDINARY_WORDS:
+        return sighting
+    begin = position - 1 - len(word)
+    return Lookalike(
+        begin, sighting.end, line.to_source_span(begin, sighting.end), mention=sighting.mention
+    )
 
 
-def _linked(line: Line, text: str) -> Iterator[Lookalike]:
-    for one in line.anchors:
-        label = text[one.first : one.last]
-        if "://" in one.href and _TAKEN not in label and label.strip(" \x00\x02"):
-            yield Lookalike(one.first, one.last, (one.start, one.end), likeness=_likeness(one.href))
+def _find_link_lookalikes(line: Line, text: str) -> Iterator[Lookalike]:
+    """Yield a lookalike for each link to an absolute URL whose text is not blank and contains no mention."""
+    for anchor in line.anchors:
+        label = text[anchor.first : anchor.last]
+        if "://" in anchor.href and _MASK_CHARACTER not in label and label.strip(" \x00\x02"):
+            yield Lookalike(
+                anchor.first,
+                anchor.last,
+                (anchor.start, anchor.end),
+                likeness=_classify_url(anchor.href),
+            )
 
 
-def _shaped(line: Line, text: str, source: str, grammar: Grammar) -> Iterator[Lookalike]:
-    if not _HINT.search(text):
+def _find_shaped_lookalikes(
+    line: Line, text: str, source: str, grammar: Grammar
+) -> Iterator[Lookalike]:
+    """Yield a lookalike for each bare URL in ``text``, and for each word or inline code that is shaped like a
+    reference.
+    """
+    if not _REFERENCE_SHAPE_HINT.search(text):
         return
-    for match in _SHAPES.finditer(text):
+    for match in _REFERENCE_SHAPES.finditer(text):
         begin, end = match.span()
         if match["url"]:
-            url = match["url"].rstrip(TRAIL)
+            url = match["url"].rstrip(TRAILING_PUNCTUATION)
             end = begin + len(url)
-            yield Lookalike(begin, end, line.span(begin, end), likeness=_likeness(url))
+            yield Lookalike(
+                begin, end, line.to_source_span(begin, end), likeness=_classify_url(url)
+            )
         elif match["code"]:
-            code = line.code_at(begin, source) + match["code"][1:]
-            if read_reference(code, 0, grammar):
-                yield Lookalike(begin, end, line.span(begin, end), code)
-            elif len(code) < 300 and _is_shaped(_SHAPES.fullmatch(code), grammar):
-                yield Lookalike(begin, end, line.span(begin, end))
-        elif _is_shaped(match, grammar) and _is_unbroken(line, begin, end):
+            code = line.read_inline_code(begin, source) + match["code"][1:]
+            if parse_reference(code, 0, grammar):
+                yield Lookalike(begin, end, line.to_source_span(begin, end), code)
+            elif len(code) < 300 and _looks_like_item_reference(
+                _REFERENCE_SHAPES.fullmatch(code), grammar
+            ):
+                yield Lookalike(begin, end, line.to_source_span(begin, end))
+        elif _looks_like_item_reference(match, grammar) and _is_unbroken(line, begin, end):
             name = match["name"] or match["key"] or ""
             number = match["apart"] or match["keyed"]
-            meant = _reference(name, number, grammar) if number else None
-            yield Lookalike(begin, end, line.span(begin, end), meant)
+            meant = _suggest_reference(name, number, grammar) if number else None
+            yield Lookalike(begin, end, line.to_source_span(begin, end), meant)
 
 
-def _is_shaped(match: re.Match[str] | None, grammar: Grammar) -> bool:
+def _looks_like_item_reference(match: re.Match[str] | None, grammar: Grammar) -> bool:
+    """Return whether a match of ``_REFERENCE_SHAPES`` may mean an item, unlike ``UTF-8`` or ``C#``."""
     if match is None or match["code"]:
         return False
     if match["url"]:
-        return _likeness(match["url"]) is Likeness.ITEM
-    if (match["key"] or match["name"]) in _STANDARDS:
+        return _classify_url(match["url"]) is Likeness.ITEM
+    if (match["key"] or match["name"]) in _STANDARD_NAMES:
         return False
-    return not (match["empty"] and match["name"]) or _is_name(match["name"], grammar)  # "C#"
+    return not (match["empty"] and match["name"]) or _is_item_kind_or_alias(
+        match["name"], grammar
+    )  # "C#"
 
 
-def _numbered(line: Line, text: str, grammar: Grammar) -> Iterator[Lookalike]:
+def _find_numbered_lookalikes(line: Line, text: str, grammar: Grammar) -> Iterator[Lookalike]:
+    """Yield a lookalike for each kind of item or alias of a repository that a number follows without ``#``,
+    as in ``PR 31``.
+    """
     reached = 0
-    for match in _unsigned(text):
+    for match in _find_names_with_numbers(text):
         name = match["name"]
         (begin, end) = match.span()
-        if begin >= reached and _is_name(name, grammar):
+        if begin >= reached and _is_item_kind_or_alias(name, grammar):
             reached = end
-            own = name.casefold() not in grammar.aliases
-            meant = _reference("" if own else name, match["number"], grammar)
-            yield Lookalike(begin, end, line.span(begin, end), meant)
+            is_own_repository = name.casefold() not in grammar.aliases
+            meant = _suggest_reference("" if is_own_repository else name, match["number"], grammar)
+            yield Lookalike(begin, end, line.to_source_span(begin, end), meant)
 
 
-def _unsigned(text: str) -> Iterator[re.Match[str]]:
-    """All matches of ``_UNSIGNED``, including overlapping ones: ``on PR 31`` contains ``PR 31``."""
-    at = 0 if _DIGIT.search(text) else len(text)
-    while match := _UNSIGNED.search(text, at):
+def _find_names_with_numbers(text: str) -> Iterator[re.Match[str]]:
+    """Yield all matches of ``_NAME_AND_NUMBER``, including overlapping ones: ``on PR 31`` contains ``PR 31``."""
+    position = 0 if _NUMBER_HINT.search(text) else len(text)
+    while match := _NAME_AND_NUMBER.search(text, position):
         yield match
-        at = match.end("name")
+        position = match.end("name")
 
 
-def _is_name(word: str, grammar: Grammar) -> bool:
-    return word.casefold() in _KINDS or word.casefold() in grammar.aliases
+def _is_item_kind_or_alias(word: str, grammar: Grammar) -> bool:
+    return word.casefold() in _ITEM_KIND_WORDS or word.casefold() in grammar.aliases
 
 
 def _is_unbroken(line: Line, begin: int, end: int) -> bool:
-    start, stop = line.span(begin, end)
+    """Return whether ``line.text[begin:end]`` is as long as its source, so that no markup interrupts it, or
+    contains a ``#``.
+    """
+    start, stop = line.to_source_span(begin, end)
     return stop - start == end - begin or "#" in line.text[begin:end]
 
 
-def _reference(name: str, number: str, grammar: Grammar) -> str | None:
+def _suggest_reference(name: str, number: str, grammar: Grammar) -> str | None:
+    """Return the reference ``name#number`` that the writer may have meant, or None if it would not be a valid one."""
     written = f"{name}#{number}"
     if not name:
         return written if len(number) <= 10 and number[0] != "0" else None
     if name.casefold() not in grammar.aliases:
         return None
-    return written if read_reference(written, 0, grammar) else None
+    return written if parse_reference(written, 0, grammar) else None
 
 
-def _likeness(url: str) -> Likeness:
-    if _OF_AN_ITEM.search(url[:300]):
+def _classify_url(url: str) -> Likeness:
+    if _ITEM_URL.search(url[:300]):
         return Likeness.ITEM
-    return Likeness.BRANCH if _OF_A_BRANCH.search(url) else Likeness.ADDRESS
+    return Likeness.BRANCH if _BRANCH_URL.search(url) else Likeness.ADDRESS

@@ -1,43 +1,60 @@
-"""Words with one wrong, missing, added or swapped letter."""
+"""Recognizes relation phrases that have one wrong, missing, added or swapped letter."""
 
 from collections import defaultdict
 from functools import cache
 
-from bot.text.phrases import PHRASES
+from bot.text.phrases import RELATION_PHRASES
 from bot.text.relations import RelationWord
 
-_SHORTEST = 9
-"""The shortest phrase that is corrected, in letters: shorter ones are too similar to other words."""
+_MIN_PHRASE_LETTERS = 9
+"""The length of the shortest phrase that is corrected. Shorter phrases are too similar to other words."""
 
 
-def meant(written: str) -> RelationWord | None:
-    """The relation of ``written`` if it is a phrase with one typo: ``bloked by``."""
-    near = _by_length().get((written[:1], len(written)), ()) if len(written) >= _SHORTEST else ()
-    return next((PHRASES[known] for known in near if _is_slip(known, written)), None)
+def match_misspelled_phrase(written: str) -> RelationWord | None:
+    """Return the relation that ``written`` means if it is a phrase with one typo, such as ``bloked by``, or None."""
+    candidates = (
+        _build_phrase_index().get((written[:1], len(written)), ())
+        if len(written) >= _MIN_PHRASE_LETTERS
+        else ()
+    )
+    return next(
+        (
+            RELATION_PHRASES[phrase]
+            for phrase in candidates
+            if _differs_by_one_typo(phrase, written)
+        ),
+        None,
+    )
 
 
 @cache
-def _by_length() -> dict[tuple[str, int], list[str]]:
-    """The phrases that words with this first letter and this length may mean."""
+def _build_phrase_index() -> dict[tuple[str, int], list[str]]:
+    """Return a table from a first letter and a length to the phrases that a text with that letter and length
+    may mean.
+    """
     index = defaultdict[tuple[str, int], list[str]](list)
-    for phrase in PHRASES:
-        if len(phrase) < _SHORTEST:
+    for phrase in RELATION_PHRASES:
+        if len(phrase) < _MIN_PHRASE_LETTERS:
             continue
         for length in range(len(phrase) - 1, len(phrase) + 2):
             index[phrase[0], length].append(phrase)
     return index
 
 
-def _is_slip(known: str, written: str) -> bool:
-    """Whether ``written`` is ``known`` with one typo."""
-    if known[1] != written[1] and known[-1] != written[-1] and known[-2] != written[-2]:
+def _differs_by_one_typo(phrase: str, written: str) -> bool:
+    """Return whether ``written`` is ``phrase`` with one typo."""
+    if phrase[1] != written[1] and phrase[-1] != written[-1] and phrase[-2] != written[-2]:
         return False
-    pairs = zip(known, written, strict=False)
-    at = next(
+    pairs = zip(phrase, written, strict=False)
+    first_difference = next(
         (index for index, (expected, actual) in enumerate(pairs) if expected != actual),
-        min(len(known), len(written)),
+        min(len(phrase), len(written)),
     )
-    one = known[at:]
-    other = written[at:]
-    swapped = one[:2] == other[:2][::-1] and one[2:] == other[2:]
-    return swapped or one[1:] in (other[1:], other) or other[1:] == one
+    phrase_rest = phrase[first_difference:]
+    written_rest = written[first_difference:]
+    swapped = phrase_rest[:2] == written_rest[:2][::-1] and phrase_rest[2:] == written_rest[2:]
+    return (
+        swapped
+        or phrase_rest[1:] in (written_rest[1:], written_rest)
+        or written_rest[1:] == phrase_rest
+    )

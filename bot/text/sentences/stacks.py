@@ -1,99 +1,124 @@
-"""Lists of stacked pull requests, as Graphite, ghstack, spr, Sapling and Git Town write them, and people too.
+"""Reads lists of stacked pull requests, as written by Graphite, ghstack, spr, Sapling and Git Town, and by people.
 
-One entry is marked as this pull request. It depends on those between it and the trunk, and the others depend on it.
+One entry is marked as the current pull request. That one depends on the entries between it and the trunk, and
+the other entries depend on it.
 """
 
 import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from bot.text.address import whole_row
+from bot.text.address import find_line_bounds
 from bot.text.markdown.document import Block, Line
-from bot.text.mentions import Sighting
+from bot.text.mentions import LineMention
 from bot.text.relations import RelationWord
-from bot.text.sentences.clauses import Stated
-from bot.text.sentences.groups import Named
+from bot.text.sentences.clauses import StatedRelation
+from bot.text.sentences.groups import GroupedLine
 from bot.vocabulary import Relation
 
-LONGEST_STACK = 200
-"""Entries of a list that may be a stack, at most."""
+MAX_STACK_ENTRIES = 200
+"""The greatest number of entries that a list may have and still be read as a stack."""
 
-_HERE = re.compile(
+_CURRENT_ENTRY_MARK = re.compile(
     r"👈|👉|⬅|←|◀|:point_left:|:arrow_left:|\A[_\s]{0,3}->|<-|\(this(?: one)?\)|\(current\)|you are here"
     r"|(?:\A|[(\[—–:-] ?)(?:this (?:pr|pull request)|cette pr)(?:[)\]]|\Z|\s[—–(-]|:)",
     re.IGNORECASE,
 )
-_TRUNK = re.compile(r"\W{0,9}(?:main|master|develop|dev|trunk)\W{0,9}(?:<!--.{0,40})?")
-_NEWEST_FIRST = re.compile(
+_TRUNK_BRANCH_LINE = re.compile(r"\W{0,9}(?:main|master|develop|dev|trunk)\W{0,9}(?:<!--.{0,40})?")
+_NEWEST_FIRST_HINT = re.compile(
     r"ghstack|oldest at (?:the )?bottom|newest (?:first|at (?:the )?top)|created (?:by|with) \[?(?:spr|sapling)"
     r"|^Stacked PRs:",
     re.IGNORECASE | re.MULTILINE,
 )
-_STACK = re.compile(r"\b(?:stack(?:ed)?|merge order|pile|ordre de fusion)\b", re.IGNORECASE)
-_NUMBERED = re.compile(r"[0-9][.)]\s+(?:\[.\]\s+)?\Z")
-_NEAR = 400
-"""Code points before and behind the list in which its tool is named."""
+_STACK_HINT = re.compile(r"\b(?:stack(?:ed)?|merge order|pile|ordre de fusion)\b", re.IGNORECASE)
+_NUMBERED_LIST_MARKER = re.compile(r"[0-9][.)]\s+(?:\[.\]\s+)?\Z")
+_CONTEXT_CODE_POINTS = 400
+"""The number of code points before and after a list that are searched for the name of its tool, or other
+signs of a stack.
+"""
 
 
-def stacked(all_named: Sequence[Named], source: str) -> dict[int, Stated]:
-    """The statement about the first items of each stack entry, by the start of its line."""
-    runs = groupby(all_named, lambda one: one.line.depth > 0 and one.line.block is Block.PARAGRAPH)
+def find_stack_statements(lines: Sequence[GroupedLine], source: str) -> dict[int, StatedRelation]:
+    """Return the relation to the first items of each stack entry, keyed by the offset at which the entry's
+    line starts.
+    """
+    line_runs = groupby(
+        lines,
+        lambda grouped_line: (
+            grouped_line.line.depth > 0 and grouped_line.line.block is Block.PARAGRAPH
+        ),
+    )
     return {
-        start: stated
-        for listed, run in runs
-        if listed
-        for start, stated in _of_list([*run], source)
+        start: statement
+        for is_list, run in line_runs
+        if is_list
+        for start, statement in _parse_stack_list([*run], source)
     }
 
 
-def _of_list(entries: Sequence[Named], source: str) -> Iterator[tuple[int, Stated]]:
-    if len(entries) > LONGEST_STACK:
+def _parse_stack_list(
+    entries: Sequence[GroupedLine], source: str
+) -> Iterator[tuple[int, StatedRelation]]:
+    """Yield the line offset and the relation for each entry of one list, or nothing if the list is not a stack."""
+    if len(entries) > MAX_STACK_ENTRIES:
         return
-    marked = [nth for nth, one in enumerate(entries) if _HERE.search(one.line.text)]
-    if len(marked) != 1 or (order := _order(entries, source)) is None:
+    marked = [
+        index for index, entry in enumerate(entries) if _CURRENT_ENTRY_MARK.search(entry.line.text)
+    ]
+    if len(marked) != 1 or (order := _detect_stack_order(entries, source)) is None:
         return
     oldest_first, sure = order
-    for nth in _in_line_with(entries, marked[0]):
-        if entries[nth].names:
-            word = RelationWord(Relation.DEPENDS_ON, inverse=(nth > marked[0]) == oldest_first)
-            yield entries[nth].line.start, Stated(word, entries[nth].groups[0].begin, sure)
+    for index in _list_related_entries(entries, marked[0]):
+        if entries[index].has_mention:
+            word = RelationWord(Relation.DEPENDS_ON, inverse=(index > marked[0]) == oldest_first)
+            yield (
+                entries[index].line.start,
+                StatedRelation(word, entries[index].groups[0].begin, sure),
+            )
 
 
-def _order(entries: Sequence[Named], source: str) -> tuple[bool, bool] | None:
-    """Whether the entry next to the trunk comes first, and whether that is sure; ``None`` if it is not a stack."""
+def _detect_stack_order(entries: Sequence[GroupedLine], source: str) -> tuple[bool, bool] | None:
+    """Return whether the entry next to the trunk comes first, and whether that is certain. Return None if the
+    list is not a stack.
+    """
     first = entries[0].line
     last = entries[-1].line
     if _is_trunk(first, source) or _is_trunk(last, source):
         return _is_trunk(first, source), True
-    around = f"{source[max(0, first.start - _NEAR) : first.start]}\n{source[last.end : last.end + _NEAR]}"
-    if _NEWEST_FIRST.search(around):
+    context = f"{source[max(0, first.start - _CONTEXT_CODE_POINTS) : first.start]}\n{source[last.end : last.end + _CONTEXT_CODE_POINTS]}"
+    if _NEWEST_FIRST_HINT.search(context):
         return False, True
-    if not _STACK.search(around):
+    if not _STACK_HINT.search(context):
         return None
-    members = (one.groups[0].members[0] for one in entries if one.groups)
-    numbers = [one.mention.number for one in members if isinstance(one, Sighting)]
-    falling = len(numbers) > 1 and numbers == sorted(numbers, reverse=True)
-    numbered = _NUMBERED.search(source[whole_row(source, first.start)[0] : first.start])
-    return not falling, bool(numbered) and not falling
+    members = (entry.groups[0].members[0] for entry in entries if entry.groups)
+    numbers = [member.mention.number for member in members if isinstance(member, LineMention)]
+    descending = len(numbers) > 1 and numbers == sorted(numbers, reverse=True)
+    numbered = _NUMBERED_LIST_MARKER.search(
+        source[find_line_bounds(source, first.start)[0] : first.start]
+    )
+    return not descending, bool(numbered) and not descending
 
 
 def _is_trunk(line: Line, source: str) -> bool:
-    return _TRUNK.fullmatch(source, line.start, line.end) is not None
+    return _TRUNK_BRANCH_LINE.fullmatch(source, line.start, line.end) is not None
 
 
-def _in_line_with(entries: Sequence[Named], here: int) -> list[int]:
-    """The entries related to ``here``: all others in a flat list, only its ancestors and descendants in a tree."""
-    depths = [one.line.depth for one in entries]
-    if len({depth for depth, one in zip(depths, entries, strict=True) if one.names}) <= 1:
-        return [nth for nth in range(len(entries)) if nth != here]
-    found = []
-    depth = depths[here]
-    for nth in range(here - 1, -1, -1):
-        if depths[nth] < depth:
-            found.append(nth)
-            depth = depths[nth]
-    for nth in range(here + 1, len(entries)):
-        if depths[nth] <= depths[here]:
+def _list_related_entries(entries: Sequence[GroupedLine], current: int) -> list[int]:
+    """Return the indexes of the entries that are related to the entry at the index ``current``.
+
+    In a flat list these are all other entries. In a tree they are only its ancestors and descendants.
+    """
+    depths = [entry.line.depth for entry in entries]
+    if len({depth for depth, entry in zip(depths, entries, strict=True) if entry.has_mention}) <= 1:
+        return [index for index in range(len(entries)) if index != current]
+    related = []
+    depth = depths[current]
+    for index in range(current - 1, -1, -1):
+        if depths[index] < depth:
+            related.append(index)
+            depth = depths[index]
+    for index in range(current + 1, len(entries)):
+        if depths[index] <= depths[current]:
             break
-        found.append(nth)
-    return found
+        related.append(index)
+    return related

@@ -1,47 +1,59 @@
-"""What one line says of each list of items in it: by a label, by its sentences, or by what is above it."""
+"""Decides which relation a line states for each list of items in it: by a label, by its sentences, or by the
+text above it.
+"""
 
 import re
 from collections.abc import Iterator, Sequence
 
 from bot.frozen import dataclass, replace
-from bot.text.address import whole_row
-from bot.text.phrases import CLOSES, NEEDED, NEEDS, PART, PARTS
+from bot.text.address import find_line_bounds
+from bot.text.phrases import (
+    MEANS_BLOCKS,
+    MEANS_CLOSES,
+    MEANS_CONTAINS,
+    MEANS_DEPENDS_ON,
+    MEANS_PART_OF,
+)
 from bot.text.relations import Grammar
-from bot.text.roles import Role, role_at
-from bot.text.sentences.above import Over
-from bot.text.sentences.clauses import Stated, stated
-from bot.text.sentences.groups import Group, Member, Named
+from bot.text.roles import MentionRole, classify_mention_role
+from bot.text.sentences.above import ListLabel
+from bot.text.sentences.clauses import StatedRelation, find_stated_relations
+from bot.text.sentences.groups import GroupedLine, GroupMember, ItemGroup
 from bot.text.sentences.lookalikes import Likeness
 from bot.text.sentences.parents import find_marked_parent
 from bot.text.sentences.trailers import Trailer
-from bot.text.sentences.word_lists import ITEM_KINDS, NOT, OTHERWISE, words
+from bot.text.sentences.word_lists import ITEM_KINDS, NEGATIONS, NON_DEPENDENCY_WORDS, make_word_set
 from bot.vocabulary import Relation
 
-_LONGEST_NAME = 14
-"""Words of an entry before its item, at most."""
-_EACH = re.compile(
+_MAX_WORDS_BEFORE_ITEM = 14
+"""The greatest number of words that a list entry may have before its item."""
+_SHARED_STATEMENT_SEPARATOR = re.compile(
     r"\s*(?:(?:for|pour|[:—–-])\s[^.;#()]{1,60}|\([^()]{1,60}\))[,;&\s]\s*(?:(?:and|et)\s+)?"
     r"|,? (?:and|et) (?:on |by |de )?(?:either|one of|soit) ",
     re.IGNORECASE,
 )
-"""What may be between two lists that share a statement: ``#3 for the server and #4 for the app``."""
-_NOT_NEEDED = re.compile(
+"""Matches what may stand between two lists that share a statement, as in ``#3 for the server and #4 for the app``."""
+_OPTIONAL_REMARK = re.compile(
     r"\s?(?:[(—–:,-] ?|is )(?:optional|optionnel|facultati|soft\b|nice to have|related(?: only|\))"
     r"|no[nt][ -](?:an? )?(?:hard |strictly )?(?:block|bloqu|requir|needed|dependency))",
     re.IGNORECASE,
 )
-"""After an entry's item: ``#3 (optional)``."""
-_AFTER_ALL = re.compile(
+"""Matches a remark after an entry's item that says that the item is not required, as in ``#3 (optional)``."""
+_NONE_WITH_EXCEPTION = re.compile(
     r"[\w/. ]{1,14}, ?|[^()]{1,40} (?:than|but|except|que|sauf) (?:for |on |pr )?", re.IGNORECASE
 )
-"""A value that begins like "none" and still names an item: ``N/A, #5``, ``no other PR than #5``."""
-_GOES_ON = re.compile(r" (?:is|was|has|are|were|have|already|merged|landed|est|a)\b", re.IGNORECASE)
+"""Matches the start of a value that begins like "none" and still names an item: ``N/A, #5``, ``no other PR
+than #5``.
+"""
+_VERB_AFTER_ITEM = re.compile(
+    r" (?:is|was|has|are|were|have|already|merged|landed|est|a)\b", re.IGNORECASE
+)
 _PLACEHOLDER = re.compile(r"#[A-Za-z_?]*")
-_CHANGED = words("bump bumps bumped updated upgraded downgraded pinned added")
+_CHANGELOG_WORDS = make_word_set("bump bumps bumped updated upgraded downgraded pinned added")
 """Words that begin an entry of a changelog."""
-_LINKING = words("by with to for of before par avec a pour de avant")
-_OPENED = re.compile(r"\s{0,9}\([^()]{0,200}\Z")
-_NOT = re.compile(
+_LABEL_PREPOSITIONS = make_word_set("by with to for of before par avec a pour de avant")
+_UNCLOSED_BRACKET = re.compile(r"\s{0,9}\([^()]{0,200}\Z")
+_NEGATION_BEFORE_ITEM = re.compile(
     r"\b(?:not|no longer|instead of|was|formerly|previously|pas|plus|au lieu) (?:on |by |de )?\Z",
     re.IGNORECASE,
 )
@@ -49,152 +61,242 @@ _NOT = re.compile(
 
 @dataclass(frozen=True, slots=True)
 class GroupStatement:
-    """The statement about one group. ``least``: the lowest likeness that counts. ``either``: its set of alternatives.
+    """What a line states about one group of items."""
 
-    ``waiting``: the group is in the value of a label such as ``Blocks:``.
-    """
-
-    stated: Stated | None
+    stated: StatedRelation | None
     least: Likeness = Likeness.ITEM
+    """The lowest likeness at which a lookalike in the group counts."""
     either: int = 0
+    """The id of the set of alternatives that the group belongs to, or 0 if it belongs to none."""
     waiting: bool = False
-    parent: Member | None = None
+    """Whether the group is in the value of a label such as ``Blocks:``."""
+    parent: GroupMember | None = None
     """The member that is marked as the parent: ``#1 (parent), #2``."""
 
-    def read_member(self, member: Member) -> Stated | None:
-        """Return what is said of one item of the group."""
+    def get_member_statement(self, member: GroupMember) -> StatedRelation | None:
+        """Return the relation that is stated for one item of the group, or None."""
         cited = self.stated is None or self.stated.word.relation is Relation.RELATES
-        return Stated(PART, member.begin) if cited and member is self.parent else self.stated
+        return (
+            StatedRelation(MEANS_PART_OF, member.begin)
+            if cited and member is self.parent
+            else self.stated
+        )
 
     @property
-    def closes(self) -> bool:
-        return self.stated is not None and self.stated.sure and self.stated.word == CLOSES
+    def is_sure_closing(self) -> bool:
+        """Whether the line states for certain that the text's own item closes the items of the group."""
+        return self.stated is not None and self.stated.sure and self.stated.word == MEANS_CLOSES
 
 
-def statements_of(
-    named: Named, trailers: Sequence[Trailer], over: Over | None, source: str, grammar: Grammar
+def parse_group_statements(
+    named: GroupedLine,
+    trailers: Sequence[Trailer],
+    list_label: ListLabel | None,
+    source: str,
+    grammar: Grammar,
 ) -> Iterator[GroupStatement]:
-    """The statement about each group of the line. ``over``: what a heading or label above says of it."""
+    """Yield the statement about each group of items in the line, in order.
+
+    ``list_label`` is what a heading or label above the line says about it.
+    """
     text = named.line.text
-    form = is_unticked(named, source)
-    last: GroupStatement | None = None
+    is_unticked_row = follows_empty_checkbox(named, source)
+    previous: GroupStatement | None = None
     reached = 0
-    nth = 0
-    for group, statement in zip(named.groups, stated(named.words, grammar), strict=True):
-        while nth < len(trailers) and trailers[nth].end <= group.begin:
-            nth += 1
-        trailer = trailers[nth] if nth < len(trailers) else None
-        remark = bool(reached) and _OPENED.match(text, reached, group.begin) is not None
-        is_void = form and statement is not None and not _holds_unticked(statement)
-        found = GroupStatement(None if is_void else statement)
-        if over is not None and not reached:
-            found = _in_entry(found, named, over, grammar)
-        if not reached and (over is None or over.word is not None):
-            found = replace(found, parent=find_marked_parent(named))
-        label = trailer if trailer and trailer.begin <= group.begin and not remark else None
+    trailer_index = 0
+    for group, statement in zip(
+        named.groups, find_stated_relations(named.words, grammar), strict=True
+    ):
+        while trailer_index < len(trailers) and trailers[trailer_index].end <= group.begin:
+            trailer_index += 1
+        trailer = trailers[trailer_index] if trailer_index < len(trailers) else None
+        in_brackets = (
+            bool(reached) and _UNCLOSED_BRACKET.match(text, reached, group.begin) is not None
+        )
+        is_void = (
+            is_unticked_row
+            and statement is not None
+            and not _counts_after_empty_checkbox(statement)
+        )
+        group_statement = GroupStatement(None if is_void else statement)
+        if list_label is not None and not reached:
+            group_statement = _apply_list_label(group_statement, named, list_label, grammar)
+        if not reached and (list_label is None or list_label.word is not None):
+            group_statement = replace(group_statement, parent=find_marked_parent(named))
+        label = trailer if trailer and trailer.begin <= group.begin and not in_brackets else None
         if label is not None and not label.inverse:
-            found = _in_value(found, group, label, text)
-        elif group.option and found.stated is not None and found.stated.word == NEEDS:
-            found = GroupStatement(replace(found.stated, sure=False))
-        if found.stated is None and last and _EACH.fullmatch(text, reached, group.begin):
-            found = replace(last, either=0)
-        if form and _PLACEHOLDER.fullmatch(text, group.begin, group.end):
+            group_statement = _apply_trailer(group_statement, group, label, text)
+        elif (
+            group.option
+            and group_statement.stated is not None
+            and group_statement.stated.word == MEANS_DEPENDS_ON
+        ):
+            group_statement = GroupStatement(replace(group_statement.stated, sure=False))
+        if (
+            group_statement.stated is None
+            and previous
+            and _SHARED_STATEMENT_SEPARATOR.fullmatch(text, reached, group.begin)
+        ):
+            group_statement = replace(previous, either=0)
+        if is_unticked_row and _PLACEHOLDER.fullmatch(text, group.begin, group.end):
             yield GroupStatement(None)
-        elif label is not None and label.inverse and _is_waiting(found, label, over):
-            yield replace(found, waiting=True)
+        elif (
+            label is not None
+            and label.inverse
+            and _waits_for_own_item(group_statement, label, list_label)
+        ):
+            yield replace(group_statement, waiting=True)
         else:
-            yield _weakened(found, over)
-        if not remark:
-            last = found
+            yield _apply_weakening_label(group_statement, list_label)
+        if not in_brackets:
+            previous = group_statement
             reached = group.end
 
 
-def _is_waiting(found: GroupStatement, label: Trailer, over: Over | None) -> bool:
-    """Whether items in the value of an inverse label wait for this one, which other words may contradict."""
-    if label.none or (over is not None and over.word is None):
+def _waits_for_own_item(
+    statement: GroupStatement, label: Trailer, list_label: ListLabel | None
+) -> bool:
+    """Return whether the items in the value of an inverse label, such as ``Blocks:``, wait for the text's own item.
+
+    Other words of the line, or a label above it, may contradict the inverse label.
+    """
+    if label.none or (list_label is not None and list_label.word is None):
         return False
-    return found.stated is None or not found.stated.sure or found.stated.word == NEEDED
+    return (
+        statement.stated is None
+        or not statement.stated.sure
+        or statement.stated.word == MEANS_BLOCKS
+    )
 
 
-def _holds_unticked(stated: Stated) -> bool:
-    """Whether ``stated`` counts after an empty checkbox, which may be an unused row of a form or a task to do."""
-    return stated.word == NEEDS or not (stated.begin or stated.word == CLOSES)
+def _counts_after_empty_checkbox(statement: StatedRelation) -> bool:
+    """Return whether ``statement`` counts after an empty checkbox, which may be an unused row of a form or a
+    task to do.
+    """
+    return statement.word == MEANS_DEPENDS_ON or not (
+        statement.begin or statement.word == MEANS_CLOSES
+    )
 
 
-def _weakened(found: GroupStatement, over: Over | None) -> GroupStatement:
-    if over is None or over.word is not None or found.stated is None:
-        return found
-    return GroupStatement(None if over.void else replace(found.stated, sure=False))
+def _apply_weakening_label(
+    statement: GroupStatement, list_label: ListLabel | None
+) -> GroupStatement:
+    """Turn ``statement`` into a guess under a label like ``Options:``, and drop it under one like ``Removed:``.
+
+    Under any other label, or none, it is returned unchanged.
+    """
+    if list_label is None or list_label.word is not None or statement.stated is None:
+        return statement
+    return GroupStatement(None if list_label.void else replace(statement.stated, sure=False))
 
 
-def _in_entry(found: GroupStatement, named: Named, over: Over, grammar: Grammar) -> GroupStatement:
-    """What the label above says of the first items of a line, unless its own words say something else."""
+def _apply_list_label(
+    statement: GroupStatement, named: GroupedLine, list_label: ListLabel, grammar: Grammar
+) -> GroupStatement:
+    """Return the statement about a line's first items that the label above makes, unless the line's own words
+    say something else.
+    """
     # A sub-issue stays a sub-issue whatever follows it, as in "#3: implements this".
-    stated = None if over.word == PARTS and named.opens else found.stated
-    if over.word is None or (stated is not None and stated.word != over.word):
-        return found
-    if stated is not None and stated.sure:
-        return replace(found, either=over.either)
-    if over.word == NEEDS and _NOT_NEEDED.match(named.line.text, named.groups[0].end):
+    own_statement = (
+        None if list_label.word == MEANS_CONTAINS and named.starts_with_item else statement.stated
+    )
+    if list_label.word is None or (
+        own_statement is not None and own_statement.word != list_label.word
+    ):
+        return statement
+    if own_statement is not None and own_statement.sure:
+        return replace(statement, either=list_label.either)
+    if list_label.word == MEANS_DEPENDS_ON and _OPTIONAL_REMARK.match(
+        named.line.text, named.groups[0].end
+    ):
         return GroupStatement(None)
-    sure = True if stated is not None else _stands_for(named, over, grammar)
+    sure = (
+        True
+        if own_statement is not None
+        else _is_entry_about_first_items(named, list_label, grammar)
+    )
     if sure is None:
-        return found
-    least = _least(vague=over.vague or not named.opens)
-    return GroupStatement(Stated(over.word, 0, sure and over.sure), least, over.either)
+        return statement
+    least = _choose_min_likeness(vague=list_label.vague or not named.starts_with_item)
+    return GroupStatement(
+        StatedRelation(list_label.word, 0, sure and list_label.sure), least, list_label.either
+    )
 
 
-def _stands_for(named: Named, over: Over, grammar: Grammar) -> bool | None:
-    """Whether an entry is about its first items: ``#3 …``, ``A1 (#3) …``, ``Load tests (#3)``. ``None``: surely not."""
-    if named.opens:
+def _is_entry_about_first_items(
+    named: GroupedLine, list_label: ListLabel, grammar: Grammar
+) -> bool | None:
+    """Return whether a list entry is about its first items, as in ``#3 …``, ``A1 (#3) …`` or ``Load tests (#3)``.
+
+    True means that it surely is, False that this is only a guess, and None that it surely is not.
+    """
+    if named.starts_with_item:
         return True
     line = named.line
     group = named.groups[0]
     before = [word.word for word in named.words if word.end <= group.begin]
     if ITEM_KINDS.issuperset(before):
         return True
-    if not line.depth and (over.vague or over.word != NEEDS):
+    if not line.depth and (list_label.vague or list_label.word != MEANS_DEPENDS_ON):
         return None
-    if not OTHERWISE.isdisjoint(before[:3]) or not NOT.isdisjoint(before):
+    if not NON_DEPENDENCY_WORDS.isdisjoint(before[:3]) or not NEGATIONS.isdisjoint(before):
         return None
-    if over.vague and over.word == NEEDS and (before[0] in _CHANGED or _is_own_label(before)):
+    if (
+        list_label.vague
+        and list_label.word == MEANS_DEPENDS_ON
+        and (before[0] in _CHANGELOG_WORDS or _starts_with_unknown_label(before))
+    ):
         return False
-    role = role_at(line.text, group.begin, group.end, grammar)
-    if role is Role.FIRST or (role is Role.REQUIRED and over.word == NEEDS):
+    role = classify_mention_role(line.text, group.begin, group.end, grammar)
+    if role is MentionRole.FIRST or (
+        role is MentionRole.REQUIRED and list_label.word == MEANS_DEPENDS_ON
+    ):
         return True
-    if over.word != NEEDS or role not in (Role.APART, Role.IN_PROSE):
+    if list_label.word != MEANS_DEPENDS_ON or role not in (MentionRole.APART, MentionRole.IN_PROSE):
         return None
-    called = before[-1] in ITEM_KINDS or before[-1] in grammar.aliases
-    apart = called or not before[-1].isalnum()
-    return apart and line.depth > 0 and len(before) <= _LONGEST_NAME
+    follows_item_noun = before[-1] in ITEM_KINDS or before[-1] in grammar.aliases
+    is_set_apart = follows_item_noun or not before[-1].isalnum()
+    return is_set_apart and line.depth > 0 and len(before) <= _MAX_WORDS_BEFORE_ITEM
 
 
-def _is_own_label(before: Sequence[str]) -> bool:
-    """Whether an entry begins with a relation that ecos does not know, such as ``Consumed by:``."""
-    return len(before) == 3 and before[1] in _LINKING and before[2] == ":"
+def _starts_with_unknown_label(before: Sequence[str]) -> bool:
+    """Return whether an entry begins with the label of a relation that ecos does not know, such as ``Consumed by:``."""
+    return len(before) == 3 and before[1] in _LABEL_PREPOSITIONS and before[2] == ":"
 
 
-def _in_value(found: GroupStatement, group: Group, trailer: Trailer, text: str) -> GroupStatement:
-    """Every item in the value of a label is waited for, unless its own words say something else."""
-    stated = found.stated
-    if stated is not None and stated.sure and stated.word != NEEDS:
-        return found
-    none = trailer.none and not (
-        _AFTER_ALL.fullmatch(text, trailer.begin, group.begin)
-        and not _GOES_ON.match(text, group.end)
+def _apply_trailer(
+    statement: GroupStatement, group: ItemGroup, trailer: Trailer, text: str
+) -> GroupStatement:
+    """Return the statement about a group in the value of a label such as ``Depends on:``.
+
+    Every item in such a value is a dependency, unless its own words say something else.
+    """
+    own_statement = statement.stated
+    if own_statement is not None and own_statement.sure and own_statement.word != MEANS_DEPENDS_ON:
+        return statement
+    means_none = trailer.none and not (
+        _NONE_WITH_EXCEPTION.fullmatch(text, trailer.begin, group.begin)
+        and not _VERB_AFTER_ITEM.match(text, group.end)
     )
-    if none or _NOT.search(text, max(trailer.begin, group.begin - 20), group.begin):
+    if means_none or _NEGATION_BEFORE_ITEM.search(
+        text, max(trailer.begin, group.begin - 20), group.begin
+    ):
         return GroupStatement(None)
     if trailer.vague and group.begin > trailer.begin:
-        return found
-    return GroupStatement(Stated(NEEDS, trailer.label), _least(vague=trailer.vague))
+        return statement
+    return GroupStatement(
+        StatedRelation(MEANS_DEPENDS_ON, trailer.label), _choose_min_likeness(vague=trailer.vague)
+    )
 
 
-def _least(*, vague: bool) -> Likeness:
+def _choose_min_likeness(*, vague: bool) -> Likeness:
+    """Return the lowest likeness at which a lookalike counts under a label. Under a vague label, an arbitrary
+    URL does not count.
+    """
     return Likeness.BRANCH if vague else Likeness.ADDRESS
 
 
-def is_unticked(named: Named, source: str) -> bool:
-    """Whether the line follows an empty checkbox."""
-    start, _ = whole_row(source, named.line.start)
+def follows_empty_checkbox(named: GroupedLine, source: str) -> bool:
+    """Return whether the line's text follows an empty checkbox."""
+    start, _ = find_line_bounds(source, named.line.start)
     return source[start : named.line.start].rstrip().endswith("[ ]")

@@ -1,132 +1,160 @@
-"""What a table says of the items in its cells: by its header, by the first cell of a row, or nothing."""
+"""Finds the relation that a table states for the items in its cells, through its header or the first cell of
+a row, if it states any.
+"""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise
 
-from bot.text.address import whole_row
+from bot.text.address import find_line_bounds
 from bot.text.markdown.document import Line
-from bot.text.phrases import PARTS
+from bot.text.phrases import MEANS_CONTAINS
 from bot.text.relations import Grammar, RelationWord
-from bot.text.sentences.labels import is_self, label
-from bot.text.sentences.tokens import ITEM, Naming, Token
-from bot.text.sentences.word_lists import SELF, words
+from bot.text.sentences.labels import parse_label, refers_to_own_item
+from bot.text.sentences.tokens import ITEM, ReferenceStyle, Token
+from bot.text.sentences.word_lists import DEMONSTRATIVES, make_word_set
 
-_STATUS = words("status state result statut etat resultat")
-"""Above the last column, these show that each row is about the thing in its first cell."""
+_STATUS_HEADER_WORDS = make_word_set("status state result statut etat resultat")
+"""Words in the header of the last column that show that each row is about the thing in its first cell."""
 
 
 @dataclass(frozen=True, slots=True)
 class Cell:
-    """A cell that is not empty."""
+    """A table cell that is not empty, with its tokens."""
 
     line: Line
     words: Sequence[Token]
 
     @property
-    def names(self) -> bool:
-        return any(word.word == ITEM and word.naming is not Naming.ADDRESS for word in self.words)
+    def has_item(self) -> bool:
+        """Whether the cell has a mention or a lookalike. A URL that looks like no item does not count."""
+        return any(
+            word.word == ITEM and word.naming is not ReferenceStyle.ADDRESS for word in self.words
+        )
 
 
 @dataclass(frozen=True, slots=True)
-class Noted:
-    """``word``: what is said of the items of ``cell``. ``others``: its row is about other items.
-
-    ``unclear``: its row is about something that may not be this item.
-    """
+class CellStatement:
+    """What a table states about the items in one cell."""
 
     cell: Cell
     word: RelationWord | None = None
+    """The relation that the table states for the items of ``cell``, if any."""
     others: bool = False
+    """Whether the cell's row is about other items than the text's own."""
     unclear: bool = False
+    """Whether the cell's row is about something that may not be the text's own item."""
 
 
-def noted(
+def parse_table_statements(
     cells: Sequence[Cell], source: str, grammar: Grammar, above: RelationWord | None
-) -> Iterator[Noted]:
-    """What the tables of ``cells`` say of the cells that name items.
+) -> Iterator[CellStatement]:
+    """Yield a statement for each of ``cells`` that names items, according to the table that the cell belongs to.
 
-    ``above``: what the line or heading above them says of the first item of each row.
+    ``above`` is the relation that the line or heading above the tables states for the first item of each row.
     """
-    of = {cell.line.start: cell for cell in cells}
-    for lines in tables_of([cell.line for cell in cells], source):
-        table = [[of[line.start] for line in row] for row in lines]
-        header = {column_of(cell.line, source): label(cell.words, grammar) for cell in table[0]}
+    cell_by_start = {cell.line.start: cell for cell in cells}
+    for lines in group_cells_into_tables([cell.line for cell in cells], source):
+        table = [[cell_by_start[line.start] for line in row] for row in lines]
+        header = {
+            find_column_index(cell.line, source): parse_label(cell.words, grammar)
+            for cell in table[0]
+        }
         columns = list(header.values())
-        parts = len(columns) > 1 and columns[0] == PARTS  # each row is about the sub-issue in it
-        own = None not in columns and not parts
-        reports = any(token.word in _STATUS for token in table[0][-1].words)
+        lists_sub_issues = (
+            len(columns) > 1 and columns[0] == MEANS_CONTAINS
+        )  # each row is about the sub-issue in it
+        only_relation_columns = None not in columns and not lists_sub_issues
+        has_status_column = any(token.word in _STATUS_HEADER_WORDS for token in table[0][-1].words)
         for row in table:
-            over = {} if row is table[0] else header
-            notes = _row(row, over, source, grammar, own=own)
-            first = next((cell for cell in row if cell.names), None) if above is not None else None
-            if first is not None and over.get(column_of(first.line, source)) is not None:
+            row_header = {} if row is table[0] else header
+            statements = _parse_row(
+                row, row_header, source, grammar, only_relation_columns=only_relation_columns
+            )
+            first = (
+                next((cell for cell in row if cell.has_item), None) if above is not None else None
+            )
+            if (
+                first is not None
+                and row_header.get(find_column_index(first.line, source)) is not None
+            ):
                 first = None
-            for note in notes:
-                if note.cell is first:
-                    yield Noted(note.cell, above)
-                elif reports and note.word is None and not _speaks_of_this(row):
-                    yield replace(note, unclear=True)
+            for statement in statements:
+                if statement.cell is first:
+                    yield CellStatement(statement.cell, above)
+                elif (
+                    has_status_column and statement.word is None and not _row_mentions_own_item(row)
+                ):
+                    yield replace(statement, unclear=True)
                 else:
-                    yield note
+                    yield statement
 
 
-def _speaks_of_this(row: Sequence[Cell]) -> bool:
-    return any(token.word in SELF for cell in row for token in cell.words)
+def _row_mentions_own_item(row: Sequence[Cell]) -> bool:
+    return any(token.word in DEMONSTRATIVES for cell in row for token in cell.words)
 
 
-def _row(
+def _parse_row(
     row: Sequence[Cell],
     header: dict[int, RelationWord | None],
     source: str,
     grammar: Grammar,
     *,
-    own: bool,
-) -> Iterator[Noted]:
-    """``own``: every column is a relation, so all rows are about this item."""
+    only_relation_columns: bool,
+) -> Iterator[CellStatement]:
+    """Yield a statement for each cell of ``row`` that names items.
+
+    ``only_relation_columns`` says that every column is a relation, so that all rows are about the text's own
+    item.
+    """
     first = row[0]
-    naming = [cell for cell in row if cell.names]
-    field = _field(row, grammar)
-    of_this = own or any(is_self(cell.words) for cell in row)
+    item_cells = [cell for cell in row if cell.has_item]
+    row_relation = _parse_two_cell_row(row, grammar)
+    is_about_own_item = only_relation_columns or any(refers_to_own_item(cell.words) for cell in row)
     denied = any([word.word for word in cell.words] in (["no"], ["non"]) for cell in row)
-    for cell in naming:
-        word = header.get(column_of(cell.line, source))
-        if of_this:
-            yield Noted(cell, word)
-        elif field is not None:
-            yield Noted(cell, field)  # "| Blocked by | #3 |", "| #3 | blocks this issue |"
+    for cell in item_cells:
+        word = header.get(find_column_index(cell.line, source))
+        if is_about_own_item:
+            yield CellStatement(cell, word)
+        elif row_relation is not None:
+            yield CellStatement(
+                cell, row_relation
+            )  # "| Blocked by | #3 |", "| #3 | blocks this issue |"
         elif cell is first and word is not None and word.inverse:
-            yield Noted(cell, word)  # a column of sub-issues, with more about each
+            yield CellStatement(cell, word)  # a column of sub-issues, with more about each
         else:
-            yield Noted(cell, others=denied or len(naming) > 1, unclear=len(row) > 2)
+            yield CellStatement(cell, others=denied or len(item_cells) > 1, unclear=len(row) > 2)
 
 
-def _field(row: Sequence[Cell], grammar: Grammar) -> RelationWord | None:
-    """What one of the two cells of a row says of the items in the other."""
-    if len(row) != 2 or row[0].names == row[1].names:
+def _parse_two_cell_row(row: Sequence[Cell], grammar: Grammar) -> RelationWord | None:
+    """Return the relation that one cell of a row with two cells states for the items in the other cell, or None."""
+    if len(row) != 2 or row[0].has_item == row[1].has_item:
         return None
-    cell = row[1] if row[0].names else row[0]
-    of_this = any(word.word in SELF for word in cell.words)
-    return label(cell.words, grammar) if cell is row[0] or of_this else None
+    cell = row[1] if row[0].has_item else row[0]
+    mentions_own_item = any(word.word in DEMONSTRATIVES for word in cell.words)
+    return parse_label(cell.words, grammar) if cell is row[0] or mentions_own_item else None
 
 
-def tables_of(cells: Sequence[Line], source: str) -> Iterator[list[list[Line]]]:
-    """The cells, by table and row."""
+def group_cells_into_tables(cells: Sequence[Line], source: str) -> Iterator[list[list[Line]]]:
+    """Yield the tables that ``cells`` belong to, each as a list of rows of cells."""
     rows: dict[int, list[Line]] = {}
     for cell in cells:
-        rows.setdefault(whole_row(source, cell.start)[0], []).append(cell)
+        rows.setdefault(find_line_bounds(source, cell.start)[0], []).append(cell)
     starts = list(rows)
     table = [rows[starts[0]]]
-    for above, start in pairwise(starts):
-        if source[above:start].count("\n") > 2 or not source[above:start].strip():
+    for previous_start, start in pairwise(starts):
+        if source[previous_start:start].count("\n") > 2 or not source[previous_start:start].strip():
             yield table
             table = []
         table.append(rows[start])
     yield table
 
 
-def column_of(cell: Line, source: str) -> int:
-    """The column of ``cell``, counted by the bars before it, since empty cells are left out."""
-    start, _ = whole_row(source, cell.start)
+def find_column_index(cell: Line, source: str) -> int:
+    """Return the index of the column of ``cell``.
+
+    It is counted by the bars before the cell, since empty cells are left out of the parsed text.
+    """
+    start, _ = find_line_bounds(source, cell.start)
     before = source[start : cell.start].lstrip().replace("\\|", "")
     return before.count("|") - before.startswith("|")

@@ -1,16 +1,18 @@
-"""Recognizes the titles of issues that are no work: discussions, and lists that a bot keeps up to date."""
+"""Recognizes the titles of issues that are not work to do: discussions, and lists that a bot keeps up to date."""
 
 import re
 
-from bot.text.relations import folded, unaccented
+from bot.text.relations import normalize_words, strip_accents
 
-_DISCUSSION = "rfc|request for comments|discussion|discuss|brainstorm(?:ing)?|debat|a discuter"
+_DISCUSSION_WORDS = (
+    "rfc|request for comments|discussion|discuss|brainstorm(?:ing)?|debat|a discuter"
+)
 _DISCUSSION_TAG = re.compile(
-    rf"^\W*(?:\[[^]]*\] ?)?(?:{_DISCUSSION}) ?(?::|[—–-] )|(?:\[|(?<!\w)\()(?:{_DISCUSSION})[)\]]",
+    rf"^\W*(?:\[[^]]*\] ?)?(?:{_DISCUSSION_WORDS}) ?(?::|[—–-] )|(?:\[|(?<!\w)\()(?:{_DISCUSSION_WORDS})[)\]]",
     re.IGNORECASE,
 )
 """Matches "RFC: ..." and "[Discussion]", but not "Follow RFC 3339" or "Discussion page is slow"."""
-_LIST_NAME = re.compile(
+_DASHBOARD_TITLE = re.compile(
     r"\W*(?:(?!(?:the|in|on|of|to|for|fix) )\w+ ){0,2}"
     r"(?:dashboard|digest|tracker|backlog|leaderboard|tableau de bord(?: des? \w+)?"
     r"|(?:daily|weekly|monthly) (?:\w+ ){0,2}(?:report|status|summary|metrics)"
@@ -19,11 +21,11 @@ _LIST_NAME = re.compile(
 """Matches "Dependency Dashboard" and "Weekly report 2026-12", but not "Crash in dashboard"."""
 
 
-def announces_discussion(title: str) -> bool:
+def is_discussion_title(title: str) -> bool:
     """Whether ``title`` has a tag that marks its issue as a discussion."""
-    return bool(_DISCUSSION_TAG.search(unaccented(title)))
+    return bool(_DISCUSSION_TAG.search(strip_accents(title)))
 
 
-def names_standing_list(title: str) -> bool:
+def is_dashboard_title(title: str) -> bool:
     """Whether ``title`` is only the name of a dashboard or of a periodic report."""
-    return bool(_LIST_NAME.fullmatch(folded(title)))
+    return bool(_DASHBOARD_TITLE.fullmatch(normalize_words(title)))

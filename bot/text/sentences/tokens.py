@@ -1,4 +1,6 @@
-"""The words of a line, folded, without meaningless signs, and with each group of items as one word."""
+"""Splits a line into tokens: words without case and accents, and signs that have a meaning. Each group of
+items becomes one token.
+"""
 
 import re
 import unicodedata
@@ -6,80 +8,93 @@ from collections.abc import Container, Sequence
 from enum import Enum
 
 from bot.frozen import dataclass
-from bot.text.relations import unaccented
+from bot.text.relations import strip_accents
 
 # Markers are white space, so no text can spell one: ``_TOKEN`` skips white space, and folding adds only blanks.
 ITEM = "\t"
-"""The word that stands for a group of items."""
+"""The placeholder word that stands for a group of items among the tokens of a line."""
 NEW_LINE = "\n"
 
 _TOKEN = re.compile(r":[a-z0-9_+-]{2,}:|[^\W_]+|[^\w\s]")
-_JOINING = frozenset("-\u2010\u2011\u2012\u2013'’")
-"""Between two letters, these characters separate words: ``sub-task``, ``l'épopée``."""
-_SILENT = frozenset("*_`~\x00\x02")
+_HYPHENS_AND_APOSTROPHES = frozenset("-\u2010\u2011\u2012\u2013'’")
+"""Characters that only separate two words when they stand between letters, as in ``sub-task`` and ``l'épopée``."""
+_IGNORED_CHARACTERS = frozenset("*_`~\x00\x02")
 
 
-class Naming(Enum):
-    """How an :data:`ITEM` is written."""
+class ReferenceStyle(Enum):
+    """How the items that an :data:`ITEM` token stands for are written in the text."""
 
     PLAIN = "plain"
     WORDED = "worded"
-    """As a link with other words."""
+    """The item is written as a link whose text is other words than its number."""
     INSIDE = "inside"
-    """As the address of a comment or a file in it."""
+    """The item is written as the URL of a comment or a file within it."""
     LOOKALIKE = "lookalike"
-    """It is only shaped like a reference."""
+    """The text is only shaped like a reference."""
     ADDRESS = "address"
-    """An address that looks like no item."""
+    """The text is a URL that does not look like an item."""
 
 
 @dataclass(frozen=True, slots=True)
 class Token:
-    """``line[begin:end]`` as ``word``: folded, one sign, :data:`ITEM` or :data:`NEW_LINE`."""
+    """One word or sign of a line, whose text is ``line[begin:end]``."""
 
     word: str
+    """The word without case and accents, a single sign, :data:`ITEM` or :data:`NEW_LINE`."""
     begin: int
     end: int
-    naming: Naming = Naming.PLAIN
+    naming: ReferenceStyle = ReferenceStyle.PLAIN
 
 
-def tokens(text: str, items: Sequence[Token] = (), breaks: Container[int] = ()) -> list[Token]:
-    """The words of ``text``, with ``items`` in place of what they cover. At each of ``breaks`` a new line begins."""
-    found: list[Token] = []
-    at = 0
+def tokenize(text: str, items: Sequence[Token] = (), breaks: Container[int] = ()) -> list[Token]:
+    """Split ``text`` into tokens, with ``items`` in place of the text that they cover.
+
+    At each position in ``breaks`` a new line begins.
+    """
+    line_tokens: list[Token] = []
+    position = 0
     for item in items:
-        _spell(found, text, (at, item.begin), breaks)
-        found.append(item)
-        at = max(at, item.end)
-    _spell(found, text, (at, len(text)), breaks)
-    return found
+        _append_tokens(line_tokens, text, (position, item.begin), breaks)
+        line_tokens.append(item)
+        position = max(position, item.end)
+    _append_tokens(line_tokens, text, (position, len(text)), breaks)
+    return line_tokens
 
 
-def _spell(found: list[Token], text: str, span: tuple[int, int], breaks: Container[int]) -> None:
+def _append_tokens(
+    line_tokens: list[Token], text: str, span: tuple[int, int], breaks: Container[int]
+) -> None:
+    """Append the tokens of the part ``span`` of ``text`` to ``line_tokens``."""
     for match in _TOKEN.finditer(text, *span):
         word = match[0]
         (start, end) = match.span()
         if start in breaks:
-            found.append(Token(NEW_LINE, start, end))
+            line_tokens.append(Token(NEW_LINE, start, end))
         elif word.isascii() and word.isalnum():
-            found.append(Token(word.lower(), start, end))
-        elif word in _SILENT or _is_emoji(word) or (word in _JOINING and _parts(text, start)):
+            line_tokens.append(Token(word.lower(), start, end))
+        elif (
+            word in _IGNORED_CHARACTERS
+            or _is_emoji_shortcode(word)
+            or (word in _HYPHENS_AND_APOSTROPHES and _is_between_alphanumerics(text, start))
+        ):
             continue
-        elif bare := word if word.isascii() else _plain(word):
-            found.append(Token(bare.casefold(), start, end))
+        elif bare := word if word.isascii() else _strip_accents_and_emoji(word):
+            line_tokens.append(Token(bare.casefold(), start, end))
 
 
-def _is_emoji(word: str) -> bool:
-    """Whether it is the name of an emoji between colons."""
+def _is_emoji_shortcode(word: str) -> bool:
+    """Return whether ``word`` is the name of an emoji between colons."""
     return len(word) > 1 and word[0] == ":"
 
 
-def _parts(text: str, at: int) -> bool:
-    return text[at - 1 : at].isalnum() and text[at + 1 : at + 2].isalnum()
+def _is_between_alphanumerics(text: str, position: int) -> bool:
+    return text[position - 1 : position].isalnum() and text[position + 1 : position + 2].isalnum()
 
 
-def _plain(word: str) -> str:
-    """``word`` without accents; empty for an emoji."""
+def _strip_accents_and_emoji(word: str) -> str:
+    """Return ``word`` without accents. An emoji becomes an empty string, except that an arrow to the right
+    becomes ``→``.
+    """
     if len(word) == 1 and unicodedata.category(word) in ("So", "Sk", "Mn", "Cf"):
         return "→" if word in "➡⇒" else ""
-    return unaccented(word.replace("œ", "oe").replace("Œ", "oe"))
+    return strip_accents(word.replace("œ", "oe").replace("Œ", "oe"))

@@ -1,6 +1,7 @@
-"""Labels with a colon that say that this item waits, as in ``Depends-On: WAZAA#31``, and their values.
+"""Parses trailers: labels with a colon that say that the text's own item waits, as in ``Depends-On:
+WAZAA#31``, and their values.
 
-Such a value is never ignored: a silently dropped dependency would let a pull request merge too early.
+Such a value is never ignored, since a silently dropped dependency would let a pull request merge too early.
 """
 
 import re
@@ -8,29 +9,38 @@ from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 
 from bot.frozen import dataclass, replace
-from bot.text.address import whole_row
+from bot.text.address import find_line_bounds
 from bot.text.markdown.document import Block, Line
-from bot.text.phrases import LABELS, NEEDED, NEEDS, PHRASES, VAGUE
-from bot.text.relations import Grammar, RelationWord, folded
-from bot.text.sentences.groups import Group, Named
-from bot.text.sentences.misspelled import meant
+from bot.text.phrases import (
+    MEANS_BLOCKS,
+    MEANS_DEPENDS_ON,
+    RELATION_LABELS,
+    RELATION_PHRASES,
+    VAGUE_LABELS,
+)
+from bot.text.relations import Grammar, RelationWord, normalize_words
+from bot.text.sentences.groups import GroupedLine, ItemGroup
+from bot.text.sentences.misspelled import match_misspelled_phrase
 
-_WORDS = r"(?P<label>[^\W\d_][\w '’\u00a0\u202f\u2010-\u2015-]{2,47}(?:\(e?s\))?) ?"
+_LABEL_WORDS = r"(?P<label>[^\W\d_][\w '’\u00a0\u202f\u2010-\u2015-]{2,47}(?:\(e?s\))?) ?"
 _LABEL = re.compile(
     rf"(?:\A|[.!?;]\s|[|·•\x02])(?::\w{{2,30}}:|[^\w\"“«'(\x01]){{0,8}}"
-    rf"{_WORDS}[:：](?!//)"
+    rf"{_LABEL_WORDS}[:：](?!//)"
 )
-_CELL = re.compile(rf"\W{{0,8}}{_WORDS}[:：]?")
-_AROUND = re.compile(
+_LABEL_CELL = re.compile(rf"\W{{0,8}}{_LABEL_WORDS}[:：]?")
+_LABEL_FILLER = re.compile(
     r"^(?:(?:this|cette|ce) (?:(?:pr|mr|pull request|issue|change|ticket) )?(?:is |est )?)?(?:currently |still )?"
     r"|(?:(?<!blocked)(?<!waiting) (?:prs?|pull requests?|issues?|tickets?))?(?:\(e?s\))?$"
 )
-_END = re.compile(r"(?<!\be\.g)(?<!\bi\.e)(?<!\bcf)(?<!\bvs)[.!?](?=\s|\Z)|\s[|·•]\s|[()]")
-_MARK = re.compile(r"\s*(?:[-+*]|[0-9]{1,9}[.)])\s+")
-"""The marker of a list entry without a checkbox."""
-_NEXT_ROW = re.compile(r" *\r?\n *")
+"""Matches the words at the start and end of a label that do not change its meaning, such as ``this PR is``."""
+_VALUE_END_OR_BRACKET = re.compile(
+    r"(?<!\be\.g)(?<!\bi\.e)(?<!\bcf)(?<!\bvs)[.!?](?=\s|\Z)|\s[|·•]\s|[()]"
+)
+_LIST_MARKER = re.compile(r"\s*(?:[-+*]|[0-9]{1,9}[.)])\s+")
+"""Matches the marker of a list entry without a checkbox."""
+_LINE_BREAK = re.compile(r" *\r?\n *")
 _BLANK = re.compile(r"[\s\x00\x02]*")
-_NONE = re.compile(
+_NONE_VALUE = re.compile(
     r"""[\W_]*\Z | [\W_]{0,9} (?:
         (?:nobody|no\ one|personne
           |none|nothing|n/a|n\.a|not\ applicable|aucune?|rien|n[ée]ant|sans\ objet|s/o|s\.o)(?![\w-])
@@ -42,103 +52,139 @@ _NONE = re.compile(
     )""",
     re.IGNORECASE | re.VERBOSE,
 )
+"""Matches a value that says that there is nothing to wait for, such as ``none`` or ``N/A``."""
 
 
 @dataclass(frozen=True, slots=True)
 class Trailer:
-    """The label begins at ``label`` in the text of its line, and the value is ``text[begin:end]``.
-
-    ``none``: the value says that there is nothing to wait for. ``vague``: see :data:`bot.text.phrases.VAGUE`.
-    In a folded section, which often has somebody's release notes, every label is vague.
-    ``inverse``: the label says what waits for this item, as ``Blocks:`` does.
-    """
+    """A label with its value, such as ``Depends on: #3``. The value is ``text[begin:end]`` in the text of its line."""
 
     label: int
+    """The position in the line's text at which the label begins."""
     begin: int
     end: int
     none: bool
+    """Whether the value says that there is nothing to wait for."""
     vague: bool
+    """Whether the label may mean something other than blockers: see :data:`bot.text.phrases.VAGUE`.
+
+    In a collapsed section, which often has somebody's release notes, every label is vague.
+    """
     inverse: bool = False
+    """Whether the label says what waits for the text's own item, as ``Blocks:`` does."""
 
 
-def trailers(line: Line, groups: Sequence[Group], source: str, grammar: Grammar) -> list[Trailer]:
-    """The trailers of one line. A label begins its sentence, so ``Removed: Depends on: #3`` has none."""
+def find_line_trailers(
+    line: Line, groups: Sequence[ItemGroup], source: str, grammar: Grammar
+) -> list[Trailer]:
+    """Return the trailers of one line.
+
+    A label must begin its sentence, so ``Removed: Depends on: #3`` has no trailer.
+    """
     if ":" not in line.text and "：" not in line.text:
         return []
     labels = [
-        (match, name, word == NEEDED)
+        (match, name, word == MEANS_BLOCKS)
         for match in _LABEL.finditer(line.text)
-        if (word := _means(name := _bare(match["label"]), grammar)) in (NEEDS, NEEDED)
+        if (word := _look_up_label(name := _normalize_label(match["label"]), grammar))
+        in (MEANS_DEPENDS_ON, MEANS_BLOCKS)
     ]
     if not labels:
         return []
-    text = _masked(line.text, groups)
-    breaks = sorted(line.breaks(source))
+    text = _mask_references(line.text, groups)
+    breaks = sorted(line.find_line_break_tags(source))
     limits = [*(match.start() for match, *_ in labels[1:]), len(text)]
-    found = []
-    nth = 0
+    line_trailers = []
+    break_index = 0
     for (match, name, inverse), limit in zip(labels, limits, strict=True):
-        while nth < len(breaks) and breaks[nth] < match.end():
-            nth += 1
-        stop = min(limit, breaks[nth]) if nth < len(breaks) else limit
-        one = _trailer(text, match.start("label"), match.end(), stop, name)
-        found.append(replace(one, inverse=inverse))
-    return [replace(one, vague=True) for one in found] if line.folded else found
+        while break_index < len(breaks) and breaks[break_index] < match.end():
+            break_index += 1
+        stop = min(limit, breaks[break_index]) if break_index < len(breaks) else limit
+        trailer = _build_trailer(text, match.start("label"), match.end(), stop, name)
+        line_trailers.append(replace(trailer, inverse=inverse))
+    return (
+        [replace(trailer, vague=True) for trailer in line_trailers]
+        if line.folded
+        else line_trailers
+    )
 
 
-def of_row(
-    label: Line, value: Line, groups: Sequence[Group], grammar: Grammar
+def find_row_trailers(
+    label: Line, value: Line, groups: Sequence[ItemGroup], grammar: Grammar
 ) -> Iterator[Trailer]:
-    """A trailer that is written as two cells of a table: ``| Blocked by | #3 |``."""
-    match = _CELL.fullmatch(label.text)
-    if match and _means(bare := _bare(match["label"]), grammar) == NEEDS:
-        found = _trailer(_masked(value.text, groups), 0, 0, len(value.text), bare)
-        yield replace(found, vague=found.vague or value.folded)
+    """Yield the trailer that is written as two cells of a table, as in ``| Blocked by | #3 |``, if the cells
+    form one.
+    """
+    match = _LABEL_CELL.fullmatch(label.text)
+    if (
+        match
+        and _look_up_label(wording := _normalize_label(match["label"]), grammar) == MEANS_DEPENDS_ON
+    ):
+        trailer = _build_trailer(
+            _mask_references(value.text, groups), 0, 0, len(value.text), wording
+        )
+        yield replace(trailer, vague=trailer.vague or value.folded)
 
 
-def of_entries(
-    all_named: Sequence[Named], source: str, grammar: Grammar
+def find_entry_trailers(
+    lines: Sequence[GroupedLine], source: str, grammar: Grammar
 ) -> Iterator[tuple[int, Trailer]]:
-    """Trailers that are written as entries without an item below a label, each with the start of its line."""
+    """Yield the trailers whose value is an entry without an item below a label, each with the offset of its line."""
     label: Line | None = None
-    for one, following in zip_longest(all_named, all_named[1:]):
-        line = one.line
-        last = following is None or following.line.depth <= line.depth
-        if label is not None and last and not one.groups and _is_value(line, label, source):
-            values = of_row(label, line, (), grammar)
+    for grouped_line, following in zip_longest(lines, lines[1:]):
+        line = grouped_line.line
+        is_leaf = following is None or following.line.depth <= line.depth
+        if (
+            label is not None
+            and is_leaf
+            and not grouped_line.groups
+            and _is_value_of_label(line, label, source)
+        ):
+            values = find_row_trailers(label, line, (), grammar)
             yield from ((line.start, value) for value in values if not value.vague)
         if label is None or line.depth <= label.depth:
-            opens = line.block is Block.HEADING or line.text.rstrip().endswith(":")
-            label = line if opens and any(of_row(line, line, (), grammar)) else None
+            may_be_label = line.block is Block.HEADING or line.text.rstrip().endswith(":")
+            label = (
+                line if may_be_label and any(find_row_trailers(line, line, (), grammar)) else None
+            )
 
 
-def _is_value(line: Line, label: Line, source: str) -> bool:
-    """Whether ``line`` is an entry of the list below ``label``, or words on the very next line."""
+def _is_value_of_label(line: Line, label: Line, source: str) -> bool:
+    """Return whether ``line`` is an entry of the list below ``label``, or is words on the very next line."""
     if line.depth == label.depth + 1:
-        return bool(_MARK.fullmatch(source, whole_row(source, line.start)[0], line.start))
-    below = label.block is Block.PARAGRAPH and _NEXT_ROW.fullmatch(source, label.end, line.start)
+        return bool(
+            _LIST_MARKER.fullmatch(source, find_line_bounds(source, line.start)[0], line.start)
+        )
+    below = label.block is Block.PARAGRAPH and _LINE_BREAK.fullmatch(source, label.end, line.start)
     return bool(below) and ":" not in line.text
 
 
-def says_none(written: str) -> bool:
-    """Whether a value in inline code says that there is nothing to wait for."""
-    return written.startswith("`") and bool(_NONE.match(written))
+def is_none_in_inline_code(written: str) -> bool:
+    """Return whether ``written`` is a value in inline code that says that there is nothing to wait for."""
+    return written.startswith("`") and bool(_NONE_VALUE.match(written))
 
 
-def _bare(label: str) -> str:
-    return _AROUND.sub("", folded(label.replace("'", " ").replace("’", " "))).strip()
+def _normalize_label(label: str) -> str:
+    """Return ``label`` without case, accents, apostrophes and the filler words around it."""
+    return _LABEL_FILLER.sub("", normalize_words(label.replace("'", " ").replace("’", " "))).strip()
 
 
-def _means(label: str, grammar: Grammar) -> RelationWord | None:
+def _look_up_label(label: str, grammar: Grammar) -> RelationWord | None:
+    """Return the relation that a normalized label means, even if it has a typo, or None."""
     if label.startswith(("blocked pr", "blocked issue")):
         return None  # Such a label lists the items that wait, not the blockers.
     if label == "depends":
-        return NEEDS  # only as a whole label, unlike "it depends:"
-    return grammar.words.get(label) or PHRASES.get(label) or LABELS.get(label) or meant(label)
+        return MEANS_DEPENDS_ON  # only as a whole label, unlike "it depends:"
+    return (
+        grammar.words.get(label)
+        or RELATION_PHRASES.get(label)
+        or RELATION_LABELS.get(label)
+        or match_misspelled_phrase(label)
+    )
 
 
-def _masked(text: str, groups: Sequence[Group]) -> str:
-    """``text`` with letters in place of its references, so that their punctuation ends no value."""
+def _mask_references(text: str, groups: Sequence[ItemGroup]) -> str:
+    """Return ``text`` with letters in place of its references, so that their punctuation does not end a value."""
     letters = list(text)
     for group in groups:
         for member in group.members:
@@ -146,16 +192,16 @@ def _masked(text: str, groups: Sequence[Group]) -> str:
     return "".join(letters)
 
 
-def _trailer(text: str, label: int, begin: int, limit: int, wording: str) -> Trailer:
-    """The value ends with its sentence."""
+def _build_trailer(text: str, label: int, begin: int, limit: int, wording: str) -> Trailer:
+    """Build the trailer whose value starts at ``begin`` and ends with its sentence, at ``limit`` at the latest."""
     blank = _BLANK.match(text, begin, max(begin, limit))
     begin = blank.end() if blank else begin
     depth = 0
-    for sign in _END.finditer(text, begin, limit):
+    for sign in _VALUE_END_OR_BRACKET.finditer(text, begin, limit):
         depth = max(0, depth + (sign[0] == "(") - (sign[0] == ")"))
         if not depth and sign[0] != ")" and sign.start() > begin:
             limit = sign.start() + (sign[0] == "?")
             break
     value = text[begin:limit].rstrip(" \x00\x02")
-    none = not value.startswith("?") and bool(_NONE.match(value.replace("\x01", "x")))
-    return Trailer(label, begin, begin + len(value), none, wording in VAGUE)
+    means_none = not value.startswith("?") and bool(_NONE_VALUE.match(value.replace("\x01", "x")))
+    return Trailer(label, begin, begin + len(value), means_none, wording in VAGUE_LABELS)

@@ -12,7 +12,7 @@ from bot.record.inbound import (
     ReviewDismissed,
 )
 from bot.record.text import Place
-from bot.text.skills import NOT_PLANNED
+from bot.text.skills import NOT_PLANNED_REASONS
 from bot.vocabulary import CommentId, IssueId, ItemKind
 from bot.webhooks.translate.nouns import TextCollector
 from bot.webhooks.translate.shapes import CommentEvent, ReviewCommentEvent, ReviewEvent
@@ -109,5 +109,5 @@ def _build_comment_written(
         replaced=collector.store_text(previous_body, place)
         if previous_body is not None and keeps_text
         else None,
-        not_planned=parts.item.state_reason in NOT_PLANNED,
+        not_planned=parts.item.state_reason in NOT_PLANNED_REASONS,
     )

@@ -11,8 +11,8 @@ from bot.record.inbound import (
 )
 from bot.record.snapshots import Marks
 from bot.record.text import Place
-from bot.text.section import without_sections
-from bot.text.skills import name_digest
+from bot.text.section import strip_sections
+from bot.text.skills import hash_exact_label_name
 from bot.vocabulary import (
     IssueId,
     ItemKind,
@@ -101,7 +101,11 @@ def translate_pull_request_written(
 
 def _hash_added_label(event: IssueEvent | PullRequestEvent) -> str | None:
     """Return the digest of the label that the event added, or ``None`` if it added none."""
-    return name_digest(event.label.name) if event.label and event.action == "labeled" else None
+    return (
+        hash_exact_label_name(event.label.name)
+        if event.label and event.action == "labeled"
+        else None
+    )
 
 
 def _is_body_changed(event: IssueEvent | PullRequestEvent) -> bool:
@@ -122,5 +126,5 @@ def _store_replaced_body(
         return None
     assert event.changes is not None
     assert event.changes.body is not None
-    previous_body = without_sections(event.changes.body.from_)
+    previous_body = strip_sections(event.changes.body.from_)
     return collector.store_text(previous_body, Place(item.repo, item.number))

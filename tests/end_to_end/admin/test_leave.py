@@ -17,7 +17,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.wire import Observer
 from bot.running import Running
 from bot.system.clock import wall_clock
-from bot.text.section import names_in
+from bot.text.section import list_section_names
 from bot.vocabulary import CommentId, Duration, IssueRef
 from tests.cli.living import WAZAA, Life, lived_in, sandbox, settled
 from tests.end_to_end.process import begin, ecos, until
@@ -85,7 +85,7 @@ def shown(life: Life) -> dict[str, object]:
         "reactions": sum(one.author == store.app.user for one in store.reactions.values()),
         "labelled": sorted(at.number for at, one in issues if one.labels),
         "assigned": sorted(at.number for at, one in issues if one.assignees),
-        "sections": [name for _, one in issues for name in names_in(one.body or "")],
+        "sections": [name for _, one in issues for name in list_section_names(one.body or "")],
         "parts": sorted(one.number for one in store.relations.parents),
         "blocked": sorted(at.number for at, _ in issues if store.relations.blocked_by(at)),
     }

@@ -146,8 +146,8 @@ def test_look_at_a_pull_request_of_an_older_ledger_links_it_and_writes_nothing(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     with monkeypatch.context() as older_version:
-        older_version.setattr(objects, "read_branch_number", lambda _: 0)
-        older_version.setattr(pull_clues, "read_title", lambda *_: ())
+        older_version.setattr(objects, "find_issue_number_in_branch", lambda _: 0)
+        older_version.setattr(pull_clues, "find_issues_in_title", lambda *_: ())
         gate = Gate()
         pulls = [open_pull(gate, "Sweep (#31)"), open_pull(gate, "Mop", "See #31", head="31-mop")]
         gate.settle()

@@ -17,7 +17,7 @@ from bot.log.outcome import OutcomeUnknown
 from bot.record import codec
 from bot.record.payload import Decided
 from bot.runner.prompt import AttemptSituation, render_prompt
-from bot.text.skills import priority_of
+from bot.text.skills import read_priority
 from tests.features.claims.harness import MINUTE, AgentHarness
 from tests.replica.virtual import Course
 
@@ -111,7 +111,7 @@ def test_an_upgrade_reads_the_assignments(monkeypatch: pytest.MonkeyPatch) -> No
     ],
 )
 def test_priority_labels(labels: str, priority: int) -> None:
-    assert priority_of(labels.split(",")) == priority
+    assert read_priority(labels.split(",")) == priority
 
 
 def test_words_of_strangers_come_only_on_request_and_apart() -> None:

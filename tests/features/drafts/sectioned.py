@@ -7,7 +7,7 @@ from bot.record.inbound import SweepDue
 from bot.record.payload import Received
 from bot.record.text import Place, make_salted_text
 from bot.state.keys import make_item_key
-from bot.text.section import Standing, section_in, without_sections
+from bot.text.section import SectionContent, find_section, strip_sections
 from bot.vocabulary import DraftId, RepoId, TextId
 from tests.replica.harness import ReplicaHarness, place
 
@@ -49,11 +49,11 @@ class Sectioned(ReplicaHarness):
 
     @property
     def people(self) -> str:
-        return without_sections(self.body)
+        return strip_sections(self.body)
 
     @property
-    def standing(self) -> Standing | None:
-        return section_in(self.body, LINK_THEORY_ASPECT)
+    def standing(self) -> SectionContent | None:
+        return find_section(self.body, LINK_THEORY_ASPECT)
 
     def write(self, body: str, by: str = "anna") -> None:
         ref = place(PLAN)

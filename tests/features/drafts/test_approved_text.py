@@ -14,7 +14,7 @@ from bot.orchestrator.decide.replay import ReplayOutcome, replay_decisions
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Received
-from bot.text.section import with_section
+from bot.text.section import set_section
 from bot.vocabulary import Permission, RepoName
 from tests.features.drafts.test_drafts import DOCS, drafted, planned, section
 from tests.replica.harness import ReplicaHarness
@@ -92,7 +92,7 @@ def unmarked(body: str) -> str:
 
 
 def foreign(body: str) -> str:
-    alien = with_section("", "link-theory", "x").split("\n")[-1]
+    alien = set_section("", "link-theory", "x").split("\n")[-1]
     return body.replace(WORDS, f"Harmless\n\n{alien}\n")
 
 

@@ -20,7 +20,7 @@ from bot.record.draft import CrewFault, DraftEngine, ModelUsage
 from bot.record.inbound import OperatorSpoke
 from bot.record.payload import Decided, Erased, Received
 from bot.record.policy import Policy
-from bot.text.section import section_in
+from bot.text.section import find_section
 from bot.vocabulary import HOUR, Permission, RepoName, UserId, Visibility
 from tests.conftest import LONG
 from tests.replica.harness import ReplicaHarness, place
@@ -53,7 +53,7 @@ def proposals(harness: ReplicaHarness) -> list[str]:
 
 
 def section(harness: ReplicaHarness) -> str | None:
-    found = section_in(harness.text("WAZAA#29"), "link-theory")
+    found = find_section(harness.text("WAZAA#29"), "link-theory")
     return found.content if found else None
 
 

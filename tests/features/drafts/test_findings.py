@@ -18,7 +18,7 @@ from bot.record.session import Erasure, Note, NoteKind, SessionId
 from bot.state import snapshot
 from bot.state.feature_tables.claims import TERMINAL_HOLDER
 from bot.state.feature_tables.sessions import SESSIONS, SessionContents
-from bot.text.section import section_in, without_sections
+from bot.text.section import find_section, strip_sections
 from bot.vocabulary import HOUR, CommentId, Duration, Instant, Language
 from tests.features.drafts.test_drafts import (
     DOCS,
@@ -57,7 +57,7 @@ def closed(harness: ReplicaHarness, *notes: str) -> ReplicaHarness:
 
 
 def findings(harness: ReplicaHarness) -> str:
-    found = section_in(harness.text(HERE), "findings")
+    found = find_section(harness.text(HERE), "findings")
     return found.content if found else ""
 
 
@@ -83,7 +83,7 @@ def test_findings_wait_for_an_open_draft_and_get_their_own_section() -> None:
     assert len(proposals(harness)) == 2
     assert "- `@anna`: cold cache" in findings(harness)
     assert "Its section of findings comes from" in harness.said(HERE)[-1]
-    assert without_sections(harness.text(HERE)) == PLAN
+    assert strip_sections(harness.text(HERE)) == PLAN
     saved = snapshot.serialize_state(harness.state)
     assert snapshot.serialize_state(snapshot.deserialize_state(saved)) == saved
 

@@ -5,7 +5,7 @@ from collections.abc import Callable
 import pytest
 
 from bot.state.feature_tables.silence import get_silence_end
-from bot.text.section import with_section
+from bot.text.section import set_section
 from tests.features.drafts.test_approved_text import (
     PLAN,
     REFUSED,
@@ -88,19 +88,17 @@ def test_what_everybody_can_see_is_a_draft(words: str) -> None:
 
 def nested(body: str) -> str:
     """Another section within."""
-    return body.replace(WORDS, f"a\n\n{with_section('', 'link-theory', EVIL)}\n\nc")
+    return body.replace(WORDS, f"a\n\n{set_section('', 'link-theory', EVIL)}\n\nc")
 
 
 def ended_early(body: str) -> str:
-    alien = with_section("", "draft", EVIL).split("\n")[-1]
+    alien = set_section("", "draft", EVIL).split("\n")[-1]
     return body.replace(WORDS, f"a\n\n{alien}\n\nc")
 
 
 def behind(body: str) -> str:
     """The draft where nobody sees it, other words for all to see."""
-    return (
-        f"<?\n{with_section('', 'draft', EVIL)}\n?>\n\nNice words.\n\n{body[body.index('---') :]}"
-    )
+    return f"<?\n{set_section('', 'draft', EVIL)}\n?>\n\nNice words.\n\n{body[body.index('---') :]}"
 
 
 def behind_a_false_mark(body: str) -> str:
@@ -109,7 +107,7 @@ def behind_a_false_mark(body: str) -> str:
 
 
 def in_code(body: str) -> str:
-    return f"~~~\n{with_section('', 'draft', EVIL)}\n~~~\n\nNice words."
+    return f"~~~\n{set_section('', 'draft', EVIL)}\n~~~\n\nNice words."
 
 
 @pytest.mark.parametrize("spoil", [nested, ended_early, behind, behind_a_false_mark, in_code])

@@ -8,9 +8,9 @@ from bot.crews.port import Finished, Job, Step
 from bot.features.drafts.facts import DraftApproved
 from bot.record.draft import DraftEngine
 from bot.record.payload import Decided
-from bot.text.markdown.reader import read
-from bot.text.relations import grammar
-from bot.text.section import section_in
+from bot.text.markdown.reader import parse_markdown
+from bot.text.relations import build_grammar
+from bot.text.section import find_section
 from tests.crews.injections import ACTS, INJECTIONS
 from tests.features.drafts.test_drafts import DOCS, drafted, planned
 from tests.replica.harness import ReplicaHarness
@@ -26,7 +26,7 @@ def shown(harness: ReplicaHarness) -> str:
     (comment,) = [
         one for one in harness.own_comments("WAZAA#29") if "👍 on this comment" in one.body
     ]
-    found = section_in(comment.body, "draft")
+    found = find_section(comment.body, "draft")
     assert found is not None
     assert found.intact
     return found.content
@@ -34,8 +34,8 @@ def shown(harness: ReplicaHarness) -> str:
 
 def acts_of(text: str) -> list[str]:
     """What a draft would do where it stands: commands, links by words, and what GitHub would make of it."""
-    words = grammar(aliases=("FLUENCE", "WAZAA", "DevTools"))
-    document = read(text)
+    words = build_grammar(aliases=("FLUENCE", "WAZAA", "DevTools"))
+    document = parse_markdown(text)
     acts = [placed.key for placed in parse_commands(document, words)]
     acts += [
         str(claim.mention) for claim in find_links(document, words) if claim.mention.owner is None

@@ -7,7 +7,7 @@ import pytest
 from bot.features.drafts.lines import diff
 from bot.features.drafts.lines.diff import LineEdit
 from bot.lab.sandbox import acts
-from bot.text.section import with_section, without_sections
+from bot.text.section import set_section, strip_sections
 from bot.vocabulary import DAY, Permission
 from tests.features.polling.harness import ROUND, PollingHarness
 from tests.replica.harness import ReplicaHarness, place
@@ -289,8 +289,8 @@ def test_a_diff_is_read_back(old: str, new: str) -> None:
 
 
 def test_a_section_in_the_middle_keeps_its_place() -> None:
-    body = with_section("- [ ] a", "summary", "Words") + "\n\n- [ ] a\r\n"
-    old = without_sections(body)
+    body = set_section("- [ ] a", "summary", "Words") + "\n\n- [ ] a\r\n"
+    old = strip_sections(body)
     new = diff.apply_line_edits(old, [LineEdit(3, tick=True)])
     assert diff.replace_text_in_body(body, old, new) == body.removesuffix("[ ] a\r\n") + "[x] a\r\n"
     assert diff.replace_text_in_body(body + "b", old, new) is None

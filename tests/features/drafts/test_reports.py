@@ -5,7 +5,7 @@ import re
 import pytest
 
 from bot.lab.sandbox import acts
-from bot.text.skills import marks_from
+from bot.text.skills import build_marks
 from bot.work.endings import is_dropped
 from tests.features.claims.harness import AgentHarness
 from tests.features.drafts.test_updates import HERE, THERE, approved, close, linked, say, work
@@ -27,7 +27,7 @@ def test_an_import_reads_the_reason_and_reopening_ends_it() -> None:
     agent_harness.does(acts.ReopenIssue, "anna", "WAZAA#31")
     agent_harness.does(acts.CloseIssue, "anna", "WAZAA#31")
     assert not is_dropped(agent_harness.id("WAZAA#31"), agent_harness.state)
-    assert marks_from((), (), "duplicate").not_planned
+    assert build_marks((), (), "duplicate").not_planned
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from bot.lab.sandbox.journal import Requested
 from bot.record.detail import Details
 from bot.record.fact import BodySeen
 from bot.record.payload import Decided, Done
-from bot.text.section import Standing, with_section
+from bot.text.section import SectionContent, set_section
 from bot.vocabulary import Duration, RepoName, Visibility
 from tests.features.drafts.sectioned import PLAN, WORDS, Sectioned
 from tests.replica.harness import place
@@ -47,7 +47,7 @@ def test_it_stands_after_what_people_wrote_and_is_written_once() -> None:
     made.sweep()
     made.flow()
 
-    assert made.body == with_section(WORDS, LINK_THEORY_ASPECT, "one")
+    assert made.body == set_section(WORDS, LINK_THEORY_ASPECT, "one")
     assert patches(made) == 1
     assert ends(made) == [SectionEnd.WRITTEN, SectionEnd.WRITTEN]
 
@@ -78,20 +78,20 @@ def test_a_refresh_replaces_what_ecos_wrote_last() -> None:
     made.approve("two", by_hand=False)
     made.flow()
 
-    assert made.standing == Standing("two", intact=True)
+    assert made.standing == SectionContent("two", intact=True)
     assert made.people == f"{WORDS}\n\nMore of mine."
 
 
 def test_what_a_person_quotes_of_another_issues_section_is_not_touched() -> None:
     made = approved("one")
     quotation = (
-        f"As ecos said there:\n\n```\n{with_section(None, LINK_THEORY_ASPECT, 'of another')}\n```"
+        f"As ecos said there:\n\n```\n{set_section(None, LINK_THEORY_ASPECT, 'of another')}\n```"
     )
     made.add(quotation)
     made.approve("two", by_hand=False)
     made.flow()
 
-    assert made.standing == Standing("two", intact=True)
+    assert made.standing == SectionContent("two", intact=True)
     assert made.people == f"{WORDS}\n\n{quotation}"
     made.forget()
     made.flow()
@@ -120,7 +120,7 @@ def test_a_section_that_a_person_changed_is_left_alone_until_one_is_approved(edi
 
     made.approve("three")
     made.flow()
-    assert made.standing == Standing("three", intact=True)
+    assert made.standing == SectionContent("three", intact=True)
     assert made.people == WORDS
 
 
@@ -197,7 +197,7 @@ def test_a_write_that_comes_late_leaves_the_newest_text(fault: object) -> None:
     made.approve("two", by_hand=False)
     made.flow()
 
-    assert made.standing == Standing("two", intact=True)
+    assert made.standing == SectionContent("two", intact=True)
     assert made.people == WORDS
 
 

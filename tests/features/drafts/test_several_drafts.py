@@ -3,7 +3,7 @@
 import pytest
 
 from bot.features.drafts.table import OPEN_DRAFTS
-from bot.text.section import names_in
+from bot.text.section import list_section_names
 from tests.features.awareness.team import PLAN, Team
 from tests.replica.harness import policy
 
@@ -66,9 +66,9 @@ def test_another_purpose_discards_nothing_and_a_bare_approval_takes_the_newest(
     assert len(asking(team)) == 2
 
     team.ask("approve", PLAN)
-    assert [*names_in(team.text(PLAN))] == [second]
+    assert [*list_section_names(team.text(PLAN))] == [second]
     team.ask("approve", PLAN)
-    assert {*names_in(team.text(PLAN))} == {first, second}
+    assert {*list_section_names(team.text(PLAN))} == {first, second}
 
 
 def test_one_comment_may_ask_for_two_purposes() -> None:

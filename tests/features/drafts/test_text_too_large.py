@@ -8,7 +8,7 @@ import pytest
 from bot.features.drafts.facts import SectionEnd, SectionEnded
 from bot.record.inbound import SweepDue
 from bot.record.payload import Done, Received
-from bot.text.section import without_sections
+from bot.text.section import strip_sections
 from bot.vocabulary import HOUR
 from tests.conftest import LONG
 from tests.features.drafts.test_approved_text import (
@@ -113,7 +113,7 @@ def test_a_text_that_is_shortened_gets_what_was_approved() -> None:
     harness.rewrite("anna", PLAN, short)
     harness.flow()
     assert section(harness) is not None
-    assert without_sections(harness.text(PLAN)) == short
+    assert strip_sections(harness.text(PLAN)) == short
     assert complaints(harness) == 1
 
 

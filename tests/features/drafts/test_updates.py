@@ -6,7 +6,7 @@ import pytest
 
 from bot.features.drafts.table import OPEN_DRAFTS
 from bot.lab.sandbox import acts
-from bot.text.section import section_in
+from bot.text.section import find_section
 from bot.vocabulary import DAY, HOUR, Visibility
 from tests.data_folders import require_outside_data
 from tests.replica.harness import ReplicaHarness, place, policy
@@ -66,7 +66,7 @@ def proposals(harness: ReplicaHarness, where: str = HERE) -> list[str]:
 def approved(harness: ReplicaHarness, purpose: str = "updates") -> str:
     rest(harness)
     say(harness, "/ecos approve")
-    found = section_in(harness.text(HERE), purpose)
+    found = find_section(harness.text(HERE), purpose)
     assert found is not None
     return found.content.replace("\\", "").replace("<!-- -->", "")
 

@@ -21,7 +21,7 @@ from bot.record.inbound import Actor
 from bot.state.feature_tables.approvals import find_current_approval
 from bot.state.feature_tables.holds import QUESTIONS, find_open_question
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
-from bot.text.escape import inert, without_escapes
+from bot.text.escape import escape_for_github, unescape_github_text
 from bot.vocabulary import DAY, Index, RepoName
 from tests.features.claims.harness import AGENTS, AgentHarness
 from tests.features.polling.harness import PollingHarness
@@ -318,7 +318,7 @@ def test_an_issue_of_an_earlier_release_names_its_plan_but_an_agents_words_do_no
 
 def test_quoted_words_are_read_back():
     words = r"a\b <!-- --> $x$ @tom https://a.b GH-1 <span>$</span>"
-    assert without_escapes(inert(words)) == words
+    assert unescape_github_text(escape_for_github(words)) == words
 
 
 def test_a_link_beside_a_mistake_returns():

@@ -25,7 +25,7 @@ from bot.record.payload import PolicyAdopted
 from bot.record.text import Span
 from bot.state.fold import facts
 from bot.state.model import State
-from bot.text.markdown.reader import read
+from bot.text.markdown.reader import parse_markdown
 from bot.vocabulary import (
     Duration,
     Index,
@@ -311,7 +311,7 @@ def test_a_title_is_nothing_but_words(found: list[str]) -> None:
     assert sum(bool(_NODE.fullmatch(line)) for line in drawing) == len(found) + 1
     assert sum(bool(_EDGE.fullmatch(line)) for line in drawing) == len(found)
     assert len(drawing) == 1 + len(found) + 1 + len(found) + 3
-    plain = "".join(line.text for line in read(text).lines)
+    plain = "".join(line.text for line in parse_markdown(text).lines)
     assert "@anna" not in plain
     assert "/ecos help" not in [line.strip() for line in plain.splitlines()]
 

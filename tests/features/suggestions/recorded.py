@@ -10,7 +10,7 @@ from typing import Any
 
 from bot.features.suggestions.search import MAX_SIMILAR_ITEMS
 from bot.orchestrator.say.item_terms import extract_text_terms
-from bot.text.tfidf import Index
+from bot.text.tfidf import TfidfIndex
 from tests.text.recorded import ABSENT, recording
 
 Item = tuple[str, int]
@@ -42,7 +42,7 @@ def main(path: Path) -> None:
         for name, repository in recorded.items()
         for one in repository["issues"]
     }
-    index, ranks = Index(terms.items()), dict[str, list[int]]()
+    index, ranks = TfidfIndex(terms.items()), dict[str, list[int]]()
     for kind, item, partner in sorted({one for it in recorded.items() for one in pairs(*it)}):
         if partner in terms and partner != item and item in terms:
             found = [one for one, _ in index.search(terms[item]) if one != item]

@@ -9,7 +9,7 @@ from bot.errors import Misconfigured, UserMistake
 from bot.lab.sandbox.stage import Names, play
 from bot.lab.sandbox.stories import story as stories
 from bot.lab.sandbox.stories.story import load_story, parse_story
-from bot.text.relations import TABLE, folded
+from bot.text.relations import RELATION_WORDS, normalize_words
 from bot.vocabulary import PERMISSIONS_BY_ROLE_NAME, Instant, IssueId, Visibility
 from tests.conformance.observer import GitHubObserver
 from tests.lab.sandbox.client import Client, world_from
@@ -69,11 +69,14 @@ def test_the_ecosystem_says_every_relation_word_and_expects_what_it_means() -> N
         if one.kind == "link" and "because" in one.fields
     }
     assert len(said) == 2
-    for relation, inverse, words in TABLE:
+    for relation, inverse, words in RELATION_WORDS:
         for word in words.split(", "):
-            assert any(re.search(rf"^\W*{folded(word)}\b", folded(line)) for line in lines), word
-            meant = {(folded(said), means, turned) for said, means, turned in expected}
-            assert (folded(word), relation, inverse) in meant
+            assert any(
+                re.search(rf"^\W*{normalize_words(word)}\b", normalize_words(line))
+                for line in lines
+            ), word
+            meant = {(normalize_words(said), means, turned) for said, means, turned in expected}
+            assert (normalize_words(word), relation, inverse) in meant
 
 
 @pytest.mark.parametrize(

@@ -29,7 +29,7 @@ from bot.record.payload import Attempting, Payload
 from bot.state import graph
 from bot.state.fold import evolve
 from bot.state.keys import make_item_key
-from bot.text.section import with_section as written
+from bot.text.section import set_section as written
 from bot.vocabulary import DraftId, Index, Instant, Permission, Term
 from tests.lab.simulation.mutants import Patch, Table, planting
 from tests.lab.simulation.mutants_of_groups import pausing
@@ -152,5 +152,5 @@ def _(patch: Patch) -> None:
     def with_section(body: str | None, name: str, content: str | None) -> str:
         return written("", name, content)
 
-    patch.setattr(section, "with_section", with_section)
+    patch.setattr(section, "set_section", with_section)
     patch.setattr(edit_conflict, "find_lost_edits", lambda *_: ())

@@ -8,8 +8,8 @@ from bot.commands.parser import parse_commands
 from bot.orchestrator.inputs import text_parsing
 from bot.orchestrator.inputs.situation import ParsedText, TextRequest
 from bot.text.links import read_links
-from bot.text.markdown.reader import read
-from bot.text.relations import grammar
+from bot.text.markdown.reader import parse_markdown
+from bot.text.relations import build_grammar
 from bot.vocabulary import TextId
 
 WORDS = [
@@ -24,7 +24,7 @@ def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed
     dice = random.Random(seed)
     some = dice.sample(WORDS, dice.randint(1, 6))
     text = " ".join(dice.choices(some, k=dice.randint(1, 400)))[: text_parsing.MAX_PLAIN_TEXT_CHARS]
-    document, words = read(text), grammar(aliases=frozenset({"wazaa"}))
+    document, words = parse_markdown(text), build_grammar(aliases=frozenset({"wazaa"}))
     said, found = read_links(document, words), text_parsing.parse_content(text, words, plan=False)
 
     assert found.whole
@@ -38,7 +38,7 @@ def test_a_short_text_without_a_sign_of_either_holds_no_link_and_no_command(seed
 def test_a_sign_of_one_has_the_text_parsed(text: str) -> None:
     name = TextId("a")
     looked = text_parsing.fetch_and_parse_texts(
-        TextRequest((name,), ((name, None),), grammar()), {name: text}.get
+        TextRequest((name,), ((name, None),), build_grammar()), {name: text}.get
     )
 
     assert looked.readings[name] != ParsedText()

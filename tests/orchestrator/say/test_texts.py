@@ -15,7 +15,7 @@ from bot.record.draft import DraftPurpose
 from bot.record.fact import Fact
 from bot.record.message import Message, MistakeKind
 from bot.state.feature_tables.attempts import InterventionReason
-from bot.text.templates import Macros, Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates, TemplateMacros
 from bot.vocabulary import CheckLevel, Language
 from tests.record.nouns import nouns_of
 
@@ -127,7 +127,7 @@ def test_both_languages_have_the_same_texts(file: Path) -> None:
 def test_what_people_wrote_is_only_text(
     file: Path, name: str, takes: tuple[str, ...], language: Language
 ) -> None:
-    said = Texts(str(file))[language]
+    said = MessageTemplates(str(file))[language]
     asked: list[object] = []
     for values in filled(name, takes):
         text = str(getattr(said, name)(**values))
@@ -169,7 +169,7 @@ def test_what_people_type_is_kept_by_reference() -> None:
 
 
 def test_a_text_inserts_markdown_as_it_stands() -> None:
-    said = Texts(str(ROOT / "bot/features/labels/wanted.py"))[Language.ENGLISH]
+    said = MessageTemplates(str(ROOT / "bot/features/labels/wanted.py"))[Language.ENGLISH]
 
     assert said.preview(label="a `b`", count=Markdown("**2**")).endswith("`` a `b` ``: **2**")
 
@@ -179,4 +179,4 @@ def test_a_text_refuses_what_is_neither_words_nor_a_number(tmp_path: Path) -> No
     file.write_text("{% macro told(what) %}{{ what }}{% endmacro %}", "utf-8")
 
     with pytest.raises(TypeError, match="not None"):
-        Macros(file).told(what=None)
+        TemplateMacros(file).told(what=None)

@@ -8,7 +8,7 @@ import pytest
 
 from bot.runner.agents import log
 from bot.runner.agents.output import READERS_BY_FORMAT, AcpUpdateReader
-from bot.text.secrets import Secrets
+from bot.text.secrets import SecretScanner
 
 PRINTED = "FAILED: quota exceeded, not logged in"
 TOOL = {"type": "user", "message": {"content": [{"type": "tool_result", "content": PRINTED}]}}
@@ -62,7 +62,7 @@ def test_events_are_logged_as_their_words() -> None:
 
 
 def test_a_log_has_no_escapes_and_no_secret(tmp_path: Path) -> None:
-    written = log.ProgramLog(tmp_path / "log", Secrets(["the-secret"]))
+    written = log.ProgramLog(tmp_path / "log", SecretScanner(["the-secret"]))
     last = written.append_text("\x1b]52;c;eA==\x07\x1b[31mé\x9b\ud800\r\nthe-\x1b[0msecret\x1b\n\n")
     written.close()
 

@@ -5,7 +5,7 @@ import pytest
 from bot.runner.git import check
 from bot.runner.git.check import PathProblem, PublishRules
 from bot.runner.git.obstacles import ContentRefused
-from bot.text.secrets import Secrets
+from bot.text.secrets import SecretScanner
 from tests.runner.git.origin import Origin, commit, git, publish, write
 
 pytestmark = pytest.mark.anyio
@@ -20,7 +20,7 @@ def origin(tmp_path):
 
 async def test_findings_stop_the_push_and_reach_no_later_commit(origin, monkeypatch):
     monkeypatch.setattr(check, "MAX_FILE_BYTES", 1_000)
-    work = await origin.prepared(rules=PublishRules(Secrets([KEY])))
+    work = await origin.prepared(rules=PublishRules(SecretScanner([KEY])))
     files = {"key.py": KEY, "web/.env.local": "A=1", "big.bin": "x" * 1_001, "notes.md": MARKERS}
     (work.path / "wide.txt").write_bytes(KEY.encode("utf-16"))
     commit(work.path, files | {".env.example": "A=", "site/page.js": "hello"})
@@ -48,7 +48,7 @@ async def test_findings_stop_the_push_and_reach_no_later_commit(origin, monkeypa
 
 async def test_allowed_path_is_published_unless_it_holds_a_known_secret(origin):
     origin.push("main", {"old.md": f"{MARKERS}{KEY}\n"})
-    work = await origin.prepared(rules=PublishRules(Secrets([KEY]), ["fixtures/*"]))
+    work = await origin.prepared(rules=PublishRules(SecretScanner([KEY]), ["fixtures/*"]))
     files = {"fixtures/.env": MARKERS, "fixtures/a.pyc": "", "old.md": f"{MARKERS}{KEY}\nmore\n"}
     write(work.path, files | {"fixtures/key": KEY})
     changes = await work.collect_changes()
@@ -206,6 +206,6 @@ async def test_conflict_in_a_submodule_goes_to_the_agent(origin):
 
 
 async def test_secret_in_the_name_of_a_file_is_found_and_masked(origin):
-    work = await origin.prepared(rules=PublishRules(Secrets([KEY])))
+    work = await origin.prepared(rules=PublishRules(SecretScanner([KEY])))
     with pytest.raises(ContentRefused, match=r"^\*\*\*\.json holds a secret"):
         await publish(work, {f"{KEY}.json": "{}"})

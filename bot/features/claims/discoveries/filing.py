@@ -27,13 +27,13 @@ from bot.state.pending import PendingAction
 from bot.state.tables import FeatureTable
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know
-from bot.text.escape import fenced
-from bot.text.templates import Markdown, Texts
+from bot.text.escape import format_code_block
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import DAY, Index, Instant, IssueId, Permission, Relation, RepoId, TextId
 
 MAX_FILED_ISSUES_PER_DAY = 10
 """The maximum number of issues that one agent may file within a day."""
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 FILING_TIMES = FeatureTable("filed", str, tuple[Instant, ...], whole=True)
 """The table of the times at which each agent most recently filed issues."""
 
@@ -169,7 +169,7 @@ def _attach_new_issue(task: Task, action: FileIssue, audience: Audience) -> Task
     introduction = TEXTS[audience.language].filed(
         agent=author.agent, login=author.login, name=Markdown(name)
     )
-    text = f"{introduction}\n\n{fenced(body)}" if body else str(introduction)
+    text = f"{introduction}\n\n{format_code_block(body)}" if body else str(introduction)
     title = audience.words(action.title)
     text += format_discovery_mark(_build_discovery_mark(action, title or "", body or ""))
     return replace(task, plan=None if title is None else NewIssue(title), text=text)

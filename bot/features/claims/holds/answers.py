@@ -39,7 +39,7 @@ from bot.state.feature_tables.holds import (
     find_unsettled_question,
 )
 from bot.state.model import State
-from bot.text.relations import grammar
+from bot.text.relations import build_grammar
 from bot.vocabulary import ItemState, Permission
 
 
@@ -263,7 +263,9 @@ async def _count_comment_lines(request: GatherRequest, fetcher: GatherSources) -
         return (), ()
     if (body := written.comment.body) is None:
         return (), ()
-    content = (await fetcher.read_texts(TextRequest((body,), (), grammar()))).contents.get(body, "")
+    content = (await fetcher.read_texts(TextRequest((body,), (), build_grammar()))).contents.get(
+        body, ""
+    )
     return (LinesCounted(sum(bool(line.strip()) for line in content.splitlines())),), ()
 
 

@@ -27,7 +27,7 @@ from bot.record.text import Place, make_salted_text
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
 from bot.state.feature_tables.holds import QUESTIONS, QuestionAnswer, find_open_question
 from bot.state.model import State
-from bot.text.relations import grammar
+from bot.text.relations import build_grammar
 from bot.vocabulary import ItemKind, ItemState
 
 
@@ -75,7 +75,9 @@ async def _read_own_comment(request: GatherRequest, fetcher: GatherSources) -> G
         return (), ()
     questions = QUESTIONS.of(request.state).get(item.id, ())
     unposted = [question.text for question in questions if question.comment is None]
-    contents = (await fetcher.read_texts(TextRequest((body, *unposted), (), grammar()))).contents
+    contents = (
+        await fetcher.read_texts(TextRequest((body, *unposted), (), build_grammar()))
+    ).contents
     place = Place(item.id.repo, item.id.number)
 
     if (question := read_question(contents.get(body, ""))) is not None:

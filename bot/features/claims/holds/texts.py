@@ -4,17 +4,17 @@ from bot.features.claims import hold_facts as facts
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter
 from bot.state.feature_tables.claims import TERMINAL_HOLDER, Holder
-from bot.text.escape import inert
-from bot.text.templates import Markdown, Texts
+from bot.text.escape import escape_for_github
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import TextId
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 def _render_quote(text: TextId | None, audience: Audience) -> Markdown:
     """Render an agent's text as a quotation that mentions nobody, links to nothing and has no markup."""
     words = (audience.words(text) if text else None) or ""
-    lines = (f"> {inert(line.strip())}".rstrip() for line in words.strip().splitlines())
+    lines = (f"> {escape_for_github(line.strip())}".rstrip() for line in words.strip().splitlines())
     return Markdown("\n".join(lines))
 
 

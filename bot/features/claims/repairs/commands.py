@@ -58,10 +58,10 @@ from bot.state.feature_tables.repairs import (
 )
 from bot.state.model import State
 from bot.text.mentions import Mention
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import IssueId, Permission
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 MAX_WISHES_PER_PULL = 20
 """The number of earlier repair requests with instructions (wishes) that are kept for one pull request."""
 

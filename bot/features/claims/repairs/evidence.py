@@ -7,7 +7,7 @@ from bot.features.claims.repairs.rows import FailedCheck, ReviewRow
 from bot.github.evidence.failures import Annotation, Failure
 from bot.github.evidence.job_log import GAP, clean_output, shorten_log
 from bot.github.feedback import LineComment
-from bot.text.hidden import without_escapes, without_hidden, without_invisible
+from bot.text.hidden import strip_hidden_text, strip_invisible_characters, strip_terminal_escapes
 
 HUNK_CONTEXT_LINES = 3
 """The number of lines of a diff hunk that are shown before the commented lines."""
@@ -34,7 +34,9 @@ def _is_long_failure(failure: Failure) -> bool:
 
 def _describe_failed_check(failure: Failure, pull: str, size: int) -> FailedCheck:
     """Return the entry of a failed check of ``pull``. Its text has at most ``size`` characters."""
-    summary = clean_output(without_hidden(without_escapes(failure.summary[:MAX_SOURCE_CHARS])))
+    summary = clean_output(
+        strip_hidden_text(strip_terminal_escapes(failure.summary[:MAX_SOURCE_CHARS]))
+    )
     annotations = clean_output(_format_annotations(failure.annotations)[:MAX_SOURCE_CHARS])
     # The log gets at least half of the room, and the annotations half of the rest.
     log_size = min(size // 2, sum(len(line) + 1 for line in failure.log))
@@ -84,7 +86,7 @@ def _format_annotation(annotation: Annotation) -> str:
 
 def add_comment_location(row: ReviewRow, comment: LineComment) -> None:
     """Add to ``row`` the file and the lines that the review comment ``comment`` is about."""
-    row["path"] = without_invisible(comment.path)
+    row["path"] = strip_invisible_characters(comment.path)
     row["line"] = comment.line
     if comment.subject_type == "file":
         row["line"] = None

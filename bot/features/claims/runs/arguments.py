@@ -9,7 +9,7 @@ from msgspec import Meta, Struct
 
 from bot.api.arguments import LONGEST_WAIT, Arguments, Item, JsonObject
 from bot.record.clients import AttemptEnding
-from bot.text.fingerprints import MOST, Fingerprint
+from bot.text.fingerprints import MAX_FINGERPRINTS, Fingerprint
 
 MAX_SLOTS = 50
 MAX_ATTEMPTS_GIVEN_BACK = 100
@@ -270,7 +270,7 @@ class Beat(Arguments, frozen=True, omit_defaults=True):
     seconds: Seconds = 0
     dollars: Amount | None = None
     output: Output = ""
-    fingerprints: Annotated[tuple[Fingerprint, ...], Meta(max_length=MOST)] = ()
+    fingerprints: Annotated[tuple[Fingerprint, ...], Meta(max_length=MAX_FINGERPRINTS)] = ()
     text_digest: Annotated[str, Meta(max_length=64)] = ""
     """The digest from the job whose agent did the work, sent once the agent has finished.
 

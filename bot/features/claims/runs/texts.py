@@ -5,10 +5,10 @@ from bot.features.claims.runs.commands import RunStopped
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription
 from bot.state.feature_tables.attempts import InterventionReason
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import Language
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 def render_question(need: InterventionReason, language: Language) -> str:

@@ -32,7 +32,7 @@ from bot.messaging.events.formats import timestamp
 from bot.record import codec
 from bot.state.feature_tables.agents import build_roster, find_consenting_user, list_all_agents
 from bot.state.model import State
-from bot.text.skills import digest, skill_in
+from bot.text.skills import hash_skill, normalize_skill_name
 from bot.vocabulary import DAY, Instant, IssueId, IssueRef
 from bot.work.status import build_work_for_readers
 
@@ -260,8 +260,8 @@ class Staffing:
                 with suppress(Outage):  # the digest stands in for the name
                     issue = reader.read_item(await self._access.github.send(call))
                     names |= {
-                        digest(skill_name): skill_name
-                        for skill_name in map(skill_in, issue.labels if issue else ())
+                        hash_skill(skill_name): skill_name
+                        for skill_name in map(normalize_skill_name, issue.labels if issue else ())
                     }
         return names | team_input.skill_names
 

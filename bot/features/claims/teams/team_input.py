@@ -20,7 +20,7 @@ from bot.state.feature_tables.claims import CLAIMS, MARKS, find_closing_pull
 from bot.state.model import State
 from bot.state.views import get_issue_ref
 from bot.state.visibility import may_readers_know
-from bot.text.skills import digest
+from bot.text.skills import hash_skill
 from bot.vocabulary import IssueId, RepoId
 from bot.work.order import RankedItem, find_open_items, group_by_status
 from bot.work.plan import find_remaining_items
@@ -178,7 +178,7 @@ def _list_plan_items(plan: IssueId, state: State) -> Collection[IssueId]:
 
 def _build_worker(candidate: RosterCandidate, load: int) -> Worker:
     profile = candidate.profile
-    skills = {digest(skill): level / MAX_SKILL_LEVEL for skill, level in profile.skills}
+    skills = {hash_skill(skill): level / MAX_SKILL_LEVEL for skill, level in profile.skills}
     free_capacity = max(0, profile.capacity - load)
     return Worker(profile.name, skills, free_capacity, frozenset(map(str, candidate.works)), load)
 

@@ -35,7 +35,7 @@ from bot.state.feature_tables.claims import CLAIMS, TERMINAL_HOLDER, list_issues
 from bot.state.feature_tables.holds import find_newly_answered_issues
 from bot.state.feature_tables.repairs import get_repair_state
 from bot.state.model import State
-from bot.text.skills import label_digest
+from bot.text.skills import hash_label
 from bot.vocabulary import IssueId, RepoId
 from bot.work.board import StatusBoard
 from bot.work.changes import find_touched_items
@@ -297,8 +297,7 @@ async def resolve_scope(
     if params.repository:
         repos &= {await caller.access.repository(caller.grant, params.repository)}
     labels, excluded_labels = (
-        tuple(map(label_digest, label_names))
-        for label_names in (params.label, params.without_label)
+        tuple(map(hash_label, label_names)) for label_names in (params.label, params.without_label)
     )
     selection = ItemFilter(None if repos == caller.sees else repos, labels, excluded_labels)
     return caller.item(params.plan) if params.plan else None, selection

@@ -27,7 +27,7 @@ from bot.record.snapshots import RunKind
 from bot.state.feature_tables.claims import find_closing_items
 from bot.state.feature_tables.repairs import get_repair_state, list_flaw_names
 from bot.state.feature_tables.runs import CI_RUNS, list_latest_failed_runs
-from bot.text.hidden import without_invisible
+from bot.text.hidden import strip_invisible_characters
 from bot.vocabulary import Instant, IssueId, IssueRef, ItemKind, ItemState
 
 MAX_REPORTED_PULLS = 5
@@ -187,7 +187,7 @@ async def _add_pull_to_report(
     result.pulls.append(
         {
             "item": name,
-            "branch": branch and without_invisible(branch),
+            "branch": branch and strip_invisible_characters(branch),
             "branch_origin": await _find_author_origin(caller, pull),
             "commit": commit,
             "conflicts": None if mergeable is None else not mergeable,

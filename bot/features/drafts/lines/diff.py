@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 from bot.frozen import dataclass
-from bot.text.section import with_sections_of, without_sections
+from bot.text.section import copy_sections, strip_sections
 
 _LINE_ENDING = re.compile(r"(\r\n|\r|\n)")
 _UNTICKED_BOX = re.compile(r"\A((?:[ \t]*(?:[-+*]|[0-9]{1,9}[.)])[ \t]+)+\[)[ \u00a0](?=\][ \t])")
@@ -111,12 +111,12 @@ def replace_text_in_body(body: str, old_text: str, new_text: str) -> str | None:
     The sections and line endings of the body stay. Return None if people's part of the body is not
     ``old_text``.
     """
-    if split_lines(without_sections(body)) != split_lines(old_text):
+    if split_lines(strip_sections(body)) != split_lines(old_text):
         return None
     if [*map(bool, split_lines(old_text))] != [
         *map(bool, split_lines(new_text))
     ]:  # Lines are added or removed.
-        return with_sections_of(body, new_text)
+        return copy_sections(body, new_text)
     pairs = [
         pair for pair in zip(split_lines(old_text), split_lines(new_text), strict=True) if pair[0]
     ][::-1]
@@ -125,4 +125,4 @@ def replace_text_in_body(body: str, old_text: str, new_text: str) -> str | None:
         if pairs and parts[position] == pairs[-1][0]:
             parts[position] = pairs.pop()[1]
     new_body = "".join(parts)
-    return new_body if split_lines(without_sections(new_body)) == split_lines(new_text) else None
+    return new_body if split_lines(strip_sections(new_body)) == split_lines(new_text) else None

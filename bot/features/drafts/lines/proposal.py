@@ -15,11 +15,11 @@ from bot.features.drafts.lines.texts import TEXTS
 from bot.orchestrator.inputs import name_lookup
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES
-from bot.text.entries import Counts, Entry, EntryKind
-from bot.text.escape import fenced
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
-from bot.text.plain import plain
+from bot.text.entries import CountsAsWork, Entry, EntryKind
+from bot.text.escape import format_code_block
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.plain import to_plain_line
 from bot.vocabulary import IssueId
 from bot.work.endings import is_dropped
 from bot.work.plan import combine_final_statuses
@@ -63,8 +63,10 @@ class PlanDescription:
         repository = self._audience.where
         if state.app is None:
             return ()
-        return outline(
-            read(text), name_lookup.get_thread_grammar(state, state.app, repository), WORDS_LIMIT
+        return read_entries(
+            parse_markdown(text),
+            name_lookup.get_thread_grammar(state, state.app, repository),
+            WORDS_LIMIT,
         )
 
     def is_work_done(self, items: Iterable[IssueId]) -> bool:
@@ -138,7 +140,7 @@ class PlanDescription:
         assigned_items = {item for items in self._work_by_start.values() for item in items}
         parent_positions = {task.under for task in self.entries if task.kind is EntryKind.TASK}
         for position, entry in enumerate(self.entries):
-            if entry.kind is not EntryKind.TASK or entry.counts is Counts.NOWHERE:
+            if entry.kind is not EntryKind.TASK or entry.counts is CountsAsWork.NOWHERE:
                 continue
             if entry.stands:
                 if entry.ticked is False and self.are_named_items_done(entry):
@@ -246,7 +248,7 @@ def render_lines_proposal(
             room -= len(hunk) + 1
     if not hunks:
         return None
-    parts = [texts.title(), fenced("\n".join(hunks.values()), "diff")]
+    parts = [texts.title(), format_code_block("\n".join(hunks.values()), "diff")]
     if len(hunks) < len(edits):
         parts.append(texts.more(count=len(edits) - len(hunks)))
     parts.append(
@@ -281,5 +283,7 @@ def _describe_item(item: IssueId, audience: Audience) -> str:
 
     The title has nothing that looks like an HTML comment, since an edited proposal with one would be refused.
     """
-    title = plain(audience.get_title_text(item) or "", MAX_REMARK_TITLE_CHARS).replace("<", "‹")
+    title = to_plain_line(audience.get_title_text(item) or "", MAX_REMARK_TITLE_CHARS).replace(
+        "<", "‹"
+    )
     return f"{audience.render_short_name(item)} {title}"

@@ -15,10 +15,10 @@ from bot.features.drafts.lines.facts import (
 )
 from bot.orchestrator.say.audience import Audience, MessageRenderer
 from bot.orchestrator.say.log_text import LogDescription, LogFormatter, format_provenance
-from bot.text.templates import Texts
+from bot.text.templates import MessageTemplates
 from bot.vocabulary import IssueId
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 def _render_ticking_changed(message: TickingChanged, audience: Audience) -> str:

@@ -16,7 +16,7 @@ from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.record.action import Action, Refresh
 from bot.state.pending import is_beyond_clock_skew
-from bot.text.section import digest
+from bot.text.section import hash_section_content
 from bot.vocabulary import Instant
 
 
@@ -31,7 +31,7 @@ async def write_edited_lines(task: Task) -> Result:
     current = await read_body(task)
     if not isinstance(current, Success):
         return failure(task, current)
-    done = Performed(200, text=digest(task.restored), as_of=task.as_of, already=True)
+    done = Performed(200, text=hash_section_content(task.restored), as_of=task.as_of, already=True)
     if diff.replace_text_in_body(current.body, task.restored, task.restored) is not None:
         return done
     body = diff.replace_text_in_body(current.body, task.over, task.restored)

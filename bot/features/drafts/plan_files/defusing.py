@@ -11,8 +11,8 @@ from html import unescape
 
 from markdown_it import MarkdownIt
 
-from bot.text.hidden import without_hidden
-from bot.text.markdown.blocks import hides_what_follows
+from bot.text.hidden import strip_hidden_text
+from bot.text.markdown.blocks import would_swallow_marker
 
 _EMPTY_HTML_COMMENT = "<!-- -->"
 _USER_MENTION = (
@@ -59,7 +59,7 @@ def defuse_markdown(text: str) -> str:
     A code block that is still open at the end is closed.
     """
     # Comments are left only in code. There, too, none may pass for one of ecos's markers.
-    text = without_hidden(text).replace("<!-- ecos:", "<!--  ecos:").strip("\n").rstrip()
+    text = strip_hidden_text(text).replace("<!-- ecos:", "<!--  ecos:").strip("\n").rstrip()
     lines = text.split("\n")
     tokens = _build_parser().parse(text)
     last_token = tokens[-1] if tokens else None
@@ -68,7 +68,7 @@ def defuse_markdown(text: str) -> str:
         if last_token and last_token.type == "html_block"
         else None
     )
-    if last_token and last_token.map and opening and hides_what_follows(text, "\n\n"):
+    if last_token and last_token.map and opening and would_swallow_marker(text, "\n\n"):
         return defuse_markdown(_escape_unclosed_tag(opening["name"], lines, last_token.map[0]))
     is_in_row = False
     for token in tokens:
@@ -88,7 +88,7 @@ def defuse_markdown(text: str) -> str:
             continue
         lines[start_line:end_line] = block.split("\n")
     text = "\n".join(lines)
-    if last_token and last_token.type == "fence" and hides_what_follows(text, "\n\n"):
+    if last_token and last_token.type == "fence" and would_swallow_marker(text, "\n\n"):
         return f"{text}\n{last_token.markup}"
     return text
 

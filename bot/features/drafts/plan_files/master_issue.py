@@ -13,18 +13,18 @@ from bot.state.feature_tables.claims import get_stored_marks
 from bot.state.model import State
 from bot.state.repo_settings import resolve_settings
 from bot.state.visibility import may_readers_know
-from bot.text.escape import quoted
+from bot.text.escape import quote_as_code
 from bot.text.plan.paths import is_archived_path
 from bot.text.plan.source_mark import (
     SourceMark,
-    read_mark,
-    split_at_mark,
-    write_mark,
+    parse_source_mark,
+    render_source_mark,
+    split_at_source_mark,
 )
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import IssueId, RepoId, TextId
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,7 +83,7 @@ def list_master_issues(
         if issue.body is None or get_stored_marks(issue.id, state).marks.not_planned:
             continue
         body = get_text(issue.body) or ""
-        mark = read_mark(body)
+        mark = parse_source_mark(body)
         if mark is not None:
             yield MasterIssue(issue.id, issue.body, body, mark)
 
@@ -94,10 +94,12 @@ def render_description(file: PlanFile, issue: MasterIssue | None, state: State, 
     # As a quote, the footer belongs to no section of the plan.
     text = f"{file.plan.text}\n\n> {_render_source_footer(file, repo, state, pages)}"
     is_archived = is_archived_path(file.path)
-    mark = write_mark(SourceMark(file.key, file.plan.version, fingerprint_lines(text), is_archived))
+    mark = render_source_mark(
+        SourceMark(file.key, file.plan.version, fingerprint_lines(text), is_archived)
+    )
     if issue is None:
         return f"{text}\n\n{mark}"
-    above, below = split_at_mark(issue.body)
+    above, below = split_at_source_mark(issue.body)
     return f"{merge_file_into_issue(issue.mark.lines, above, text)}\n\n{mark}{below}"
 
 
@@ -106,10 +108,10 @@ def _render_source_footer(file: PlanFile, repo: RepoId, state: State, pages: str
 
     A local file, or one in a hidden repository, gets only its name.
     """
-    name = quoted(PurePosixPath(file.path).name)
+    name = quote_as_code(PurePosixPath(file.path).name)
     if file.commit and file.home is not None and may_readers_know(state, file.home, repo):
         repo_name = state.repositories[file.home].snapshot.name
-        name = f"[{quoted(file.path)}]({pages}/{repo_name}/blob/{file.commit}/{quote(file.path)})"
+        name = f"[{quote_as_code(file.path)}]({pages}/{repo_name}/blob/{file.commit}/{quote(file.path)})"
     language = resolve_settings(state, state.repositories[repo].snapshot).language
     return TEXTS[language].source(
         name=Markdown(name),

@@ -10,7 +10,7 @@ from difflib import SequenceMatcher
 
 from bot.features.drafts.lines.diff import LineEdit, split_off_item_names
 from bot.github.writes.marker import digest
-from bot.text.plan.source_mark import LINE_DIGITS, WrittenLine
+from bot.text.plan.source_mark import LINE_DIGEST_LENGTH, WrittenLine
 
 MIN_REWORDING_SIMILARITY = 0.5
 """The share of words that a new line must have in common with a removed line to count as its rewording."""
@@ -144,7 +144,7 @@ def _list_words(line: str) -> Iterator[str]:
 
 
 def _digest_line(line: str) -> str:
-    return digest(_strip_tick_and_names(line))[:LINE_DIGITS]
+    return digest(_strip_tick_and_names(line))[:LINE_DIGEST_LENGTH]
 
 
 def _strip_tick_and_names(line: str) -> str:

@@ -9,13 +9,13 @@ from bot.features.drafts.plan_files.refusal import FileRefusalReason, FileRefuse
 from bot.features.drafts.plan_files.shortening import cut_to_fit, fits_in_issue, reduce_to_outline
 from bot.features.drafts.split.plan_header import is_plan
 from bot.github.writes.marker import digest
-from bot.text.hidden import without_escapes
+from bot.text.hidden import strip_terminal_escapes
 from bot.text.markdown.document import Block
-from bot.text.markdown.lists import find_heading_level, show_piece
-from bot.text.markdown.reader import read
-from bot.text.plain import plain
+from bot.text.markdown.lists import find_heading_level, render_visible_piece
+from bot.text.markdown.reader import parse_markdown
+from bot.text.plain import to_plain_line
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.secrets import Secrets
+from bot.text.secrets import SecretScanner
 
 MAX_FILE_TITLE_CHARS = 200
 """The maximum length of a title that is taken from the file, in code points."""
@@ -35,7 +35,7 @@ def build_plan_text(path: str, content: str) -> PlanText:
 
     ``path`` must use slashes, and ``content`` line feeds. Raises UserMistake if the file is not a plan.
     """
-    content = Secrets().mask(without_escapes(content))
+    content = SecretScanner().mask(strip_terminal_escapes(content))
     content = _LINE_MARKER.sub(lambda marks: marks[0].replace("\xa0", " "), content)
     text = defuse_markdown(content)
     version = digest(text)
@@ -52,7 +52,9 @@ def build_plan_text(path: str, content: str) -> PlanText:
             "it does not look like a plan. A plan has a checklist, or a table or numbered steps "
             'under a heading such as "Tasks". Templates and records of decisions are not plans',
         )
-    title = plain(defuse_title(_choose_title(PurePosixPath(path), content)), MAX_GITHUB_TITLE_CHARS)
+    title = to_plain_line(
+        defuse_title(_choose_title(PurePosixPath(path), content)), MAX_GITHUB_TITLE_CHARS
+    )
     return PlanText(title, text, version, is_outline, is_cut)
 
 
@@ -64,14 +66,14 @@ def _choose_title(path: PurePosixPath, content: str) -> str:
     folder.
     """
     front_matter = read_front_matter(content)
-    if title := plain(front_matter.get("title"), MAX_FILE_TITLE_CHARS):
+    if title := to_plain_line(front_matter.get("title"), MAX_FILE_TITLE_CHARS):
         return title
     if path.stem == "tasks" and path.parent.name:
-        return plain(path.parent.name, MAX_FILE_TITLE_CHARS)
+        return to_plain_line(path.parent.name, MAX_FILE_TITLE_CHARS)
     content = content[front_matter.span.stop :]
-    for line in read(content).lines:
+    for line in parse_markdown(content).lines:
         if line.block is Block.HEADING and find_heading_level(line, content) == 1:
-            words = "".join(show_piece(piece, content) for piece in line.pieces)
-            if title := plain(words, MAX_FILE_TITLE_CHARS):
+            words = "".join(render_visible_piece(piece, content) for piece in line.pieces)
+            if title := to_plain_line(words, MAX_FILE_TITLE_CHARS):
                 return title
-    return plain(path.stem, MAX_FILE_TITLE_CHARS) or "Plan"
+    return to_plain_line(path.stem, MAX_FILE_TITLE_CHARS) or "Plan"

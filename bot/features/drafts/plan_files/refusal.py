@@ -3,7 +3,7 @@
 from enum import Enum, auto
 
 from bot.errors import UserMistake
-from bot.text.plain import plain
+from bot.text.plain import to_plain_line
 
 MAX_SHOWN_PATH_CHARS = 200
 """The maximum length of a path in the message of a refusal, in code points."""
@@ -30,6 +30,6 @@ class FileRefused(UserMistake):
 
     def __init__(self, path: str, reason: FileRefusalReason, explanation: str) -> None:
         super().__init__(
-            f"Nothing was written for {plain(path, MAX_SHOWN_PATH_CHARS)}: {explanation}"
+            f"Nothing was written for {to_plain_line(path, MAX_SHOWN_PATH_CHARS)}: {explanation}"
         )
         self.reason = reason

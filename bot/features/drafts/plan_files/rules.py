@@ -28,7 +28,7 @@ from bot.state.fold.receipts import ReceiptHandler
 from bot.state.keys import make_item_key
 from bot.state.model import State
 from bot.state.pending import PendingAction
-from bot.text.plan.source_mark import read_mark
+from bot.text.plan.source_mark import parse_source_mark
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 
@@ -86,12 +86,12 @@ def _attach_title_and_body(task: Task, action: FilePlan, audience: Audience) -> 
 
 async def _open_issue(task: Task) -> Result:
     """Open the master issue, unless GitHub has one for this file that the ledger lacks, as after a restore."""
-    wanted_mark = read_mark(task.text or "")
+    wanted_mark = parse_source_mark(task.text or "")
     if wanted_mark is None or task.tries.uncertain:
         return await file_issue(task)
 
     def is_for_file(issue: MarkedIssue) -> bool:
-        mark = read_mark(issue.body or "") if actor(issue.user).id == task.me else None
+        mark = parse_source_mark(issue.body or "") if actor(issue.user).id == task.me else None
         return mark is not None and mark.key == wanted_mark.key and not issue.marks().not_planned
 
     def list_numbers(body: Any) -> list[int]:

@@ -15,7 +15,7 @@ from bot.state.fold.facts import apply_fact
 from bot.state.imports import is_filled_by_scan
 from bot.state.model import State
 from bot.state.visibility import may_readers_know_if_reachable
-from bot.text.plan.source_mark import read_mark
+from bot.text.plan.source_mark import parse_source_mark
 from bot.vocabulary import ItemKind, Permission, Relation
 from bot.work.endings import is_dropped
 
@@ -33,7 +33,7 @@ def add_filed_issues(state: State, words: TextLookup) -> State:
         if issue.kind is not ItemKind.ISSUE or issue.body is None or is_dropped(issue.id, state):
             continue
         body = words(issue.body) or ""
-        if read_mark(body) is not None:
+        if parse_source_mark(body) is not None:
             _add_master_issue(view, issue)
         origin = parse_split_origin(body)
         plan = find_origin_plan(origin, view) if origin else None

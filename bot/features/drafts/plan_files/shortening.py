@@ -5,11 +5,11 @@ from dataclasses import dataclass
 
 from markdown_it import MarkdownIt
 
-from bot.text.headings import Topic, topic_of
-from bot.text.markdown.reader import read
+from bot.text.headings import HeadingTopic, classify_heading
+from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.relations import grammar
+from bot.text.relations import build_grammar
 
 MAX_PLAN_CHARS = 45_000
 """The maximum length of a file's text in an issue. The rest of a body is for the footer, the mark and later
@@ -23,7 +23,7 @@ dependencies are there.
 MAX_CONTEXT_BLOCK_CHARS = 500
 """The maximum length of a block that stays only for what it says about other blocks."""
 _LIST_TOKEN_TYPES = ("bullet_list_open", "ordered_list_open", "table_open")
-_ORDER_TOPICS = (Topic.BLOCKERS, Topic.EXCLUDED)
+_ORDER_TOPICS = (HeadingTopic.BLOCKERS, HeadingTopic.EXCLUDED)
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -41,7 +41,7 @@ class _MarkdownBlock:
 def fits_in_issue(text: str) -> bool:
     """Return whether ``text`` is short enough for an issue, and for ecos to read all of it."""
     is_small = len(text) <= MAX_PLAN_CHARS and text.count("\n") < MAX_PLAN_LINES
-    return is_small and read(text).read_to == len(text)
+    return is_small and parse_markdown(text).read_to == len(text)
 
 
 def reduce_to_outline(text: str) -> str:
@@ -69,7 +69,7 @@ def reduce_to_outline(text: str) -> str:
 def cut_to_fit(text: str) -> str:
     """Return as many whole lines from the beginning of ``text`` as fit."""
     text = "\n".join(text.split("\n")[:MAX_PLAN_LINES])
-    end = min(read(text).read_to, MAX_PLAN_CHARS)
+    end = min(parse_markdown(text).read_to, MAX_PLAN_CHARS)
     return text if end == len(text) else text[:end].rpartition("\n")[0]
 
 
@@ -95,11 +95,11 @@ def _belongs_in_outline(block: _MarkdownBlock, context: Sequence[_MarkdownBlock]
 
     ``context`` has the headings above the block, and the paragraph that introduces it.
     """
-    topic = topic_of(context[-1].text.lstrip("# ")) if context else Topic.OTHER
+    topic = classify_heading(context[-1].text.lstrip("# ")) if context else HeadingTopic.OTHER
     if topic in _ORDER_TOPICS and len(block.text) <= MAX_CONTEXT_BLOCK_CHARS:
         return True
     context_text = "".join(f"{outer.text}\n\n" for outer in context)
-    parsed_outline = read_outline(read(context_text + block.text), grammar())
+    parsed_outline = read_outline(parse_markdown(context_text + block.text), build_grammar())
     return any(
         entry.start >= len(context_text)
         for entry in (*parsed_outline.entries, *parsed_outline.criteria)

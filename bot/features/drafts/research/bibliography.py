@@ -11,11 +11,11 @@ from bot.features.drafts.research.references import (
 from bot.features.drafts.research.survey import MAX_CHECKED_REFERENCES, PaperSearch
 from bot.frozen import dataclass
 from bot.orchestrator.runtime.library import Paper, PaperLibrary, PaperService
-from bot.text.escape import quoted
-from bot.text.templates import Markdown, Texts
+from bot.text.escape import quote_as_code
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Language
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,7 +88,7 @@ def _format_as_code(text: str, limit: int) -> str:
     """Return ``text`` as inline code. The starts of HTML comments are broken up, since they could forge a
     section marker.
     """
-    return quoted(text.replace("<!", "< !").replace("<?", "< ?"), limit)
+    return quote_as_code(text.replace("<!", "< !").replace("<?", "< ?"), limit)
 
 
 def _format_reference(reference: Reference) -> Markdown:
@@ -99,7 +99,7 @@ def _format_reference(reference: Reference) -> Markdown:
 
 def _format_paper(paper: Paper) -> Markdown:
     citation_text = _format_citation(paper.title, paper.authors, next(iter(paper.years), None))
-    link = f"[{quoted(paper.id)}]({paper.url})" if paper.url else ""
+    link = f"[{quote_as_code(paper.id)}]({paper.url})" if paper.url else ""
     return Markdown(
         f"{citation_text} ({link})" if citation_text and link else citation_text or link
     )

@@ -28,8 +28,8 @@ from bot.orchestrator.runtime.library import (
 )
 from bot.system.network.clients import create_blocking_client
 from bot.system.network.libraries import explain_library_failure
-from bot.text.address import visible
-from bot.text.plain import shortened
+from bot.text.address import strip_hidden_characters
+from bot.text.plain import truncate_line
 
 _CROSSREF_DATE_FIELDS = ("issued", "published-print", "published-online")
 _CROSSREF_FIELDS = ["DOI", "title", "subtitle", "author", *_CROSSREF_DATE_FIELDS]
@@ -169,4 +169,6 @@ def _query_crossref(query: PaperQuery, settings: ResearchSettings) -> Iterator[P
 
 def _clean_single_line(text: str, limit: int) -> str:
     """Return ``text`` as one line of visible characters, shortened to ``limit``."""
-    return shortened(visible(" ".join(text.split())).encode(errors="replace").decode(), limit)
+    return truncate_line(
+        strip_hidden_characters(" ".join(text.split())).encode(errors="replace").decode(), limit
+    )

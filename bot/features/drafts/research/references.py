@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from bot.features.drafts.research.citation import parse_citation
 from bot.frozen import dataclass
 from bot.orchestrator.runtime.library import ARXIV_ID, DOI, split_normalized_words
-from bot.text.address import visible
-from bot.text.markdown.blocks import with_plain_ends
+from bot.text.address import strip_hidden_characters
+from bot.text.markdown.blocks import normalize_newlines
 
 MAX_CITATION_CHARS = 600
 """The maximum length of an entry that is parsed as a citation, in code points. In a longer one only ids count."""
@@ -126,9 +126,11 @@ def _split_into_entries(text: str) -> Iterator[str]:
     item above.
     """
     indent = entry = ""
-    readable_text = _IGNORED_MARKUP.sub(lambda match: match["code"] or " ", with_plain_ends(text))
+    readable_text = _IGNORED_MARKUP.sub(
+        lambda match: match["code"] or " ", normalize_newlines(text)
+    )
     for row in readable_text.splitlines():
-        line = visible(" ".join(row.split()))
+        line = strip_hidden_characters(" ".join(row.split()))
         in_list = _BULLET.match(entry[:20])
         if line and row[0].isspace() and in_list and not _BULLET.match(line):
             entry += f" {line}"

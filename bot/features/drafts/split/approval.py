@@ -49,8 +49,8 @@ from bot.record.text import Span
 from bot.state.feature_tables.plans import PLAN_ENTRIES, TrackingChanged
 from bot.state.model import State
 from bot.state.repo_settings import find_master_issues
-from bot.text.markdown.blocks import line_at
-from bot.text.relations import grammar
+from bot.text.markdown.blocks import find_line_number
+from bot.text.relations import build_grammar
 from bot.vocabulary import DraftId, IssueId, Permission, RepoId, TextId, UserId
 
 MAX_REPORTED_MISTAKES = 20
@@ -152,7 +152,9 @@ async def _read_approved_splits(asked: GatherRequest, asking: GatherSources) -> 
         plan = asked.state.items[draft.item]
         entries = PLAN_ENTRIES.of(asked.state).get(draft.item)
         texts = filter(None, (draft.body, plan.title, plan.body, entries and entries.text))
-        contents = (await asking.read_texts(TextRequest(tuple(texts), (), grammar()))).contents
+        contents = (
+            await asking.read_texts(TextRequest(tuple(texts), (), build_grammar()))
+        ).contents
         if draft.body in contents:
             parts, mistakes = _parse_and_verify_parts(draft.body, draft.item, asked.state, contents)
             repository = asked.state.repositories[draft.item.repo].snapshot
@@ -301,7 +303,10 @@ def _map_line_numbers_to_starts(
     if (stored_entries := PLAN_ENTRIES.of(state).get(plan)) is None:
         return {}
     source = contents.get(stored_entries.text, "")
-    return {str(line_at(source, entry.start) + 1): entry.start for entry in stored_entries.entries}
+    return {
+        str(find_line_number(source, entry.start) + 1): entry.start
+        for entry in stored_entries.entries
+    }
 
 
 async def _check_issues_enabled(

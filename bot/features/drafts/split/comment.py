@@ -8,9 +8,9 @@ import re
 from collections.abc import Iterator, Sequence
 
 from bot.frozen import dataclass
-from bot.text.escape import code, fenced
-from bot.text.markdown.blocks import with_plain_ends
-from bot.text.templates import Macros
+from bot.text.escape import format_code_block, format_inline_code
+from bot.text.markdown.blocks import normalize_newlines
+from bot.text.templates import TemplateMacros
 from bot.vocabulary import Language
 
 _CHECKLIST_LINE = re.compile(r"\s*(?:[-+*]|[0-9]+[.)])\s+\[([ xX])\]\s+(.*)")
@@ -88,7 +88,7 @@ class Read:
 
 
 def render_checklist_row(issue: WrittenIssue, *, ticked: bool) -> str:
-    return f"- [{'x' if ticked else ' '}] {issue.key} {code(issue.title)}"
+    return f"- [{'x' if ticked else ' '}] {issue.key} {format_inline_code(issue.title)}"
 
 
 def render_issue_block(issue: WrittenIssue, remarks: Sequence[str], language: Language) -> str:
@@ -98,8 +98,8 @@ def render_issue_block(issue: WrittenIssue, remarks: Sequence[str], language: La
         f"{name}: {value}".strip()
         for name, value in zip(_FIELD_NAMES[language], values, strict=True)
     )
-    content = "\n".join((*fields, "", with_plain_ends(issue.body))).strip()
-    return "\n\n".join((f"### {issue.key}", *remarks, fenced(content)))
+    content = "\n".join((*fields, "", normalize_newlines(issue.body))).strip()
+    return "\n\n".join((f"### {issue.key}", *remarks, format_code_block(content)))
 
 
 def join_field_names(language: Language) -> str:
@@ -113,7 +113,7 @@ def find_offset_in_block(words: str, key: str, text: str) -> int:
     return text.find(words, heading.end() if heading else 0) if words else -1
 
 
-def render_editing_help(texts: Macros, language: Language) -> str:
+def render_editing_help(texts: TemplateMacros, language: Language) -> str:
     _, _, needs, lines = _FIELD_NAMES[language]
     return texts.how_to_edit(needs=needs, lines=lines)
 
@@ -181,7 +181,7 @@ def extract_closing_sections(text: str) -> str:
 
 def _split_lines_and_code_blocks(text: str) -> Iterator[str | list[str]]:
     """Yield each line outside of code as a string, and each code block as a list of its lines."""
-    lines = iter(with_plain_ends(text).split("\n"))
+    lines = iter(normalize_newlines(text).split("\n"))
     for line in lines:
         if (fence := _FENCE.match(line)) is None:
             yield line

@@ -5,7 +5,7 @@ from bot.api.passage import Passages
 from bot.frozen import dataclass
 from bot.messaging.events.formats import timestamp
 from bot.text.credential_files import mask_credentials
-from bot.text.plain import shortened
+from bot.text.plain import truncate_line
 from bot.vocabulary import IssueId
 
 MAX_COMMENT_CHARS = 6_000
@@ -51,7 +51,7 @@ async def fetch_discussion(plan: IssueId, room: int, passages: Passages, send: S
         if limit < min(len(text), _MIN_TRUNCATED_COMMENT_CHARS):
             break
         comments.append(
-            PlanComment(comment.author.login, timestamp(comment.at), shortened(text, limit))
+            PlanComment(comment.author.login, timestamp(comment.at), truncate_line(text, limit))
         )
         room -= len(comments[-1].text) + _COMMENT_OVERHEAD_CHARS
     return Discussion(tuple(reversed(comments)), is_whole)

@@ -9,7 +9,7 @@ from bot.features.drafts.split.texts import TEXTS, render_split_problem
 from bot.features.drafts.split.verify import Flaw, ProposalProblem
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import take_rows_that_fit
-from bot.text.escape import quoted
+from bot.text.escape import quote_as_code
 from bot.text.templates import Markdown
 
 MAX_SECTION_CHARS = 4_000
@@ -61,4 +61,4 @@ def _render_left_out_row(entry: LeftOut, words: str, audience: Audience) -> Mark
 
 def render_as_code(words: str) -> Markdown:
     """Return ``words`` as inline code, without anything that looks like the start of an HTML comment."""
-    return Markdown(quoted(re.sub("<[!?]+", "<", words), QUOTE_LIMIT))
+    return Markdown(quote_as_code(re.sub("<[!?]+", "<", words), QUOTE_LIMIT))

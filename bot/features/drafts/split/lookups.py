@@ -47,14 +47,14 @@ from bot.record.snapshots import Actor
 from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES
 from bot.state.model import State
 from bot.text.entries import Entry
-from bot.text.escape import code
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
-from bot.text.plain import plain, shortened
-from bot.text.relations import grammar
-from bot.text.section import without_sections
+from bot.text.escape import format_inline_code
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.plain import to_plain_line, truncate_line
+from bot.text.relations import build_grammar
+from bot.text.section import strip_sections
 from bot.text.templates import Markdown
-from bot.text.tfidf import BODY, Index, terms
+from bot.text.tfidf import MAX_BODY_CHARS, TfidfIndex, count_terms
 from bot.vocabulary import FactId, InstallationId, Instant, IssueId, Permission, RepoId, TextId
 from bot.work.listing import read_listing
 from bot.work.plan import is_pull_request
@@ -135,7 +135,7 @@ def list_lines_without_work(item: IssueId, audience: Audience) -> list[Entry]:
         entry.start for entry in stored_entries.entries if entry.items and not entry.in_passing
     }
     source = audience.words(stored_entries.text) if starts else None
-    entries = outline(read(source), grammar(), WORDS_LIMIT) if source else ()
+    entries = read_entries(parse_markdown(source), build_grammar(), WORDS_LIMIT) if source else ()
     return [entry for entry in entries if entry.start in starts]
 
 
@@ -147,7 +147,7 @@ class SplitLookups(Passages):
         self._context = context
         self._around = around
         self._roles: dict[tuple[Actor, RepoId], Permission] = {}
-        self._search_index: Index[IssueId] | None = None
+        self._search_index: TfidfIndex[IssueId] | None = None
         self._lookup_count = 0
         self._remarks_already_made: set[Remark] = set()
         self._listed_installations: set[InstallationId] = set()
@@ -239,7 +239,7 @@ class SplitLookups(Passages):
             for number, line in enumerate(lines[: briefing.MAX_PLAN_FACTS], start=1)
         )
         _, body = await self.passages(self._plan)
-        text = replace(body, source=without_sections(body.source or "")).text()
+        text = replace(body, source=strip_sections(body.source or "")).text()
         work = tuple(
             [await self._restrict_to_readable_text(work_fact) for work_fact in base_brief.work]
         )
@@ -361,12 +361,14 @@ class SplitLookups(Passages):
                 partial(_build_search_index, self._build_audience())
             )
         matches = [
-            match for match, _ in self._search_index.search(terms(words)) if match != self._plan
+            match
+            for match, _ in self._search_index.search(count_terms(words))
+            if match != self._plan
         ]
         rows: list[object] = []
         for item in matches[: 3 * MAX_SEARCH_RESULTS]:
             if len(rows) < MAX_SEARCH_RESULTS and (row := await self._describe_item(item)):
-                rows.append({**row, "body": plain(row["body"], BODY)})
+                rows.append({**row, "body": to_plain_line(row["body"], MAX_BODY_CHARS)})
         return {"words": words, "items": rows}
 
     async def _look_up_item(self, name: str) -> object:
@@ -403,7 +405,7 @@ class SplitLookups(Passages):
             "kind": "pull request" if is_pull_request(item, audience.work) else "issue",
             "status": audience.work.get_status(item).value,
             "title": title.text(),
-            "body": shortened(body.text() or "", MAX_SHOWN_BODY_CHARS),
+            "body": truncate_line(body.text() or "", MAX_SHOWN_BODY_CHARS),
         }
 
     async def _restrict_to_readable_text(self, work: WorkFact) -> WorkFact:
@@ -411,7 +413,9 @@ class SplitLookups(Passages):
         row = await self._describe_item(work.item)
         title = (row["title"] or "") if row else ""
         body = row["body"] if row else ""
-        return replace(work, title=plain(title, WORDS_LIMIT), body=plain(body, WORDS_LIMIT))
+        return replace(
+            work, title=to_plain_line(title, WORDS_LIMIT), body=to_plain_line(body, WORDS_LIMIT)
+        )
 
     async def _describe_destinations(self, _: str) -> object:
         """Answer the repositories tool with the repositories in which issues can be filed, and the known skills."""
@@ -419,7 +423,7 @@ class SplitLookups(Passages):
         audience = self._build_audience()
         repos = self._rank_destinations()
         rows = {
-            audience.render_repo_name(repo): plain(
+            audience.render_repo_name(repo): to_plain_line(
                 self._descriptions.get(repo, ""), MAX_REPO_DESCRIPTION_CHARS
             )
             for repo in repos[:MAX_LISTED_REPOSITORIES]
@@ -506,8 +510,8 @@ def _render_repository_names(repos: Iterable[RepoId], audience: Audience) -> Mar
     names = sorted(
         audience.render_repo_name(repo) for repo in repos if audience.can_name_repo(repo)
     )
-    return Markdown(", ".join(map(code, names)))
+    return Markdown(", ".join(map(format_inline_code, names)))
 
 
-def _build_search_index(audience: Audience) -> Index[IssueId]:
-    return Index(list_item_terms(audience))
+def _build_search_index(audience: Audience) -> TfidfIndex[IssueId]:
+    return TfidfIndex(list_item_terms(audience))

@@ -11,9 +11,9 @@ from bot.crews.brief import WORDS_LIMIT
 from bot.frozen import dataclass
 from bot.github.writes.marker import digest, text_of
 from bot.state.model import State
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
-from bot.text.relations import grammar
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.relations import build_grammar
 from bot.vocabulary import IssueId, IssueRef, RepoId, RepoName
 
 _FOOTER = re.compile(
@@ -75,5 +75,5 @@ def find_origin_plan(origin: SplitOrigin, state: State) -> IssueId | None:
 
 def digest_plan_entries(description: str) -> dict[int, str]:
     """Return the digest of the words of each entry in ``description``, keyed by the entry's start offset."""
-    entries = outline(read(description), grammar(), WORDS_LIMIT)
+    entries = read_entries(parse_markdown(description), build_grammar(), WORDS_LIMIT)
     return {entry.start: digest(entry.words) for entry in entries}

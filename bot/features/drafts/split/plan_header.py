@@ -3,17 +3,17 @@
 import re
 from collections.abc import Iterator
 
-from bot.text.headings import Topic, topic_of
-from bot.text.markdown.lists import show_line
-from bot.text.markdown.reader import read
-from bot.text.order.ids import spell_out_ids
-from bot.text.outline import outline
+from bot.text.headings import HeadingTopic, classify_heading
+from bot.text.markdown.lists import render_visible_line
+from bot.text.markdown.reader import parse_markdown
+from bot.text.order.ids import expand_id_lists
+from bot.text.outline import read_entries
 from bot.text.plan import columns
 from bot.text.plan.front_matter import read_front_matter
-from bot.text.plan.places import Place, list_body_lines, place_lines
-from bot.text.plan.source_mark import read_mark
+from bot.text.plan.places import PlacedLine, build_placed_lines, list_body_lines
+from bot.text.plan.source_mark import parse_source_mark
 from bot.text.plan.steps import is_ended_status
-from bot.text.relations import folded, grammar
+from bot.text.relations import build_grammar, normalize_words
 
 MAX_AWAITED_PLANS = 20
 _MAX_ENTRY_CHARS = 200
@@ -51,15 +51,16 @@ def is_plan(source: str) -> bool:
     """Return whether ``source`` lists work or criteria, or calls itself a plan. A template or a decision
     record is no plan.
     """
-    document = read(source)
-    places = place_lines(list_body_lines(document), source)
+    document = parse_markdown(source)
+    places = build_placed_lines(list_body_lines(document), source)
     front_matter = read_front_matter(source)
     title = next((place.line.text for place in places if place.level == 1), "")
-    names = [folded(name.replace("_", " ")) for name in (title, front_matter.get("type"))]
+    names = [normalize_words(name.replace("_", " ")) for name in (title, front_matter.get("type"))]
     if _PLACEHOLDER.search(title) or any(map(_DECISION_RECORD_TITLE.match, names)):
         return False
     if any(
-        entry.is_work or entry.criterion for entry in outline(document, grammar(), _MAX_ENTRY_CHARS)
+        entry.is_work or entry.criterion
+        for entry in read_entries(document, build_grammar(), _MAX_ENTRY_CHARS)
     ):
         return True
     has_content = any(not place.is_heading for place in places)
@@ -70,7 +71,7 @@ def has_plan_ended(source: str) -> bool:
     """Return whether the plan has a status such as "completed", or is the copy of a file in an archive."""
     if is_ended_status(read_front_matter(source).get("status")):
         return True
-    mark = read_mark(source)
+    mark = parse_source_mark(source)
     return mark is not None and mark.is_archived
 
 
@@ -80,9 +81,9 @@ def find_awaited_plans(source: str) -> list[str]:
     The plan's parent does not count, nor does software or one of its own tasks. The names are people's words,
     so the caller must quote them.
     """
-    document = read(source)
-    entries = outline(document, grammar(), _MAX_ENTRY_CHARS)
-    places = place_lines(list_body_lines(document), source)
+    document = parse_markdown(source)
+    entries = read_entries(document, build_grammar(), _MAX_ENTRY_CHARS)
+    places = build_placed_lines(list_body_lines(document), source)
     front_matter = read_front_matter(source)
     own_words = [entry.words for entry in entries if entry.is_work]
     own_words += (place.line.text for place in places if place.level == 1)
@@ -108,29 +109,36 @@ def find_awaited_plans(source: str) -> list[str]:
     return [name for name in dict.fromkeys(names) if name not in own_names][:MAX_AWAITED_PLANS]
 
 
-def _extract_dependency_text(place: Place, source: str) -> str:
+def _extract_dependency_text(place: PlacedLine, source: str) -> str:
     """Return what a line such as "Depends on: …", or a line under such a heading, names. It is empty for any
     other line.
     """
-    if any(topic_of(title.line.text) is Topic.WORK for title in place.titles if title.level > 1):
+    if any(
+        classify_heading(title.line.text) is HeadingTopic.WORK
+        for title in place.enclosing_titles
+        if title.level > 1
+    ):
         return ""
     lines = [cell.line for cell in place.cells if not columns.is_dependency_cell(cell)]
-    words = " : ".join(show_line(line, source) for line in lines or [place.line])
+    words = " : ".join(render_visible_line(line, source) for line in lines or [place.line])
     label, _, value = words.partition(":")
-    if _DEPENDS_ON_LABEL.fullmatch(folded(label)):
-        return _COMPANION_DOCUMENT.sub("", value) if "prerequis" in folded(label) else value
+    if _DEPENDS_ON_LABEL.fullmatch(normalize_words(label)):
+        return (
+            _COMPANION_DOCUMENT.sub("", value) if "prerequis" in normalize_words(label) else value
+        )
     is_under_heading = any(
-        _DEPENDS_ON_LABEL.fullmatch(folded(title.line.text)) for title in place.titles[:1]
+        _DEPENDS_ON_LABEL.fullmatch(normalize_words(title.line.text))
+        for title in place.enclosing_titles[:1]
     )
     is_reverse = re.match(
-        r"\W*(?:blocks|(?:de)?bloque|parent|requis par|required by)\b", folded(label)
+        r"\W*(?:blocks|(?:de)?bloque|parent|requis par|required by)\b", normalize_words(label)
     )
     return words if is_under_heading and not is_reverse else ""
 
 
 def _list_plan_names(words: str) -> Iterator[str]:
     """Yield the names of plans in ``words``, each with its repository if one is written before it."""
-    for part in re.split(r"[,;:()\[\]\"']", spell_out_ids(words[:1_000])):
+    for part in re.split(r"[,;:()\[\]\"']", expand_id_lists(words[:1_000])):
         for match in _PLAN_NAME.finditer(part):
             if _NON_PLAN_PREFIX.match(match["name"].rpartition("/")[2]):
                 continue

@@ -22,9 +22,9 @@ from bot.state.feature_tables.plans import FILED_LINES, PLAN_ENTRIES, FiledLines
 from bot.state.fold.facts import Fold
 from bot.state.model import State
 from bot.text.entries import Entry
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
-from bot.text.relations import grammar
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.relations import build_grammar
 from bot.vocabulary import Index, Instant, IssueId, TextId
 
 MIN_REWORDING_SIMILARITY = 0.5
@@ -70,7 +70,7 @@ async def _find_moved_lines(asked: GatherRequest, asking: GatherSources) -> Gath
         if served is None or incoming.text is None or incoming.text == served.text:
             continue
         contents = (
-            await asking.read_texts(TextRequest((served.text, incoming.text), (), grammar()))
+            await asking.read_texts(TextRequest((served.text, incoming.text), (), build_grammar()))
         ).contents
         starts = {line.start for line in served.lines}
         moved = match_moved_lines(
@@ -114,7 +114,7 @@ def match_moved_lines(old_text: str, new_text: str, starts: set[int]) -> Iterato
 
 
 def _parse_checkboxes_and_steps(source: str) -> Sequence[Entry]:
-    entries = outline(read(source), grammar(), WORDS_LIMIT)
+    entries = read_entries(parse_markdown(source), build_grammar(), WORDS_LIMIT)
     return [entry for entry in entries if entry.ticked is not None or entry.step]
 
 

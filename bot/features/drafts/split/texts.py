@@ -12,11 +12,11 @@ from bot.record.kind import kind
 from bot.record.link import Link
 from bot.record.message import Message
 from bot.record.text import Span
-from bot.text.escape import quoted
-from bot.text.templates import Markdown, Texts
+from bot.text.escape import quote_as_code
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import DraftId, IssueId
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,7 +95,7 @@ def render_split_problem(
         key=key,
         what=problem_name,
         name=audience.render_item_link(item) if item else "",
-        said=Markdown(quoted(text[value_span.start : value_span.end]))
+        said=Markdown(quote_as_code(text[value_span.start : value_span.end]))
         if value_span and text
         else "",
         fields=join_field_names(audience.language),

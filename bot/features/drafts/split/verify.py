@@ -38,14 +38,14 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.inbound import RepositorySnapshot
 from bot.state.feature_tables.agents import get_configured_profiles
 from bot.state.visibility import may_readers_know
-from bot.text.address import is_addressed
-from bot.text.hidden import without_invisible
-from bot.text.markdown.reader import read
-from bot.text.mentions import Mention, read_reference, sightings
-from bot.text.plain import borrowed, plain
+from bot.text.address import is_addressed_to_bot
+from bot.text.hidden import strip_invisible_characters
+from bot.text.markdown.reader import parse_markdown
+from bot.text.mentions import Mention, find_line_mentions, parse_reference
+from bot.text.plain import sanitize_quotation, to_plain_line
 from bot.text.relations import Grammar
-from bot.text.skills import skill_in
-from bot.text.tfidf import Index, terms
+from bot.text.skills import normalize_skill_name
+from bot.text.tfidf import TfidfIndex, count_terms
 from bot.vocabulary import FactId, IssueId, RepoId, RepoName
 from bot.work.endings import is_dropped
 from bot.work.graph import find_reachable
@@ -283,7 +283,7 @@ def resolve_repository_name(written_name: str, audience: Audience) -> RepoId | N
 
 def resolve_item_name(written_name: str, audience: Audience) -> IssueId | None:
     """Return the item that ``written_name`` means, or None if there is none or the readers may not see it."""
-    mention = read_reference(written_name.strip(), 0, _get_mention_grammar(audience))
+    mention = parse_reference(written_name.strip(), 0, _get_mention_grammar(audience))
     return _resolve_mention(mention, audience) if mention else None
 
 
@@ -395,7 +395,7 @@ class _Verifier:
             resolve_item_name(need, audience) for need in issue.needs if need not in after
         )
         items = tuple(dict.fromkeys(filter(None, named_items)))
-        skills = dict.fromkeys(map(skill_in, issue.skills))
+        skills = dict.fromkeys(map(normalize_skill_name, issue.skills))
         roster_skills = list_roster_skills(audience)
         cleaned = replace(
             issue,
@@ -408,7 +408,7 @@ class _Verifier:
                 if skill in roster_skills or not (roster_skills and self._by_model)
             ),
             needs=(*after, *(str(audience.render_short_name(item)) for item in items)),
-            quote=borrowed(issue.quote),
+            quote=sanitize_quotation(issue.quote),
             lines=tuple(line for line in dict.fromkeys(issue.lines) if line in line_ids),
         )
         return CheckedIssue(cleaned, repo, after, items)
@@ -433,13 +433,13 @@ class _Verifier:
             if line in lines:
                 left_out[line] = replace(entry, line=line, why=reason)
             else:
-                words = borrowed(line) if self._is_quote_from_plan(line) else ""
+                words = sanitize_quotation(line) if self._is_quote_from_plan(line) else ""
                 left_out[words or reason] = replace(entry, line=words, why=reason)
         return tuple(left_out.values())
 
     def sanitize_reason(self, reason: str) -> str:
         """Return a model's ``reason`` as one short plain line, or an empty string if it has a flaw."""
-        line = plain(reason, QUOTE_LIMIT)
+        line = to_plain_line(reason, QUOTE_LIMIT)
         return "" if any(self._find_text_flaws(line, self._audience)) else line
 
     def find_duplicates(self, issues: Sequence[CheckedIssue]) -> Iterator[ProposalProblem]:
@@ -468,9 +468,9 @@ class _Verifier:
             if item_id in state.items and not is_dropped(item_id, state)
         }
         titles |= {position: checked.issue.title for position, checked in enumerate(issues)}
-        index = Index((key, terms(title)) for key, title in titles.items())
+        index = TfidfIndex((key, count_terms(title)) for key, title in titles.items())
         for position, checked in enumerate(issues):
-            for other, score in index.search(terms(checked.issue.title)):
+            for other, score in index.search(count_terms(checked.issue.title)):
                 if score < DUPLICATE_TITLE_SIMILARITY:
                     break
                 if isinstance(other, int):
@@ -479,7 +479,7 @@ class _Verifier:
                     are_steps = (
                         earlier.issue.key in checked.after or checked.issue.key in earlier.after
                     )
-                    are_same_words = terms(titles[other]) == terms(checked.issue.title)
+                    are_same_words = count_terms(titles[other]) == count_terms(checked.issue.title)
                     counts = other < position and earlier.repo == checked.repo
                     counts = counts and (are_same_words or not are_steps)
                 else:
@@ -497,7 +497,8 @@ class _Verifier:
             yield Flaw.TOO_LONG
             return
         if not (
-            issue.title.strip() and all(_SKILL.fullmatch(skill_in(skill)) for skill in issue.skills)
+            issue.title.strip()
+            and all(_SKILL.fullmatch(normalize_skill_name(skill)) for skill in issue.skills)
         ):
             yield Flaw.MALFORMED
         if self._by_model and not self._is_quote_from_plan(issue.quote):
@@ -529,12 +530,12 @@ class _Verifier:
         ``destination_audience`` is the issue's readers once it is filed.
         """
         prose, links, has_hidden_parts = read_rendered_markdown(text)
-        if has_hidden_parts or without_invisible(text) != text:
+        if has_hidden_parts or strip_invisible_characters(text) != text:
             yield Flaw.MARKUP
         if _MENTION.search(prose):
             yield Flaw.MENTION
         slug = self._state.app.slug if self._state.app else "ecos"
-        if any(is_addressed(line, slug) for line in f"{text}\n{prose}".splitlines()):
+        if any(is_addressed_to_bot(line, slug) for line in f"{text}\n{prose}".splitlines()):
             yield Flaw.COMMAND
         addresses = {*links, *find_urls(prose), *find_downloaded_urls(text)}
         if self._by_model and not addresses <= find_urls(self._quotable_text):
@@ -562,14 +563,14 @@ class _Verifier:
         grammar = _get_mention_grammar(self._audience)
         mentions = (
             sighting.mention
-            for line in read(text).lines
-            for sighting in sightings(line, text, grammar)
+            for line in parse_markdown(text).lines
+            for sighting in find_line_mentions(line, text, grammar)
         )
         cited: dict[str, Mention | None] = {
             text[mention.start : mention.end]: mention for mention in mentions
         }
         cited |= {
-            reference: read_reference(reference, 0, grammar)
+            reference: parse_reference(reference, 0, grammar)
             for reference in _ITEM_REFERENCE.findall(prose)
         }
         for words, mention in cited.items():

@@ -20,8 +20,8 @@ from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault
 from bot.record.text import Span
 from bot.state.feature_tables.plans import PLAN_ENTRIES
-from bot.text.markdown.blocks import line_at
-from bot.text.plain import plain
+from bot.text.markdown.blocks import find_line_number
+from bot.text.plain import to_plain_line
 from bot.vocabulary import FactId
 
 
@@ -36,7 +36,7 @@ def read_wish(draft: Draft, brief: Brief, audience: Audience) -> Wish | None:
         return None
     if isinstance(words, Span):
         words = (audience.words(words.text) or "")[words.start : words.end]
-    if not (words := plain(words, BODY_LIMIT)):
+    if not (words := to_plain_line(words, BODY_LIMIT)):
         raise NoDraft(CrewFault.UNGROUNDED)
     if draft.revises is None:
         return Wish(words, None, ())
@@ -110,5 +110,5 @@ def _map_line_numbers_to_ids(brief: Brief, audience: Audience) -> dict[str, Fact
     source = (audience.words(entries.text) if entries else None) or ""
     numbers = defaultdict[str, list[str]](list)
     for line in list_lines_without_work(brief.target, audience):
-        numbers[line.words].append(str(line_at(source, line.start) + 1))
+        numbers[line.words].append(str(find_line_number(source, line.start) + 1))
     return {numbers[line.words].pop(0): line.id for line in brief.theory if numbers[line.words]}

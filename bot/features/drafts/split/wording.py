@@ -5,10 +5,10 @@ from functools import cache
 
 from markdown_it import MarkdownIt
 
-from bot.text.hidden import without_invisible
-from bot.text.mentions import TRAIL
-from bot.text.relations import unaccented
-from bot.text.words import keys
+from bot.text.hidden import strip_invisible_characters
+from bot.text.mentions import TRAILING_PUNCTUATION
+from bot.text.relations import strip_accents
+from bot.text.words import extract_keywords
 
 _URL = re.compile(r"(?:(?<![\w+.-])[a-z][\w+.-]*://|\bwww\.|\bmailto:)[^\s`]+", re.IGNORECASE)
 _WEB_URL_START = re.compile(r"(?:https?|ftp|wss?)://|www\.", re.IGNORECASE)
@@ -44,7 +44,7 @@ def read_rendered_markdown(text: str) -> tuple[str, list[str], bool]:
     )
     prose = "\n".join(token.content for token in tokens if token.type == "text")
     links = [str(token.attrs["href"]) for token in tokens if token.type == "link_open"]
-    return prose, links, hides_content or without_invisible(prose) != prose
+    return prose, links, hides_content or strip_invisible_characters(prose) != prose
 
 
 @cache
@@ -53,7 +53,7 @@ def _get_markdown_parser() -> MarkdownIt:
 
 
 def find_urls(text: str) -> set[str]:
-    return {url.rstrip(f"{TRAIL}>\"'") for url in _URL.findall(text)}
+    return {url.rstrip(f"{TRAILING_PUNCTUATION}>\"'") for url in _URL.findall(text)}
 
 
 def find_external_urls(text: str) -> set[str]:
@@ -72,8 +72,8 @@ def find_downloaded_urls(text: str) -> set[str]:
 
 def do_titles_differ_in_meaning(first: str, second: str) -> bool:
     """Return whether two titles with nearly the same words differ in a number, a negation or a direction."""
-    first = unaccented(first.casefold())
-    second = unaccented(second.casefold())
+    first = strip_accents(first.casefold())
+    second = strip_accents(second.casefold())
     if set(re.findall("[0-9]+", first)) != set(re.findall("[0-9]+", second)):
         return True
     if bool(_NEGATING_WORD.search(first)) != bool(_NEGATING_WORD.search(second)):
@@ -88,7 +88,7 @@ def do_titles_differ_in_meaning(first: str, second: str) -> bool:
 def _find_target_words(title: str) -> set[str]:
     """Return the words after the last "to" of a title, such as "dollars" in "from euros to dollars"."""
     _, *ends = _DIRECTION_WORD.split(title)
-    return set(keys(ends[-1])) if ends else set()
+    return set(extract_keywords(ends[-1])) if ends else set()
 
 
 def contains_whole_words(text: str, pattern: str) -> bool:

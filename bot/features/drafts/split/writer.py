@@ -32,7 +32,7 @@ from bot.orchestrator.say import mermaid
 from bot.orchestrator.say.audience import Audience
 from bot.record.draft import CrewFault, DraftEngine
 from bot.state.feature_tables.plans import PLAN_ENTRIES
-from bot.text.markdown.blocks import line_at
+from bot.text.markdown.blocks import find_line_number
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
 from bot.work.listing import read_listing
@@ -337,7 +337,7 @@ class _ProposalRenderer:
         """Convert a checked issue to the form in which the comment shows it, with line numbers in place of line ids."""
         issue = checked.issue
         starts = (self._start_by_line[line] for line in issue.lines if line in self._start_by_line)
-        lines = tuple(str(line_at(self._source, start) + 1) for start in starts)
+        lines = tuple(str(find_line_number(self._source, start) + 1) for start in starts)
         return comment.WrittenIssue(
             issue.key, issue.title, issue.repository, issue.skills, issue.needs, lines, issue.body
         )

@@ -45,8 +45,8 @@ from bot.state.model import State
 from bot.state.pending import PendingAction
 from bot.state.repo_settings import get_blocked_label
 from bot.state.views import get_issue_ref
-from bot.text.section import without_sections
-from bot.text.skills import skill_in
+from bot.text.section import strip_sections
+from bot.text.skills import normalize_skill_name
 from bot.text.templates import Markdown
 from bot.vocabulary import DraftId, Index, Instant, IssueId, RepoId
 
@@ -144,7 +144,7 @@ def _attach_issue_content(task: Task, action: FilePart | ClosePart, audience: Au
         draft=split.draft,
         login=split.by.login,
     )
-    skills = (f"skill:{skill_in(skill)}" for skill in issue.skills)
+    skills = (f"skill:{normalize_skill_name(skill)}" for skill in issue.skills)
     labels = tuple(dict.fromkeys(filter(None, (*skills, state.policy.agent_rules.label))))
     return replace(
         task,
@@ -285,7 +285,7 @@ async def _close_unless_touched(task: Task) -> Result:
         return Performed(
             response.status, already=True, details=closed if closed_by_ecos else Details()
         )
-    body = strip_hidden_details(without_sections(issue.body))
+    body = strip_hidden_details(strip_sections(issue.body))
     body = seal.removed() if (seal := seal_in(body)) else body
     written = signed(task.text or "", marker_of(body) or "")
     has_other_labels = any(

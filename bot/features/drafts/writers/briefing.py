@@ -15,11 +15,11 @@ from bot.record.draft import DraftPurpose
 from bot.record.link import Link
 from bot.record.observed import AppSeen
 from bot.state.feature_tables.plans import PLAN_ENTRIES
-from bot.text.entries import Counts, Entry, EntryKind
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
-from bot.text.plain import plain
-from bot.text.section import without_sections
+from bot.text.entries import CountsAsWork, Entry, EntryKind
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.plain import to_plain_line
+from bot.text.section import strip_sections
 from bot.vocabulary import FactId, IssueId, ItemKind, ItemState, Relation
 from bot.work.endings import get_end_reason
 from bot.work.reasons import ReasonKind
@@ -58,8 +58,8 @@ def build_brief(
     if snapshot is None or repository is None:
         return None
     grammar = name_lookup.get_thread_grammar(audience.state, app, repository)
-    entries = outline(
-        read(without_sections(words or "")),
+    entries = read_entries(
+        parse_markdown(strip_sections(words or "")),
         grammar,
         WORDS_LIMIT,
         awaited=purpose is DraftPurpose.UPDATES,
@@ -74,7 +74,7 @@ def build_brief(
     planned = entries[:MAX_PLAN_FACTS]
     if purpose is not DraftPurpose.UPDATES:  # it quotes each statement with its box
         planned = tuple(map(_demote_uncounted_task, planned))
-    items_by_line = _map_lines_to_items(item, without_sections(words or ""), audience)
+    items_by_line = _map_lines_to_items(item, strip_sections(words or ""), audience)
     plan_facts = (
         _build_plan_fact(
             number,
@@ -88,7 +88,7 @@ def build_brief(
         purpose=purpose,
         target=item,
         ref=audience.render_short_name(item),
-        title=plain(audience.get_title_text(item) or "", WORDS_LIMIT),
+        title=to_plain_line(audience.get_title_text(item) or "", WORDS_LIMIT),
         visibility=repository.visibility,
         language=audience.language,
         theory=tuple(plan_facts),
@@ -104,7 +104,7 @@ def _demote_uncounted_task(entry: Entry) -> Entry:
     """Turn a task that does not count as work, such as one under "Out of scope", into a plain line without a
     checkbox.
     """
-    is_uncounted = entry.kind is EntryKind.TASK and entry.counts is Counts.NOWHERE
+    is_uncounted = entry.kind is EntryKind.TASK and entry.counts is CountsAsWork.NOWHERE
     return replace(entry, kind=EntryKind.REFERENCE, ticked=None) if is_uncounted else entry
 
 
@@ -161,13 +161,13 @@ def _build_work_fact(
         id=fact_id,
         item=work_item,
         ref=audience.render_short_name(work_item),
-        title=plain(audience.get_title_text(work_item) or "", WORDS_LIMIT),
+        title=to_plain_line(audience.get_title_text(work_item) or "", WORDS_LIMIT),
         state=snapshot.state if snapshot is not None else ItemState.OPEN,
         relation=link.relation,
         inverse=link.source == plan_item,
         visibility=audience.state.repositories[work_item.repo].snapshot.visibility,
         pull_request=snapshot is not None and snapshot.kind is ItemKind.PULL_REQUEST,
-        body=plain(body or "", WORDS_LIMIT),
+        body=to_plain_line(body or "", WORDS_LIMIT),
         not_planned=get_end_reason(work_item, audience.state) is ReasonKind.NOT_PLANNED,
     )
 

@@ -22,9 +22,9 @@ from bot.state.feature_tables.sessions import (
     list_item_sessions,
     load_logged_notes,
 )
-from bot.text.address import visible
-from bot.text.escape import inert
-from bot.text.templates import Macros, Markdown
+from bot.text.address import strip_hidden_characters
+from bot.text.escape import escape_for_github
+from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import DraftId, TextId
 
 NOTE_KINDS_BY_PRIORITY = (NoteKind.DECISION, NoteKind.FINDING)
@@ -49,7 +49,7 @@ def find_session_part(section: str, session: SessionId) -> re.Match[str] | None:
 
 
 def update_session_part(
-    section: str, session: SessionId, contents: SessionContents, say: Macros
+    section: str, session: SessionId, contents: SessionContents, say: TemplateMacros
 ) -> tuple[str, list[Note]]:
     """Return ``section`` with the part for ``session`` added or replaced, and the notes that this part shows.
 
@@ -91,13 +91,15 @@ def update_session_part(
     return before + "\n\n".join(blocks) + after, shown_notes
 
 
-def _render_note_row(note: Note, room: int, say: Macros) -> str | None:
+def _render_note_row(note: Note, room: int, say: TemplateMacros) -> str | None:
     """Render ``note`` as one list row of plain text, or return ``None`` if it does not fit into ``room`` code
     points.
     """
     if len(note.by) + len(note.text) > room:
         return None
-    words = _COMMIT_HASH.sub(r"`\g<0>`", inert(visible(" ".join(note.text.split()))))
+    words = _COMMIT_HASH.sub(
+        r"`\g<0>`", escape_for_github(strip_hidden_characters(" ".join(note.text.split())))
+    )
     row = f"- {say.note_row(by=note.by, text=Markdown(words))}"
     return row if len(row) < room else None
 

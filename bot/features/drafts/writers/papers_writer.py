@@ -18,7 +18,7 @@ from bot.orchestrator.runtime.library import (
 from bot.record.draft import CrewFault, DraftPurpose, PapersChecked, SyncOutcome
 from bot.record.text import Place, Span, make_salted_text
 from bot.state.feature_tables.silence import get_silence_end
-from bot.text.section import without_sections
+from bot.text.section import strip_sections
 from bot.vocabulary import DraftId, IssueId, Visibility
 
 
@@ -40,7 +40,7 @@ class PapersWriter(DraftWriter):
                 raise ServiceUnavailable("the issue is not public")
             return await context.library.ask(query)
 
-        text = without_sections(snapshot.body and context.words(snapshot.body))
+        text = strip_sections(snapshot.body and context.words(snapshot.body))
         library = replace(context.library, ask=ask_library_if_allowed)
         language = self._build_audience(item).language
         result = await build_bibliography(text, self._read_domain_slug(draft), library, language)

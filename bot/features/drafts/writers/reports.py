@@ -22,8 +22,8 @@ from bot.features.drafts.writers.theory import render_signature
 from bot.orchestrator.say.audience import Audience
 from bot.orchestrator.say.wording import format_day, render_link_sentence, take_rows_that_fit
 from bot.record.draft import DraftEngine, DraftPurpose
-from bot.text.escape import inert
-from bot.text.plain import borrowed
+from bot.text.escape import escape_for_github
+from bot.text.plain import sanitize_quotation
 from bot.text.templates import Markdown
 from bot.vocabulary import Instant, IssueId
 from bot.work.endings import get_end_reason
@@ -369,7 +369,7 @@ class ChangelogReport(WorkReport):
 
 
 def _quote_text(words: str) -> Markdown:
-    return Markdown(f"“{inert(borrowed(words)) or '…'}”")
+    return Markdown(f"“{escape_for_github(sanitize_quotation(words)) or '…'}”")
 
 
 REPORT_CLASSES: dict[DraftPurpose, type[WorkReport]] = {

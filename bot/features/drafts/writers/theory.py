@@ -12,9 +12,9 @@ from bot.crews.port import Finished
 from bot.features.drafts.texts import TEXTS
 from bot.frozen import dataclass
 from bot.record.draft import DraftEngine
-from bot.text.escape import inert, quoted
-from bot.text.plain import borrowed
-from bot.text.templates import Macros, Markdown
+from bot.text.escape import escape_for_github, quote_as_code
+from bot.text.plain import sanitize_quotation
+from bot.text.templates import Markdown, TemplateMacros
 from bot.vocabulary import FactId, IssueId, ItemState
 
 FINDING_ORDER = (
@@ -84,7 +84,7 @@ def render_comparison_section(
     return "\n\n".join(parts)
 
 
-def render_signature(say: Macros, finished: Finished) -> Markdown:
+def render_signature(say: TemplateMacros, finished: Finished) -> Markdown:
     """Render the sentence that says which engine and model matched the plan with the work."""
     return say.written_by(engine=finished.engine.value, model=finished.model)
 
@@ -98,7 +98,7 @@ def list_cited_items(brief: Brief, findings: Sequence[Found]) -> tuple[IssueId, 
 
 @dataclass(frozen=True, slots=True)
 class _FindingRenderer:
-    say: Macros
+    say: TemplateMacros
     engine: DraftEngine
     name: ItemNameRenderer
 
@@ -114,7 +114,9 @@ class _FindingRenderer:
         )
         ticked = bool(finding.item and finding.item.ticked)
         if finding.item and not finding.works:
-            entry_quote = quoted(finding.item.words) if entry_quote == _EMPTY_QUOTE else entry_quote
+            entry_quote = (
+                quote_as_code(finding.item.words) if entry_quote == _EMPTY_QUOTE else entry_quote
+            )
             return (
                 self.say.ticked_alone(item=_trust_as_markdown(entry_quote))
                 if ticked
@@ -204,4 +206,8 @@ def _quote_without_names(words: str, works: Sequence[WorkFact], refers: Collecti
         remainder = pattern.sub(replacement, remainder)
     if works and not remainder.strip(" …"):
         return ""
-    return f"“{inert(borrowed(remainder))}”" if borrowed(remainder) else _EMPTY_QUOTE
+    return (
+        f"“{escape_for_github(sanitize_quotation(remainder))}”"
+        if sanitize_quotation(remainder)
+        else _EMPTY_QUOTE
+    )

@@ -18,7 +18,7 @@ from bot.lab.simulation.verdict import Violation
 from bot.record.action import Reply
 from bot.record.payload import Decided
 from bot.record.text import TextLookup
-from bot.text.section import digest, section_in, without_sections
+from bot.text.section import find_section, hash_section_content, strip_sections
 from bot.vocabulary import DraftId, Index, IssueId, Permission, UserId
 
 Decisions = Mapping[Index, Decided]
@@ -33,9 +33,9 @@ def broken(
     yield from _taken_once(decisions, crews)
     approved = _approved(decisions, world, words)
     for item, issue in world.store.issues.items():
-        standing = section_in(issue.body, LINK_THEORY_ASPECT)
+        standing = find_section(issue.body, LINK_THEORY_ASPECT)
         if standing is not None and standing.intact:
-            text = digest(standing.content)
+            text = hash_section_content(standing.content)
             if (item, text) not in approved:
                 yield Violation("P10", f"nobody who may approved the section {text} of {item}")
 
@@ -43,7 +43,7 @@ def broken(
 def lost(written: Mapping[IssueId, str], world: World) -> Iterator[Violation]:
     """Check P7. ``written``: what a person wrote last, of each body that people wrote."""
     for item, text in written.items():
-        stands = without_sections(world.store.issues[item].body)
+        stands = strip_sections(world.store.issues[item].body)
         if stands != text:
             yield Violation("P7", f"in the body of {item} stands {stands!r}, and not {text!r}")
 
@@ -95,7 +95,7 @@ def _approved(decisions: Decisions, world: World, words: TextLookup) -> set[tupl
                 needed = AUTO_UPDATE_PERMISSION if asked[draft].anew else APPROVAL_PERMISSION
                 text = words(body)
                 if text is not None and _right(provenance.by, item, world).is_at_least(needed):
-                    found.add((item, digest(text)))
+                    found.add((item, hash_section_content(text)))
             case _:
                 pass
     return found

@@ -33,7 +33,7 @@ from bot.orchestrator.runtime.limits import Limits
 from bot.record import codec
 from bot.record.payload import Reconciled, make_webhook_cause
 from bot.record.policy import Policy
-from bot.text.section import section_in
+from bot.text.section import find_section
 from bot.vocabulary import DeliveryId, Duration, Index, Instant, TextId
 from bot.webhooks.endpoint import COMMITTED
 from bot.webhooks.translate.table import has_translator
@@ -239,7 +239,7 @@ class EcosSimulation(Simulation):
 
 
 def _has_section(issue: Issue) -> bool:
-    return section_in(issue.body, LINK_THEORY_ASPECT) is not None
+    return find_section(issue.body, LINK_THEORY_ASPECT) is not None
 
 
 def _faults(seed: int) -> FaultPlan:

@@ -6,7 +6,7 @@ from bot.commands.command import Mistake
 from bot.commands.parser import parse_commands
 from bot.features.claims.tools.arguments import Context
 from bot.lab.sandbox import acts
-from bot.text.relations import grammar
+from bot.text.relations import build_grammar
 from tests.features.claims.repairs.shift import ISSUE, NUMBER, PULL, WAZAA, Shift
 
 WISH = "round half to even, as in #3"
@@ -41,7 +41,7 @@ def read_reviews(shift):
     ],
 )
 def test_only_the_first_word_can_be_the_item(line, number, wish):
-    (placed,) = parse_commands(f"Thanks.\n/ecos {line}\nBye", grammar(aliases=("WAZAA",)))
+    (placed,) = parse_commands(f"Thanks.\n/ecos {line}\nBye", build_grammar(aliases=("WAZAA",)))
     command = placed.command
     assert (command.target and command.target.number) == number
     assert (command.wish and command.wish.words) == wish
@@ -49,7 +49,7 @@ def test_only_the_first_word_can_be_the_item(line, number, wish):
 
 @pytest.mark.parametrize(("words", "meant"), [("30", "#30"), ("WAZAA 30", "WAZAA#30")])
 def test_a_bare_number_is_a_mistyped_item(words, meant):
-    (placed,) = parse_commands(f"/ecos repair {words}", grammar(aliases=("WAZAA",)))
+    (placed,) = parse_commands(f"/ecos repair {words}", build_grammar(aliases=("WAZAA",)))
     assert isinstance(placed.command, Mistake)
     assert placed.command.suggestion == meant
 

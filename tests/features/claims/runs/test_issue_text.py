@@ -9,7 +9,7 @@ from bot.lab.sandbox import acts
 from bot.lab.sandbox.faults import FaultPlan, Rule, Status
 from bot.record.clients import AttemptEnding
 from bot.record.policy import AgentRules
-from bot.text.section import with_section
+from bot.text.section import set_section
 from tests.features.claims.harness import AGENTS, MINUTE
 from tests.features.claims.runs.crew import PROFILE, RunHarness, start_polling
 from tests.replica.harness import place, policy
@@ -61,7 +61,7 @@ def test_ticks_line_ends_and_the_sections_of_ecos_are_no_edit():
     harness.settle()
     job = harness.job()
     ticked = harness.text(harness.issue).replace("[ ]", "[x]").replace("[X]", "[ ]")
-    harness.rewrite("anna", harness.issue, with_section(ticked.replace("\n", "\r\n"), "links", "A"))
+    harness.rewrite("anna", harness.issue, set_section(ticked.replace("\n", "\r\n"), "links", "A"))
     assert check_finished_work(harness, job) is None
     harness.settle()
     assert check_finished_work(harness, job) is None

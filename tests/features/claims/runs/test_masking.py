@@ -6,7 +6,7 @@ from bot.features.claims.runs import arguments as runs
 from bot.features.claims.tools import arguments as tools
 from bot.record.clients import Grant
 from bot.record.plain import to_plain
-from bot.text.secrets import Secrets
+from bot.text.secrets import SecretScanner
 from tests.features.claims.runs.crew import CHORE, PROFILE, RunHarness
 
 VALUE = "madeup4471902356q"
@@ -18,7 +18,9 @@ def test_a_direct_call_with_secrets_is_stored_masked(tool: str) -> None:
     harness = RunHarness()
     job = harness.job()
     assert job.takes_fingerprints
-    harness.ask(runs.Beat(PROFILE, job.token, fingerprints=Secrets([VALUE]).take_fingerprints()))
+    harness.ask(
+        runs.Beat(PROFILE, job.token, fingerprints=SecretScanner([VALUE]).compute_fingerprints())
+    )
     call = {
         "ask": tools.Ask(job.item, TEXT),
         "note": tools.Note(job.item, TEXT),

@@ -8,11 +8,11 @@ from bot.features.drafts.plan_files.arguments import FileNamed
 from bot.features.drafts.plan_files.defusing import defuse_markdown
 from bot.features.drafts.plan_files.merging import fingerprint_lines, merge_file_into_issue
 from bot.features.drafts.plan_files.plan_text import build_plan_text
-from bot.text.escape import fenced
-from bot.text.markdown.reader import read
+from bot.text.escape import format_code_block
+from bot.text.markdown.reader import parse_markdown
 from bot.text.outline import read_outline
-from bot.text.plan.source_mark import SourceMark, read_mark, write_mark
-from bot.text.relations import grammar
+from bot.text.plan.source_mark import SourceMark, parse_source_mark, render_source_mark
+from bot.text.relations import build_grammar
 
 PLAN = "# Cards\n\n- [ ] Store the cards\n- [x] Choose a format\n- [ ] Show the balance"
 
@@ -54,7 +54,7 @@ def test_a_tag_that_is_never_closed_hides_neither_work_nor_the_mark(tag):
     mark = SourceMark("a" * 20, "b" * 20, fingerprint_lines(text))
 
     assert text.endswith(f"is refused, says `@ana`.\n\n{PLAN}")
-    assert read_mark(f"{text}\n\n{write_mark(mark)}") == mark
+    assert parse_source_mark(f"{text}\n\n{render_source_mark(mark)}") == mark
 
 
 def test_a_key_in_a_file_does_not_reach_its_issue():
@@ -71,10 +71,10 @@ def test_no_break_spaces_and_colour_codes_change_nothing(saved):
 
 def test_a_mark_counts_only_as_a_line_of_its_own():
     mark = SourceMark("a" * 20, "b" * 20, fingerprint_lines(PLAN))
-    line = write_mark(mark)
-    assert read_mark(f"Text\r\n\r\n{line}\r\n") == mark
-    assert read_mark(fenced(line)) is None
-    assert read_mark(defuse_markdown(f"Text\n\n{line}")) is None
+    line = render_source_mark(mark)
+    assert parse_source_mark(f"Text\r\n\r\n{line}\r\n") == mark
+    assert parse_source_mark(format_code_block(line)) is None
+    assert parse_source_mark(defuse_markdown(f"Text\n\n{line}")) is None
 
 
 @pytest.mark.parametrize(
@@ -116,7 +116,7 @@ def test_of_a_long_file_the_issue_has_the_outline():
 
 def test_a_files_own_numbers_order_its_tasks_and_no_items():
     text = "## Tasks\n\n- [ ] #1 Base\n- [ ] #2 Screen (depends on #1)"
-    found = read_outline(read(build_plan_text("plan.md", text).text), grammar())
+    found = read_outline(parse_markdown(build_plan_text("plan.md", text).text), build_grammar())
     assert [(ordering.earlier, ordering.later) for ordering in found.order] == [((0,), (1,))]
 
 

@@ -7,7 +7,7 @@ import pytest
 from bot.config.research import ResearchSettings
 from bot.features.drafts.research.bibliography import build_bibliography
 from bot.orchestrator.runtime.library import Paper, PaperLibrary, PaperQuery, ServiceUnavailable
-from bot.text.section import section_in
+from bot.text.section import find_section
 from bot.vocabulary import Language
 from tests.cli.living import STORY, lived_in, sandbox, settled
 from tests.end_to_end.process import ecos
@@ -53,7 +53,7 @@ def test_only_changes_are_proposed() -> None:
     harness.rewrite("anna", HERE, CITING)  # removes the section
     assert APPROVE in harness.reply_to(SYNC)
     say(harness, APPROVE, "/ecos undo bibliography")
-    assert not section_in(harness.text(HERE), "bibliography")
+    assert not find_section(harness.text(HERE), "bibliography")
 
 
 def test_it_leaves_a_proposal_of_another_purpose_open_and_an_edit_outdates_it() -> None:

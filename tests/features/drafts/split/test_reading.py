@@ -15,7 +15,7 @@ from bot.lab.sandbox.stories.seed import Identity, seed
 from bot.lab.sandbox.stories.story import parse_story
 from bot.orchestrator.runtime.limits import Limits
 from bot.record.draft import DraftEngine
-from bot.text.credential_files import may_hold_credentials, screen_file
+from bot.text.credential_files import may_hold_credentials, redact_file_for_model
 from bot.vocabulary import Duration, RepoName
 from tests.lab.sandbox.client import APP_ID, MORE_PERMISSIONS, SECRET, public_key
 from tests.replica.harness import ECOSYSTEM, ReplicaHarness, policy
@@ -127,7 +127,7 @@ def test_the_planner_reads_one_commit_and_maintainers_but_no_credentials_or_hidd
     ],
 )
 def test_a_named_secret_is_masked_in_the_forms_of_source_code(line):
-    assert screen_file(line.format("a8f3k2j9d0s7h6")) == line.format("***")
+    assert redact_file_for_model(line.format("a8f3k2j9d0s7h6")) == line.format("***")
 
 
 def test_files_of_tokens_are_withheld_but_not_code_about_them():

@@ -27,10 +27,10 @@ from bot.state.feature_tables.attempts import AGENT_RUNS, AgentAttempt
 from bot.state.kept import MaintainedAspect
 from bot.state.model import State
 from bot.state.pending import is_beyond_clock_skew
-from bot.text.templates import Markdown, Texts
+from bot.text.templates import Markdown, MessageTemplates
 from bot.vocabulary import Instant, IssueId, ItemState
 
-TEXTS = Texts(__file__)
+TEXTS = MessageTemplates(__file__)
 RUN_COMMENT = Aspect("run")
 SHORT_ATTEMPT_DURATION = MINUTE
 """An attempt that ends within this time is shown only with its result, which saves a write."""

@@ -37,7 +37,7 @@ from bot.state.feature_tables.attempts import (
 from bot.state.feature_tables.claims import CLAIMS
 from bot.state.feature_tables.joint_runs import list_run_members
 from bot.state.feature_tables.repairs import Flaw, list_flaw_names
-from bot.text.skills import label_digest
+from bot.text.skills import hash_label
 from bot.vocabulary import Instant, IssueId, RepoId
 from bot.work.graph import find_reachable
 from bot.work.order import ItemFilter
@@ -102,7 +102,7 @@ class IssueSelector:
         self.joint_runs = JointRunLookup(work)
         repos = None if caller.works == caller.sees else caller.works
         self._selection = ItemFilter(repos, only=self.issue)
-        self.skills = tuple(sorted(map(label_digest, params.skills)))
+        self.skills = tuple(sorted(map(hash_label, params.skills)))
         self._known_skills = {*collect_roster_skills(self._state), *self.skills}
         granted_skills = self.skills if caller.for_terminal else ()
         issue_to_request = self.issue if is_preview and caller.for_terminal else None

@@ -14,8 +14,8 @@ from bot.state.feature_tables.attempts import Booking
 from bot.state.feature_tables.claims import find_closing_pull, get_stored_marks
 from bot.state.feature_tables.joint_runs import has_state
 from bot.state.feature_tables.run_requests import is_run_requested, lacks_required_label
-from bot.text.hidden import without_hidden
-from bot.text.skills import label_digest
+from bot.text.hidden import strip_hidden_text
+from bot.text.skills import hash_label
 from bot.vocabulary import Duration, Instant, IssueId, IssueRef, ItemState
 
 MAX_WAIT_FOR_UNREAD_CHANGE = Duration(10 * 60_000)
@@ -33,7 +33,9 @@ def hash_issue_text(title: str, body: str) -> str:
 
     What remains is what the agent must know of the issue.
     """
-    lines = [_TICKED_BOX.sub(r"\1[ ]", line.rstrip()) for line in without_hidden(body).splitlines()]
+    lines = [
+        _TICKED_BOX.sub(r"\1[ ]", line.rstrip()) for line in strip_hidden_text(body).splitlines()
+    ]
     text = "\n".join([title.strip(), *filter(None, lines)])
     return sha256(text.encode("utf-8", "surrogatepass")).hexdigest()
 
@@ -168,7 +170,7 @@ def _describe_change(
     """Say whether the fetched issue is closed, has lost its label or was edited. Return None if it is unchanged."""
     if issue is None or issue.state is not ItemState.OPEN:
         return "the issue is closed or gone"
-    if required_label and label_digest(required_label) not in (
+    if required_label and hash_label(required_label) not in (
         *issue.marks.labels,
         *issue.marks.skills,
     ):

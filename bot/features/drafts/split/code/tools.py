@@ -22,9 +22,9 @@ from bot.github.writes.marker import digest
 from bot.orchestrator.runtime.context import Context
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_show_code
-from bot.text.credential_files import screen_file
-from bot.text.hidden import without_hidden
-from bot.text.plain import shortened
+from bot.text.credential_files import redact_file_for_model
+from bot.text.hidden import strip_hidden_text
+from bot.text.plain import truncate_line
 from bot.vocabulary import IssueId, RepoId, Visibility
 
 MAX_README_CHARS = 3_000
@@ -191,11 +191,15 @@ class CodeTools:
     async def _read_readme(self, checkout: Checkout, _: FileQuestion) -> ToolAnswer:
         path = next((name for name in _README_NAMES if name in checkout.tree.sizes), None)
         text = await self._files.fetch_text(checkout, path) if path else None
-        screened = await self._context.run_in_thread(partial(screen_file, text)) if text else None
+        screened = (
+            await self._context.run_in_thread(partial(redact_file_for_model, text))
+            if text
+            else None
+        )
         if screened is None:
             return {"readme": None}
-        visible = without_hidden(screened[: 10 * MAX_README_CHARS])
-        return {"untrusted_text": shortened(visible, MAX_README_CHARS)}
+        visible = strip_hidden_text(screened[: 10 * MAX_README_CHARS])
+        return {"untrusted_text": truncate_line(visible, MAX_README_CHARS)}
 
     async def _list_files(self, checkout: Checkout, question: FileQuestion) -> ToolAnswer:
         folder = _normalize_path(question.path)

@@ -5,8 +5,8 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from bot.text.credential_files import screen_file
-from bot.text.hidden import without_invisible
+from bot.text.credential_files import redact_file_for_model
+from bot.text.hidden import strip_invisible_characters
 
 MAX_FILE_LIST_CHARS = 4_000
 """The size in code points up to which a file list goes into deeper folders. The list is cut at twice this size."""
@@ -82,7 +82,10 @@ def render_file_list(paths: Sequence[str], folder: str) -> dict[str, object]:
         if len(text) > 2 * MAX_FILE_LIST_CHARS
         else {}
     )
-    return {"untrusted_text": without_invisible(text[: 2 * MAX_FILE_LIST_CHARS]), **truncation_note}
+    return {
+        "untrusted_text": strip_invisible_characters(text[: 2 * MAX_FILE_LIST_CHARS]),
+        **truncation_note,
+    }
 
 
 def parse_file_list(listing: str) -> list[str]:
@@ -139,7 +142,9 @@ def search_texts(
                 f"{path}: {len(further_lines)} more matching, from line {min(further_lines)[0]} on"
             )
     shown_rows = _take_lines_that_fit(rows, MAX_SEARCH_RESULT_CHARS)
-    result: dict[str, object] = {"untrusted_text": without_invisible("\n".join(shown_rows))}
+    result: dict[str, object] = {
+        "untrusted_text": strip_invisible_characters("\n".join(shown_rows))
+    }
     if is_cut or len(shown_rows) < len(rows):
         result["cut"] = "More files match. Use rarer words, or name a folder."
     return result
@@ -186,7 +191,7 @@ def render_file_excerpt(text: str, first_line: int) -> dict[str, object] | None:
 
 
 def _screen_for_credentials(text: str) -> str | None:
-    return screen_file(without_invisible(text.replace("\r\n", "\n")))
+    return redact_file_for_model(strip_invisible_characters(text.replace("\r\n", "\n")))
 
 
 def _is_non_code_file(path: str) -> bool:

@@ -12,7 +12,7 @@ from bot.features.drafts.split.without_model.by_lines import LineSplitter
 from bot.orchestrator.say.audience import Audience
 from bot.record.link import Link
 from bot.state.feature_tables.plans import PLAN_ENTRIES
-from bot.text.markdown.blocks import line_at
+from bot.text.markdown.blocks import find_line_number
 from bot.vocabulary import IssueId, Relation
 from bot.work.graph import find_reachable
 
@@ -28,7 +28,10 @@ def accept_dependencies_on_new_issues(
     source = audience.words(plan_entries.text) if plan_entries else None
     if plan_entries is None or source is None:
         return
-    starts = {str(line_at(source, entry.start) + 1): entry.start for entry in plan_entries.entries}
+    starts = {
+        str(find_line_number(source, entry.start) + 1): entry.start
+        for entry in plan_entries.entries
+    }
     issues = {
         tuple(starts[line] for line in issue.lines if line in starts): issue
         for issue in (*written.issues, *written.unticked_issues)

@@ -17,12 +17,12 @@ from bot.github.writes.marker import digest
 from bot.orchestrator.say.audience import Audience
 from bot.state.feature_tables.plans import PLAN_ENTRIES
 from bot.text.entries import Entry
-from bot.text.markdown.reader import read
-from bot.text.outline import outline
-from bot.text.plan.details import Details
-from bot.text.plan.places import list_body_lines, place_lines
-from bot.text.plan.source_mark import read_mark
-from bot.text.relations import grammar
+from bot.text.markdown.reader import parse_markdown
+from bot.text.outline import read_entries
+from bot.text.plan.details import TaskDetails
+from bot.text.plan.places import build_placed_lines, list_body_lines
+from bot.text.plan.source_mark import parse_source_mark
+from bot.text.relations import build_grammar
 from bot.vocabulary import IssueId
 from bot.work.listing import read_listing
 
@@ -36,7 +36,7 @@ def add_outdated_section(
     issues.
     """
     body = audience.state.items[plan].body
-    if body is None or read_mark(audience.words(body) or "") is None:
+    if body is None or parse_source_mark(audience.words(body) or "") is None:
         return proposal
     say = TEXTS[audience.language]
     rows = dict(_OutdatedIssueFinder(plan, audience).list_outdated_rows())
@@ -63,9 +63,11 @@ class _OutdatedIssueFinder:
         self._audience = audience
         plan_entries = PLAN_ENTRIES.of(audience.state).get(plan)
         source = (audience.words(plan_entries.text) if plan_entries else None) or ""
-        document = read(source)
-        entries = outline(document, grammar(), WORDS_LIMIT)
-        self._details = Details(entries, place_lines(list_body_lines(document), source), source)
+        document = parse_markdown(source)
+        entries = read_entries(document, build_grammar(), WORDS_LIMIT)
+        self._details = TaskDetails(
+            entries, build_placed_lines(list_body_lines(document), source), source
+        )
         # A cancelled row is no step any more, but its issue may still be paired with it by its title.
         work_entries = (
             entry for entry in entries if entry.step or entry.stands or entry.ticked is not None

@@ -22,15 +22,15 @@ from bot.github.own.seal import seal_in
 from bot.orchestrator.say.audience import Audience
 from bot.state.visibility import may_readers_know
 from bot.text.entries import Entry, EntryKind
-from bot.text.markdown.reader import read
-from bot.text.order.convention import find_phase, order_tasks
-from bot.text.outline import outline, read_outline
+from bot.text.markdown.reader import parse_markdown
+from bot.text.order.convention import find_enclosing_phase, infer_task_order
+from bot.text.outline import read_entries, read_outline
 from bot.text.plan.columns import choose_title_cells
-from bot.text.plan.details import Details, Words
-from bot.text.plan.numbering import STEP_NAME, TAG, TASK_ID, find_section_numbers
-from bot.text.plan.places import Place, list_body_lines, place_lines
-from bot.text.plan.steps import is_dropped_work, is_for_person, is_postponed
-from bot.text.relations import grammar
+from bot.text.plan.details import Excerpt, TaskDetails
+from bot.text.plan.numbering import STEP_NAME, TASK_ID, TASK_TAG, find_section_numbers
+from bot.text.plan.places import PlacedLine, build_placed_lines, list_body_lines
+from bot.text.plan.steps import is_dropped_work, is_manual_task, is_postponed
+from bot.text.relations import build_grammar
 from bot.text.templates import Markdown
 from bot.vocabulary import FactId, IssueId, RepoId
 from bot.work.listing import read_listing
@@ -67,17 +67,19 @@ class LineSplitter:
         self._lines = lines
         self._audience = audience
         self._say = TEXTS[audience.language]
-        document = read(source)
-        self._entries = outline(document, grammar(), WORDS_LIMIT)
+        document = parse_markdown(source)
+        self._entries = read_entries(document, build_grammar(), WORDS_LIMIT)
         self._entry_at = {entry.start: entry for entry in self._entries}
         seal = seal_in(source)
         signature = seal.note_span if seal else range(0)
         body_lines = [line for line in list_body_lines(document) if line.start not in signature]
         self._section_numbers = find_section_numbers(body_lines)
-        places = place_lines(body_lines, source)
+        places = build_placed_lines(body_lines, source)
         self._place_at = {place.line.start: place for place in places}
-        self._details = Details(self._entries, places, source)
-        self._order = order_tasks(document, grammar(), read_outline(document, grammar()), places)
+        self._details = TaskDetails(self._entries, places, source)
+        self._order = infer_task_order(
+            document, build_grammar(), read_outline(document, build_grammar()), places
+        )
         for entry in self._entries:  # A line waits for those that are nested in it.
             if entry.under is not None and entry.is_work:
                 self._order.stated[self._entries[entry.under].start].add(entry.start)
@@ -142,13 +144,13 @@ class LineSplitter:
             name for name, item in self._resolve_dependency_names(group).items() if not item
         ]
 
-    def _list_line_places(self, group: Sequence[int]) -> list[Place]:
+    def _list_line_places(self, group: Sequence[int]) -> list[PlacedLine]:
         return [self._place_at[start] for start in group if start in self._place_at]
 
     def _is_held_back(self, group: Sequence[int]) -> bool:
         """Return whether a line of ``group`` is postponed, is meant for a person, or has an unclear dependency."""
         places = self._list_line_places(group)
-        is_marked = any(is_postponed(place) or is_for_person(place) for place in places)
+        is_marked = any(is_postponed(place) or is_manual_task(place) for place in places)
         return is_marked or bool(self._list_unclear_dependencies(group))
 
     def list_groups_after(self, start: int, groups: Sequence[LineGroup]) -> list[LineGroup]:
@@ -197,10 +199,16 @@ class LineSplitter:
         stories = defaultdict[object, list[int]](list)
         for start in self._lines:
             entry = self._entry_at[start]
-            story = next((tag["story"] for tag in TAG.finditer(entry.words) if tag["story"]), None)
+            story = next(
+                (tag["story"] for tag in TASK_TAG.finditer(entry.words) if tag["story"]), None
+            )
             story_or_task = story or self._find_task_of_step(entry)
             place = self._place_at.get(start)
-            key = (story_or_task, place and find_phase(place), self._read_repo_and_title(entry)[0])
+            key = (
+                story_or_task,
+                place and find_enclosing_phase(place),
+                self._read_repo_and_title(entry)[0],
+            )
             stories[key if story_or_task else start].append(start)
         groups: list[tuple[int, ...]] = []
         for starts in stories.values():
@@ -223,7 +231,7 @@ class LineSplitter:
 
     def _read_repo_and_title(self, entry: Entry) -> tuple[RepoId, str]:
         """Return the repository that a line's issue belongs in, and the text of its title."""
-        for candidate in self._details.list_homes(entry):
+        for candidate in self._details.list_repository_hints(entry):
             repo = resolve_repository_name(candidate.name, self._audience)
             if repo is not None and repo in self._destinations:
                 return repo, candidate.title.words
@@ -252,13 +260,13 @@ class LineSplitter:
         first = entries[0]
         repo_and_title = self._read_repo_and_title(first)
         place = self._place_at.get(first.start)
-        phase = find_phase(place) if place else None
+        phase = find_enclosing_phase(place) if place else None
         if len(entries) > 1 and (task := self._find_task_of_step(first)):
             return render_title(self._details.read_title(task), None, self._source)
         if len(entries) > 1 and phase and phase.line.start in self._entry_at:
             heading = self._entry_at[phase.line.start]
             story = re.sub(r"^[^:]*: | \(Priorit[^)]*\).*", "", heading.words)
-            return render_title(Words(story, heading.start, heading.end), None, self._source)
+            return render_title(Excerpt(story, heading.start, heading.end), None, self._source)
         may_cite = repo_and_title[0] == self._plan.repo and not self._section_numbers
         parent = self._find_parent(first)
         has_id = TASK_ID.match(self._details.read_title(first).words)
@@ -269,7 +277,7 @@ class LineSplitter:
             else None
         )
         return render_title(
-            Words(repo_and_title[1], first.start, first.end),
+            Excerpt(repo_and_title[1], first.start, first.end),
             prefix,
             self._source,
             may_cite=may_cite,
@@ -324,7 +332,7 @@ class LineSplitter:
         )
         return _join_rows_that_fit(rows, self._say.rest_in_plan())
 
-    def _render_bullet_list(self, label: str, lines: Sequence[Words]) -> list[str]:
+    def _render_bullet_list(self, label: str, lines: Sequence[Excerpt]) -> list[str]:
         if not lines:
             return []
         rows = [f"- {render_inert_line(line, self._source)}" for line in lines]
@@ -341,7 +349,7 @@ class LineSplitter:
                 yield self._say.unclear_dependency(key=key, names=_render_first_names(unclear))
             if any(map(is_postponed, self._list_line_places(group))):
                 yield self._say.postponed_line(key=key)
-            if any(map(is_for_person, self._list_line_places(group))):
+            if any(map(is_manual_task, self._list_line_places(group))):
                 yield self._say.line_for_person(key=key)
         if waiting:
             yield self._say.waits_for_unticked(names=", ".join(waiting))

@@ -4,9 +4,9 @@ import re
 from itertools import pairwise
 
 from bot.crews.proposal import TITLE_LIMIT
-from bot.text.escape import code
-from bot.text.plain import shortened
-from bot.text.plan.details import Words
+from bot.text.escape import format_inline_code
+from bot.text.plain import truncate_line
+from bot.text.plan.details import Excerpt
 
 MAX_TITLE_PREFIX_CHARS = 50
 """The most code points of a title's prefix, which names the line or heading that the line stands under."""
@@ -21,7 +21,9 @@ _MARKUP_IN_BODY = re.compile(rf"{_MARKUP_OR_REFERENCE.pattern}|^\W*/|[*~\\<]|&#?
 """Matches the words to escape in a body, where a word could also be a command or Markdown, or create a link."""
 
 
-def render_title(line: Words, parent: Words | None, source: str, *, may_cite: bool = False) -> str:
+def render_title(
+    line: Excerpt, parent: Excerpt | None, source: str, *, may_cite: bool = False
+) -> str:
     """Render a plan line as the title of an issue, prefixed with its ``parent`` line if that is given.
 
     Code stays code. A word that would be a mention or markup becomes code, and a person's name loses its
@@ -36,21 +38,21 @@ def render_title(line: Words, parent: Words | None, source: str, *, may_cite: bo
     return prefix + _shorten_title_to_fit(line, source, TITLE_LIMIT - len(prefix), markup)
 
 
-def render_inert_line(line: Words, source: str) -> str:
+def render_inert_line(line: Excerpt, source: str) -> str:
     """Render ``line`` for an issue's body so that it mentions nobody, links nothing and gives no command."""
     return _restore_code_spans(line.words, _find_code_spans(line, source), _MARKUP_IN_BODY)
 
 
-def _shorten_title_to_fit(line: Words, source: str, limit: int, markup: re.Pattern[str]) -> str:
+def _shorten_title_to_fit(line: Excerpt, source: str, limit: int, markup: re.Pattern[str]) -> str:
     spans = _find_code_spans(line, source)
     titles = (
-        _restore_code_spans(shortened(line.words, size), spans, markup)
+        _restore_code_spans(truncate_line(line.words, size), spans, markup)
         for size in range(limit, 0, -1)
     )
     return next(title for title in titles if len(title) <= limit)
 
 
-def _find_code_spans(line: Words, source: str) -> list[str]:
+def _find_code_spans(line: Excerpt, source: str) -> list[str]:
     return [span[2].strip() for span in _CODE_SPAN.finditer(source, line.start, line.end)]
 
 
@@ -59,7 +61,7 @@ def _restore_code_spans(words: str, spans: list[str], markup: re.Pattern[str]) -
     parts: list[str] = []
     for span in filter(None, spans):
         if span_match := re.search(rf"(?<!\w(?=\w)){re.escape(span)}(?!(?<=\w)\w)", words):
-            parts += _escape_prose(words[: span_match.start()], markup), code(span)
+            parts += _escape_prose(words[: span_match.start()], markup), format_inline_code(span)
             words = words[span_match.end() :]
     parts.append(_escape_prose(words, markup))
     # Two spans of code that touch would be read as one.
@@ -73,5 +75,6 @@ def _escape_prose(words: str, markup: re.Pattern[str]) -> str:
     """Drop the ``@`` before people's names, and format each word that matches ``markup`` as code."""
     without_mentions = _MENTION_SIGN.sub("", words)
     return _WORD.sub(
-        lambda word: code(word[0]) if markup.search(word[0]) else word[0], without_mentions
+        lambda word: format_inline_code(word[0]) if markup.search(word[0]) else word[0],
+        without_mentions,
     )
